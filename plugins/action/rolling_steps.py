@@ -18,7 +18,7 @@ PREVIOUS_RESULT = "__rolling_visit"
 """The variable in which the role registers this action's result. The next call for the same batch continues from it."""
 GUARD = "__rolling_guard"
 TASK_FAILURES = "__rolling_task_failures"
-_HOOK_AFTER_STEP = {"check": "before_tasks", "verify": "after_tasks"}
+_HOOK_OPTION_BY_PRECEDING_STEP = {"check": "before_tasks", "verify": "after_tasks"}
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
 _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 
@@ -31,15 +31,21 @@ class ActionModule(WindowAction):
 
     _VALID_ARGS = frozenset({"window", "batch", "steps"})
     _requires_connection = True
-    _forwarded_result: dict[str, Any]
+    _module_warnings_and_diff: dict[str, Any]
 
     def work(self) -> dict[str, Any]:
         """Run the steps until one fails, or until a hook is due."""
-        wanted, self._forwarded_result = list(self._task.args["steps"]), {}
+        wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         batch, guard = self._task.args["batch"], self.variables[GUARD]
         seen = self._batch_fields(batch, is_first="check" in wanted)
         steps = Steps(
-            seen, guard["options"], guard["move"], self._run_module, self._save_state, self.terminal.show_lines, _now
+            seen,
+            guard["options"],
+            guard["move"],
+            self._run_module,
+            self._save_state,
+            self.terminal.show_lines,
+            _utc_timestamp,
         )
         stop = ""
         try:
@@ -52,10 +58,10 @@ class ActionModule(WindowAction):
             stop = str(error)
         end = steps.stopped_result() if stop else {}
         results = {key: value for key, value in seen.items() if key not in batch}
-        return {**self._forwarded_result, "stop": stop, "left": wanted, "seen": results, "end": end}
+        return {**self._module_warnings_and_diff, "stop": stop, "left": wanted, "seen": results, "end": end}
 
     def _batch_fields(self, batch: Mapping[str, Any], is_first: bool) -> dict[str, Any]:
-        """The fields of ``Batch``: the input of this task, the results of the earlier steps, and what has happened to the hosts since."""
+        """Build the fields of the dataclass ``Batch`` from this task's arguments, earlier steps' results, and the hosts that have failed."""
         alive, hostvars = list(self.variables["ansible_play_batch"]), self.variables["hostvars"]
         earlier = {"batch": alive, "began_at": batch["now"]} if is_first else self.variables[PREVIOUS_RESULT]["seen"]
         hosts = earlier["batch"]
@@ -70,10 +76,12 @@ class ActionModule(WindowAction):
     def _has_hook_after(self, step: str) -> bool:
         """Whether any host of the batch has a task file to run after this step."""
         guards = (self.variables["hostvars"].raw_get(host)[GUARD] for host in self.variables["ansible_play_batch"])
-        return step in _HOOK_AFTER_STEP and any(guard["options"][_HOOK_AFTER_STEP[step]] for guard in guards)
+        return step in _HOOK_OPTION_BY_PRECEDING_STEP and any(
+            guard["options"][_HOOK_OPTION_BY_PRECEDING_STEP[step]] for guard in guards
+        )
 
     def _save_state(self, state: Mapping[str, Any]) -> str:
-        self._forwarded_result["changed"] = True
+        self._module_warnings_and_diff["changed"] = True
         return self.store_state(state)
 
     def _run_module(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
@@ -96,10 +104,10 @@ class ActionModule(WindowAction):
         finally:
             action.cleanup()
         for key in filter(result.get, _FORWARDED_RESULT_KEYS):
-            self._forwarded_result.setdefault(key, []).extend(
+            self._module_warnings_and_diff.setdefault(key, []).extend(
                 [result[key]] if isinstance(result[key], Mapping) else result[key]
             )
-        self._forwarded_result.update({"changed": True} if result.get("changed") else {})
+        self._module_warnings_and_diff.update({"changed": True} if result.get("changed") else {})
         return {
             key: value
             for key, value in result.items()
@@ -107,5 +115,5 @@ class ActionModule(WindowAction):
         }
 
 
-def _now() -> str:
+def _utc_timestamp() -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())

@@ -65,7 +65,7 @@ def decide(results: Any, role: str, *arguments: Any) -> dict[str, Any]:
 
 
 def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[str, Any]:
-    """The task files that the options of a role name."""
+    """Locate the user's task files (hooks) that are named in a role's options."""
     return task_files.find(options, role, search_path, context.CLIARGS.get("args") or ())
 
 
@@ -85,7 +85,7 @@ def history_lines(path: str, master_name: str = "") -> list[str]:
 
 
 def report(result: Any, *args: Any, **more: Any) -> dict[str, str]:
-    """Make the report on one failover."""
+    """Render the report for one result of the module ``failover``."""
     if not isinstance(result, dict):
         raise AnsibleFilterError(
             f"redis_ha.sentinel.report: what redis_ha.sentinel.failover returned is a dictionary, not {type(result).__name__}"
@@ -104,7 +104,7 @@ def as_text(value: Any) -> str:
 
 
 def name_list(value: Any) -> list[str]:
-    """The names in a list or in a text, as a list."""
+    """Convert a list of names, or a string of comma-separated names, to a list."""
     return list(listed(value))
 
 

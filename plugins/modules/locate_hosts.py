@@ -63,7 +63,7 @@ from ..module_utils._client.pool import ConnectionPool
 
 
 def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Ask the Sentinels."""
+    """Ask the Sentinels which of the given hosts run a server of their deployment, and return the module's result."""
     found, server_hosts = locate_hosts(pool, module.params["addresses"], module.params["master_name"] or "")
     return {"changed": False, "found": found, "server_hosts": server_hosts}
 

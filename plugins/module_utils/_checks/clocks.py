@@ -21,7 +21,7 @@ from .spec import CheckSpec
 CLOCKS_APART_MS = 1_000
 """Clocks that differ by this much get a warning. Most applications give the life of a key in whole seconds."""
 CLOCKS = "clocks"
-_REMEDY = (
+_CLOCK_SKEW_REMEDY_TEXT = (
     "Synchronize the clocks of the hosts (NTP) before the move. A Sentinel whose clock jumps does nothing for 30 s."
 )
 
@@ -46,7 +46,9 @@ def compare_clocks(pair: Pair) -> Iterator[Difference]:
     if abs(ahead_ms) >= CLOCKS_APART_MS:
         weight = Weight.HARMFUL if _has_ttls(pair.master) else Weight.SLIGHT
         consequence = f"keys would expire that much too {'early' if ahead_ms > 0 else 'late'}"
-        yield Difference(CLOCKS, weight, "clock", "0 s", f"{ahead_ms / 1000:+.1f} s", consequence, _REMEDY)
+        yield Difference(
+            CLOCKS, weight, "clock", "0 s", f"{ahead_ms / 1000:+.1f} s", consequence, _CLOCK_SKEW_REMEDY_TEXT
+        )
 
 
 def early_expiry(pair: Pair) -> str:
@@ -82,7 +84,7 @@ def check_clocks(context: CheckContext) -> list[Check]:
             WARNING,
             f"the clock of {address} is {abs(ahead_ms) / 1000:.1f} s {'ahead of' if ahead_ms > 0 else 'behind'} the master's: "
             f"if it is promoted, keys expire that much too {'early' if ahead_ms > 0 else 'late'}",
-            _REMEDY,
+            _CLOCK_SKEW_REMEDY_TEXT,
         )
         for address, ahead_ms in found.items()
         if ahead_ms is not None and abs(ahead_ms) >= CLOCKS_APART_MS

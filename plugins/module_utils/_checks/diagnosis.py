@@ -16,7 +16,7 @@ from typing import NamedTuple
 from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import FailoverError, RefusedError
-from .._model.hold import is_held, is_kept
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
@@ -86,7 +86,7 @@ def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | 
     if state.situation in (Situation.WORKING, Situation.FAILING_OVER, Situation.UNKNOWN):
         return None
     request = request or Request(snapshot.master_name)
-    if held := [node.address for node in snapshot.nodes if is_held(node) and not is_kept(node)]:
+    if held := [node.address for node in snapshot.nodes if is_held(node) and not is_held_as_diverged(node)]:
         return Diagnosis(f"{state.headline}. Held by recover: {joined(held)}", hold_remedy(snapshot))
     if state.situation == Situation.REFUSING_WRITES:
         return Diagnosis(state.headline, _if_refusing(snapshot, request), frozenset({"master_seen", "master_writable"}))

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .._model.hold import is_held, is_kept
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot
 from .node_remedies import hold_remedy
 from .node_state import hold_cause
@@ -28,8 +28,10 @@ from .spec import CheckSpec
     codes=("node_held",),
 ).of_snapshot
 def check_no_hold(snapshot: Snapshot) -> list[Check]:
-    found = [(node, _node_held_refusal(snapshot, node)) for node in snapshot.nodes if is_held(node)]
-    checks = [finding(WARNING, check.detail, check.remedy) if is_kept(node) else check for node, check in found]
+    found = [(node, _failed_check_for_held_node(snapshot, node)) for node in snapshot.nodes if is_held(node)]
+    checks = [
+        finding(WARNING, check.detail, check.remedy) if is_held_as_diverged(node) else check for node, check in found
+    ]
     return checks or [ok("no node is held")]
 
 
@@ -39,9 +41,9 @@ def require_no_hold(snapshot: Snapshot, nodes: Iterable[NodeView]) -> None:
     Raises:
         RefusedError: A node is held.
     """
-    if held := [_node_held_refusal(snapshot, node) for node in nodes if is_held(node)]:
+    if held := [_failed_check_for_held_node(snapshot, node) for node in nodes if is_held(node)]:
         raise refuse(held)
 
 
-def _node_held_refusal(snapshot: Snapshot, node: NodeView) -> Check:
+def _failed_check_for_held_node(snapshot: Snapshot, node: NodeView) -> Check:
     return refusal("node_held", f"{node.address} {hold_cause(node)}", hold_remedy(snapshot))

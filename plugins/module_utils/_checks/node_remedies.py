@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.condition import Condition
-from .._model.hold import is_held, is_kept
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, written_apart
 from .._model.snapshot import NodeView, Snapshot
 from .access import node_check
@@ -69,7 +69,7 @@ def hold_remedy(snapshot: Snapshot) -> str:
     It overwrites their data only if a recovery has already chosen another master, and that master is still up.
     """
     held, master = [node for node in snapshot.nodes if is_held(node)], snapshot.node(snapshot.master_address)
-    if master is None or not master.is_master or master in held or not all(map(is_kept, held)):
+    if master is None or not master.is_master or master in held or not all(map(is_held_as_diverged, held)):
         return Remedy("Only recover ends a hold. To finish the recovery, run:", recover_command(snapshot))
     return Remedy(
         f"Copy what you need from {joined(node.address for node in held)}. Then this overwrites those data, and ends the hold:",

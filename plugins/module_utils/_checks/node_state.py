@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind
-from .._model.hold import is_held, is_kept
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import is_foreign, written_apart
 from .._model.replies import AttachedReplica, Replication
 from .._model.snapshot import NodeView, Snapshot, lag_bytes, once_per_snapshot
@@ -200,7 +200,7 @@ def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState
 
 def hold_cause(node: NodeView) -> str:
     """Why ``recover`` keeps a node from replicating, as the rest of a sentence that begins with its address."""
-    why = "with its own data beside the master" if is_kept(node) else "until a recovery has finished"
+    why = "with its own data beside the master" if is_held_as_diverged(node) else "until a recovery has finished"
     return f"is held {why}, and copies no master"
 
 

@@ -33,7 +33,7 @@ def other_connections(client: Client, timeout_s: float) -> tuple[int, list[Clien
 
 
 def kill_commands(rows: Iterable[ClientRow], in_one_command: bool = False) -> list[tuple[object, ...]]:
-    """The commands that close these connections. One that is gone by then is no error."""
+    """The ``CLIENT KILL`` commands for these connections. They succeed even if a connection has closed already."""
     ids = sorted(row.id for row in rows)
     if in_one_command and ids:
         return [("CLIENT", "KILL", "ID", *ids)]

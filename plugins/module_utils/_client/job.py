@@ -28,7 +28,7 @@ from .views import error_fields
 
 
 class ProgressLine(NamedTuple):
-    """A line for the operator, in the form that the file of entries takes."""
+    """A progress message that a running module writes to a file, from which the controller prints it."""
 
     at_ms: float
     step: str
@@ -39,13 +39,13 @@ class ProgressLine(NamedTuple):
 
 
 def nothing_changed() -> dict[str, Any]:
-    """The keys that every result has."""
+    """The result of a module that has changed nothing: the common keys with empty values."""
     return {"changed": False, "forgotten": [], "notes": [], "progress": [], "error": None, "remedy": None}
 
 
 @dataclass
 class Job:
-    """What the parts of a change share.
+    """The state of one module run that adds, removes or recovers servers: connections, options, and changes made.
 
     Attributes:
         pool: The connections.
@@ -63,10 +63,10 @@ class Job:
     timeout_s: float
     rewrite_config: bool = True
     show: Callable[[ProgressLine], None] = lambda _line: None
-    _changes: dict[str, tuple[str, str]] = field(default_factory=dict)
-    _forgotten: list[dict[str, str]] = field(default_factory=list)
+    _before_after_by_subject: dict[str, tuple[str, str]] = field(default_factory=dict)
+    _forgotten_server_rows: list[dict[str, str]] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
-    _progress: list[str] = field(default_factory=list)
+    _progress_messages: list[str] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self._began_s = self.clock.now_s()
@@ -77,10 +77,10 @@ class Job:
 
     @property
     def has_changed(self) -> bool:
-        return bool(self._changes)
+        return bool(self._before_after_by_subject)
 
     def say(self, step: str, text: str) -> None:
-        self._progress.append(text)
+        self._progress_messages.append(text)
         self.show(ProgressLine(1000 * (self.clock.now_s() - self._began_s), step, text))
 
     def note(self, text: str) -> None:
@@ -88,7 +88,7 @@ class Job:
             self.notes.append(text)
 
     def note_state(self, snapshots: Sequence[Snapshot]) -> None:
-        """Warn of each deployment that is not one working master, and of addresses in ``sentinels`` that are out of date."""
+        """Warn of each deployment without exactly one working master, and of stale addresses in the option ``sentinels``."""
         for snapshot in snapshots:
             if found := diagnose(snapshot):
                 self.note(warning(f"{snapshot.master_name}: {found.headline}.", found.remedy))
@@ -100,16 +100,19 @@ class Job:
             self.note(warning(f"{text}. If it is gone for good, remove it from sentinels"))
 
     def record(self, subject: str, before: object, after: object) -> None:
-        """Record a change before it is sent: a command whose reply is lost may have run."""
-        self._changes[subject] = (self._changes.get(subject, (str(before), ""))[0], str(after))
+        """Record a change for ``changed`` and ``diff``. Call it before sending the command, which may run even if its reply is lost."""
+        self._before_after_by_subject[subject] = (
+            self._before_after_by_subject.get(subject, (str(before), ""))[0],
+            str(after),
+        )
 
     def record_forgotten(self, master_name: str, entries: Iterable[tuple[str, Address]]) -> None:
         """Record the kind and the address of each server that the Sentinels no longer list."""
         rows = [{"master_name": master_name, "kind": kind, "address": str(address)} for kind, address in entries]
-        self._forgotten += [row for row in rows if row not in self._forgotten]
+        self._forgotten_server_rows += [row for row in rows if row not in self._forgotten_server_rows]
 
     def require_writable(self, nodes: Iterable[NodeView]) -> None:
-        """Let nodes rewrite their configuration files before they are changed. Nothing else shows whether they can.
+        """Fail if a node cannot write its configuration file. The only way to find out is to run ``CONFIG REWRITE``.
 
         Raises:
             RefusedError: One of them cannot.
@@ -129,7 +132,7 @@ class Job:
                     raise failure("config_not_writable", text) from error
 
     def save(self, address: Address) -> None:
-        """Let a node rewrite its configuration file.
+        """Run ``CONFIG REWRITE`` on a node, unless in check mode or ``rewrite_config`` is off.
 
         Raises:
             ServerError: The node cannot be asked, or cannot write its file.
@@ -145,32 +148,35 @@ class Job:
                 self.note(f"{address} has no configuration file: it loses its role when it restarts")
 
     def result_of(self, work: Callable[[], str]) -> dict[str, Any]:
-        """Do the work, which returns ``msg``. Also after an error the result says what was changed."""
+        """Call ``work``, which returns ``msg``, and build the module's result. A failed result also lists the changes made."""
         try:
             ended: dict[str, Any] = {"msg": work()}
         except ServerError as error:
-            ended = _failed(failure("membership_unfinished" if self.has_changed else "contact_lost", str(error)))
+            ended = _failure_result(
+                failure("membership_unfinished" if self.has_changed else "contact_lost", str(error))
+            )
         except FailoverError as error:
-            ended = _failed(error)
+            ended = _failure_result(error)
         sides = [
-            "".join(f"{subject}: {change[side]}\n" for subject, change in self._changes.items()) for side in (0, 1)
+            "".join(f"{subject}: {change[side]}\n" for subject, change in self._before_after_by_subject.items())
+            for side in (0, 1)
         ]
         return {
             **nothing_changed(),
             "changed": self.has_changed,
-            "forgotten": self._forgotten,
+            "forgotten": self._forgotten_server_rows,
             "notes": self.notes,
-            "progress": self._progress,
+            "progress": self._progress_messages,
             **({"diff": {"before": sides[0], "after": sides[1]}} if self.has_changed else {}),
             **ended,
         }
 
 
 def refusal_of(kind: str, address: Address, error: ServerError) -> FailoverError:
-    """The refusal for a ``sentinel`` or a ``node`` that could not be asked, or that refuses a command."""
+    """Convert a server's connection or command error to the module's error. ``kind`` is ``sentinel`` or ``node``."""
     view = SentinelView if kind == "sentinel" else NodeView
     return refuse([access_check(view(address, *error_fields(error)))])
 
 
-def _failed(error: FailoverError) -> dict[str, Any]:
+def _failure_result(error: FailoverError) -> dict[str, Any]:
     return {"failed": True, "msg": error.sentence, "error": error.code, "remedy": error.remedy}

@@ -21,9 +21,9 @@ COMMANDS = "_commands"
 """The result key in which a module passes its suggested commands, as data, to its action plugin."""
 SECRET_OPTIONS = ("redis_password", "sentinel_password", "renamed_commands")
 
-_PLAIN_VALUE = re.compile(r"""[^\s'"\\{}]*""")
+_UNQUOTED_VALUE_REGEX = re.compile(r"""[^\s'"\\{}]*""")
 """Text that Ansible reads unchanged as the value of ``name=value``."""
-_JINJA_START = re.compile(r"\{[{%#]")
+_JINJA_OPENING_REGEX = re.compile(r"\{[{%#]")
 
 
 class Expression(str):
@@ -49,7 +49,7 @@ class Command(Shell):
     def __init__(self, module: str, options: Mapping[str, object], is_failback: bool = False) -> None:
         self.module, self.is_failback = module, is_failback
         self.secrets = [name for name in options if name in SECRET_OPTIONS]
-        given = {name: _option_text(value) for name, value in options.items() if value is not None}
+        given = {name: _format_option_value(value) for name, value in options.items() if value is not None}
         self.options = {name: value for name, value in given.items() if value and name not in SECRET_OPTIONS}
         super().__init__(module_command(module, self.options))
 
@@ -59,7 +59,7 @@ class Command(Shell):
 
 
 class Remedy(str):
-    """Advice for the operator: a string joined from sentences and commands, which also lists those in ``commands``.
+    """A string of advice for the operator. The shell commands in it are also listed in the attribute ``commands``.
 
     Nest remedies to combine them. An f-string gives a plain string, and loses that list.
     """
@@ -68,7 +68,7 @@ class Remedy(str):
 
     def __new__(cls, *steps: str | Shell | None) -> Remedy:
         remedy = super().__new__(cls, " ".join(str(step) for step in steps if step))
-        remedy.commands = list(_commands_in(steps))
+        remedy.commands = list(_find_shell_commands(steps))
         return remedy
 
 
@@ -79,19 +79,19 @@ def with_reminder(line: str, missing: Iterable[str]) -> str:
 
 
 def with_commands(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Add to a module's result the commands in its remedies as data, for the action plugin to rewrite."""
-    commands = {command.line: vars(command) for command in _commands_in(result)}
+    """Add to a module's result a list of the shell commands that it suggests, so that the action plugin can adapt them."""
+    commands = {command.line: vars(command) for command in _find_shell_commands(result)}
     return {**result, COMMANDS: list(commands.values())} if commands else dict(result)
 
 
-def _commands_in(value: object) -> Iterator[Shell]:
+def _find_shell_commands(value: object) -> Iterator[Shell]:
     if isinstance(value, Shell):
         yield value
     elif isinstance(value, Remedy):
         yield from value.commands
     elif isinstance(value, (dict, list, tuple)):
         for part in value.values() if isinstance(value, dict) else value:
-            yield from _commands_in(part)
+            yield from _find_shell_commands(part)
 
 
 def module_command(
@@ -101,7 +101,7 @@ def module_command(
 
     The options are written as JSON if Ansible would misread one of them as ``name=value``.
     """
-    if all(isinstance(value, Expression) or _is_plain_value(value) for value in options.values()):
+    if all(isinstance(value, Expression) or _is_safe_without_quotes(value) for value in options.values()):
         words = " ".join(f"{name}={value}" for name, value in options.items())
     else:
         marked = {
@@ -125,27 +125,29 @@ def playbook_command(playbook: str, variables: Mapping[str, object], arguments: 
 def extra_variables(variables: Mapping[str, object]) -> Iterator[str]:
     """The ``-e`` arguments that set these variables."""
     for name, value in variables.items():
-        is_word = not isinstance(value, (Mapping, list, tuple, type(None))) and _is_plain_value(_option_text(value))
-        yield from ("-e", f"{name}={_option_text(value)}" if is_word else _inline_yaml({name: value}))
+        is_word = not isinstance(value, (Mapping, list, tuple, type(None))) and _is_safe_without_quotes(
+            _format_option_value(value)
+        )
+        yield from ("-e", f"{name}={_format_option_value(value)}" if is_word else _inline_yaml({name: value}))
 
 
-def _option_text(value: object) -> str:
+def _format_option_value(value: object) -> str:
     """Format a value for ``name=value``: booleans in lower case, lists and dictionaries separated by commas."""
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, Mapping):
-        return ",".join(f"{key}={_option_text(part)}" for key, part in value.items())
-    return ",".join(map(_option_text, value)) if isinstance(value, (list, tuple)) else str(value)
+        return ",".join(f"{key}={_format_option_value(part)}" for key, part in value.items())
+    return ",".join(map(_format_option_value, value)) if isinstance(value, (list, tuple)) else str(value)
 
 
-def _is_plain_value(text: str) -> bool:
+def _is_safe_without_quotes(text: str) -> bool:
     # Ansible up to 2.18 takes text that begins with a bracket for a list.
-    return bool(_PLAIN_VALUE.fullmatch(text)) and text.isprintable() and not re.fullmatch(r"\[.*\]", text)
+    return bool(_UNQUOTED_VALUE_REGEX.fullmatch(text)) and text.isprintable() and not re.fullmatch(r"\[.*\]", text)
 
 
 def _needs_unsafe_tag(value: object) -> bool:
     """Whether a value is literal text with Jinja delimiters, which Ansible must be told not to evaluate."""
-    return isinstance(value, str) and not isinstance(value, Expression) and bool(_JINJA_START.search(value))
+    return isinstance(value, str) and not isinstance(value, Expression) and bool(_JINJA_OPENING_REGEX.search(value))
 
 
 def _inline_yaml(value: object) -> str:

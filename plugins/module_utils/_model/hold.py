@@ -23,7 +23,7 @@ HOLD_FORMAT = 1
 PLACEHOLDER_AUTH = "redis_ha.sentinel:hold"
 """The ``masterauth`` of a held node that had none. Without one a replica does not log in, and ignores its ``masteruser``."""
 
-_HELD_MASTERUSER = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:(?:([0-9]+)(u?))?:(.*)", re.DOTALL)
+_HELD_MASTERUSER_REGEX = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:(?:([0-9]+)(u?))?:(.*)", re.DOTALL)
 
 
 @dataclass(frozen=True)
@@ -41,21 +41,21 @@ class Hold:
     is_undecided: bool = False
 
     @property
-    def is_kept(self) -> bool:
+    def is_held_as_diverged(self) -> bool:
         """Whether a recovery has chosen another master, and left this node its diverged data."""
         return self.priority is not None and not self.is_undecided
 
     @property
     def marker(self) -> str:
-        """The ``masteruser`` of the held node."""
+        """Encode this hold as the value to set as the node's ``masteruser``."""
         priority = "" if self.priority is None else f"{self.priority}{'u' if self.is_undecided else ''}"
         return f"{HOLD_PREFIX}{HOLD_FORMAT}:{priority}:{self.user}"
 
 
-def is_kept(node: NodeView) -> bool:
+def is_held_as_diverged(node: NodeView) -> bool:
     """Whether a finished recovery left this node held with its diverged data. Other holds mean an unfinished one."""
     hold = hold_of(node)
-    return hold is not None and hold.is_kept
+    return hold is not None and hold.is_held_as_diverged
 
 
 def is_held(node: NodeView | None) -> bool:
@@ -68,7 +68,7 @@ def is_held(node: NodeView | None) -> bool:
 
 def hold_of(node: NodeView) -> Hold | None:
     """Parse the hold in a node's ``masteruser``; ``None`` if there is none, or it has the format of a later release."""
-    found = _HELD_MASTERUSER.fullmatch(node.config.get("masteruser", ""))
+    found = _HELD_MASTERUSER_REGEX.fullmatch(node.config.get("masteruser", ""))
     if found is None:
         return None
     return Hold(found[3], int(found[1]) if found[1] else None, bool(found[2]))

@@ -21,8 +21,8 @@ ACTIVE_S = 1
 """A connection counts as active if its ``idle`` in ``CLIENT LIST`` is at most this."""
 OTHER = "other"
 """What ``client_libraries`` calls a library that is not known here."""
-_SELECTOR_SYNTAX = "host:ADDRESS=LIBRARY or user:NAME=LIBRARY"
-_CLIENT_LIST_COMMANDS = ("client|list", "client")
+_LIBRARY_RULE_SYNTAX_TEXT = "host:ADDRESS=LIBRARY or user:NAME=LIBRARY"
+_CLIENT_LIST_COMMAND_NAMES = ("client|list", "client")
 """The ``cmd`` that ``CLIENT LIST`` shows for the module's own connection, since Redis 7.0 and before.
 
 That connection must not be taken for an application's, and closed.
@@ -30,7 +30,10 @@ That connection must not be taken for an application's, and closed.
 
 
 class Closed(TextEnum):
-    """When the connections of a library are closed. A blocked worker is closed with the demotion, whatever its library."""
+    """At which point of a switchover a library's clients are disconnected.
+
+    Clients in a blocking read are disconnected when the master is demoted, whatever their library.
+    """
 
     WITH_DEMOTION = "with_demotion"
     IF_WAITING = "if_waiting"
@@ -58,21 +61,21 @@ class Library:
     stays_if: str = ""
 
 
-_ERRORS_UNTIL_CLOSED = "errors until its connections are closed"
-_ONE_ERROR = "about one error for each connection in use"
-_FEW_ERRORS = "a few errors for each connection in use"
-_RETRIES = "usually no error for single commands: the library retries"
+_ERRORS_UNTIL_DISCONNECT_MESSAGE = "errors until its connections are closed"
+_ONE_ERROR_PER_CONNECTION_MESSAGE = "about one error for each connection in use"
+_FEW_ERRORS_PER_CONNECTION_MESSAGE = "a few errors for each connection in use"
+_LIBRARY_RETRIES_MESSAGE = "usually no error for single commands: the library retries"
 UNKNOWN = Library("depends on the library: see docs/clients.md")
 LIBRARIES = {
-    "ioredis": Library(_ERRORS_UNTIL_CLOSED, Closed.WITH_DEMOTION, may_wait=True),
+    "ioredis": Library(_ERRORS_UNTIL_DISCONNECT_MESSAGE, Closed.WITH_DEMOTION, may_wait=True),
     "lettuce": Library(
-        _ERRORS_UNTIL_CLOSED, Closed.IF_WAITING, may_wait=True, stays_if="with read-from, 5 s of errors"
+        _ERRORS_UNTIL_DISCONNECT_MESSAGE, Closed.IF_WAITING, may_wait=True, stays_if="with read-from, 5 s of errors"
     ),
-    "redis-py": Library(_ONE_ERROR, may_wait=True, reconnects_if_refused=True),
-    "valkey-py": Library(_ONE_ERROR, may_wait=True, reconnects_if_refused=True),
-    "jedis": Library(_FEW_ERRORS, may_wait=True),
-    "go-redis": Library(_RETRIES),
-    "node-redis": Library(_RETRIES),
+    "redis-py": Library(_ONE_ERROR_PER_CONNECTION_MESSAGE, may_wait=True, reconnects_if_refused=True),
+    "valkey-py": Library(_ONE_ERROR_PER_CONNECTION_MESSAGE, may_wait=True, reconnects_if_refused=True),
+    "jedis": Library(_FEW_ERRORS_PER_CONNECTION_MESSAGE, may_wait=True),
+    "go-redis": Library(_LIBRARY_RETRIES_MESSAGE),
+    "node-redis": Library(_LIBRARY_RETRIES_MESSAGE),
 }
 """The known client libraries, by their ``lib-name`` in ``CLIENT LIST``, in lower case."""
 
@@ -116,7 +119,9 @@ def parse_library_rules(entries: Iterable[str]) -> list[LibraryRule]:
     parsed = (_parse_library_rule(entry, position) for position, entry in enumerate(entries, 1))
     rules = sorted(dict.fromkeys(parsed), key=lambda rule: rule.is_default)
     if len({(rule.network, rule.user) for rule in rules}) < len(rules):
-        raise ValueError(f"two libraries are named for the same connections. Tell them apart with {_SELECTOR_SYNTAX}")
+        raise ValueError(
+            f"two libraries are named for the same connections. Tell them apart with {_LIBRARY_RULE_SYNTAX_TEXT}"
+        )
     return rules
 
 
@@ -135,7 +140,7 @@ def _parse_library_rule(entry: str, position: int) -> LibraryRule:
         with contextlib.suppress(ValueError):
             return LibraryRule(library, network=ip_network(value.strip("[]"), strict=False))
     raise ValueError(
-        f"entry {position} is malformed. Write LIBRARY, {_SELECTOR_SYNTAX}; ADDRESS is an IP address or a network"
+        f"entry {position} is malformed. Write LIBRARY, {_LIBRARY_RULE_SYNTAX_TEXT}; ADDRESS is an IP address or a network"
     )
 
 
@@ -151,7 +156,7 @@ def with_libraries(rows: Sequence[ClientRow], entries: Sequence[str]) -> Sequenc
 
     return [
         row
-        if row.library or not row.user or row.command in _CLIENT_LIST_COMMANDS
+        if row.library or not row.user or row.command in _CLIENT_LIST_COMMAND_NAMES
         else row._replace(library=named(row.host, row.user))
         for row in rows
     ]

@@ -120,7 +120,7 @@ class Release:
 
     def to_close(self, rows: Sequence[ClientRow]) -> list[ClientRow]:
         """Select, from the connections listed during the write pause, those to close with the demotion."""
-        resenders = filter(_resends_safely, rows) if self.closes_resenders else ()
+        resenders = filter(_can_close_without_duplicate_write, rows) if self.closes_resenders else ()
         return [*blocked_workers(rows), *sorted(resenders, key=lambda row: row.idle_s)][: self.most_closed]
 
 
@@ -151,12 +151,15 @@ def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pa
         workers_left=max(0, sum(row.is_blocked for row in rows) - most_closed),
         resenders_left=max(0, needed - most_closed) if closes_resenders else 0,
         cost=cost,
-        holds_after_ms=_extend_pause_threshold_ms(rows) if is_quick and pause_ms > 0 else None,
+        holds_after_ms=_min_catch_up_to_extend_pause_ms(rows) if is_quick and pause_ms > 0 else None,
     )
 
 
-def _extend_pause_threshold_ms(rows: Sequence[ClientRow]) -> int | None:
-    """The catch-up time from which writes stay paused past the demotion. ``None`` if a client library forbids that."""
+def _min_catch_up_to_extend_pause_ms(rows: Sequence[ClientRow]) -> int | None:
+    """If the replica takes this long to catch up, writes stay paused until the Sentinels report the new master.
+
+    ``None`` if the pause is never extended, because a connected client library would not tolerate it.
+    """
     libraries = {library_of(row) for row in rows}
     # The pause is the whole server's.
     if not libraries or not all(library.may_wait for library in libraries):
@@ -210,7 +213,7 @@ def may_close_early(row: ClientRow) -> bool:
     return library_of(row).closed != Closed.LAST and row.is_application and not row.is_subscriber
 
 
-def _resends_safely(row: ClientRow) -> bool:
+def _can_close_without_duplicate_write(row: ClientRow) -> bool:
     """Whether closing this connection during the write pause cannot make its client apply a write twice."""
     return (
         may_close_early(row)

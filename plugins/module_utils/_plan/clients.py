@@ -23,9 +23,11 @@ MOST_GROUPS = 50
 """The maximum number of rows in the table of clients. One more row sums up the rest."""
 LONGEST_NAME = 80
 OTHER_HOSTS = "other hosts"
-_UNNAMED_LIBRARY = Library("depends on the library: name it with client_libraries")
-_EFFECT_OF_RESENDING = "usually no error outside transactions: resends after a reconnect delay that adds to the pause"
-_EFFECT_OF_REFUSED_WRITES = "every write can fail until the move is over, with NOREPLICAS or READONLY"
+_UNKNOWN_LIBRARY_BEHAVIOR = Library("depends on the library: name it with client_libraries")
+_CLIENT_RESENDS_MESSAGE = (
+    "usually no error outside transactions: resends after a reconnect delay that adds to the pause"
+)
+_WRITES_REFUSED_MESSAGE = "every write can fail until the move is over, with NOREPLICAS or READONLY"
 _HANDSHAKE_COMMANDS = frozenset({"NULL", "auth", "ping", "info", "role", "replconf", "psync", "quit"})
 """Values of ``cmd`` in ``CLIENT LIST`` that do not prove an application's traffic.
 
@@ -76,7 +78,9 @@ def client_groups(
         grouped.setdefault(group_key(row), []).append(row)
     ranked = sorted(grouped.items(), key=lambda item: (-len(item[1]), item[0]))
     groups = [
-        _client_group(*key, members, _forecast_effect(members, release, fence_refuses) if release else "")
+        _client_group(
+            *key, members, _describe_expected_client_errors(members, release, fence_refuses) if release else ""
+        )
         for key, members in ranked[:MOST_GROUPS]
     ]
     if rest := [row for _key, members in ranked[MOST_GROUPS:] for row in members]:
@@ -89,14 +93,14 @@ def _client_group(host: str, user: str, library: str, rows: Sequence[ClientRow],
     return ClientGroup(host, user, library, len(rows), blocked, subscribed, effect)
 
 
-def _forecast_effect(rows: Sequence[ClientRow], release: Release, fence_refuses: bool) -> str:
-    library = library_of(rows[0]) if rows[0].library else _UNNAMED_LIBRARY
+def _describe_expected_client_errors(rows: Sequence[ClientRow], release: Release, fence_refuses: bool) -> str:
+    library = library_of(rows[0]) if rows[0].library else _UNKNOWN_LIBRARY_BEHAVIOR
     if fence_refuses:
-        library = replace(library, sees=_EFFECT_OF_REFUSED_WRITES)
+        library = replace(library, sees=_WRITES_REFUSED_MESSAGE)
     others = [row for row in rows if not row.is_blocked and not row.is_subscriber]
     is_closed_early = release.closes_resenders and not release.resenders_left and library.closed != Closed.LAST
     in_use = any(row.idle_s <= ACTIVE_S for row in others)
-    sees = _EFFECT_OF_RESENDING if is_closed_early else library.sees
+    sees = _CLIENT_RESENDS_MESSAGE if is_closed_early else library.sees
     blocked = "blocking reads are closed" if release.closes_blocked else "blocking reads fail with UNBLOCKED"
     if release.workers_left:
         blocked = "too many to close: most blocking reads fail with UNBLOCKED"
@@ -153,18 +157,18 @@ def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Itera
     has_run = master.profile.commands if master is not None and master.profile is not None else frozenset()
     if hosts := _celery_hosts(rows):
         yield (
-            f"Celery workers seem to run on {_abbreviate_hosts(hosts)}. A worker can lose a task that it fetches as writes stop:"
+            f"Celery workers seem to run on {_truncated_host_list(hosts)}. A worker can lose a task that it fetches as writes stop:"
             " pause the consumers during the move (docs/clients.md)"
         )
     if hosts := _stream_listener_hosts(rows, has_run):
         yield warning(
-            f"if a Spring stream listener runs on {_abbreviate_hosts(hosts)}, one refused read ends its subscription for good."
+            f"if a Spring stream listener runs on {_truncated_host_list(hosts)}, one refused read ends its subscription for good."
             " Register it with cancelOnError(e -> false), or restart it after the move (docs/clients.md)"
         )
     hosts = {row.host for row in rows_of(master) if library_name(row).lower() in ("", "redisson")}
     if hosts and has_run >= _REDISSON_LOCK_COMMANDS:
         yield warning(
-            f"if Redisson runs on {_abbreviate_hosts(hosts)}, a lock that is taken or released during the move can stay locked."
+            f"if Redisson runs on {_truncated_host_list(hosts)}, a lock that is taken or released during the move can stay locked."
             " Release it as docs/clients.md shows, or pause that work for the move"
         )
 
@@ -186,5 +190,5 @@ def _stream_listener_hosts(rows: Sequence[ClientRow], has_run: Collection[str]) 
     return {row.host for row in reading if library_name(row).lower() in ("", "lettuce", "jedis")}
 
 
-def _abbreviate_hosts(hosts: Collection[str]) -> str:
+def _truncated_host_list(hosts: Collection[str]) -> str:
     return ", ".join(sorted(hosts)[:3]) + (f" and {len(hosts) - 3} more" if len(hosts) > 3 else "")

@@ -38,22 +38,25 @@ DEFAULT_TIMEOUT_MS = 180_000
 
 
 def find_repairs(snapshot: Snapshot) -> tuple[Repair, ...]:
-    """What an interrupted run left on the nodes."""
-    return (*_settings_left(snapshot), *_left_behind(snapshot))
+    """The repairs needed after an interrupted run: settings to restore, and replicas to repoint to the master."""
+    return (*_leftover_setting_repairs(snapshot), *_chained_replica_repairs(snapshot))
 
 
-def _settings_left(snapshot: Snapshot) -> tuple[Repair, ...]:
-    """Settings that an interrupted run left."""
+def _leftover_setting_repairs(snapshot: Snapshot) -> tuple[Repair, ...]:
+    """The repairs that restore ``replica-priority``, ``min-replicas-*`` and ``failover-timeout`` after an interrupted run."""
     repairs = [
         Repair(address, (("replica-priority", priority),)) for address, priority in overridden_nodes(snapshot).items()
     ]
     for address, (count, lag) in fenced_nodes(snapshot).items():
         repairs.append(Repair(address, (("min-replicas-to-write", count), ("min-replicas-max-lag", lag))))
-    return (*repairs, *_timeouts_left(snapshot))
+    return (*repairs, *_failover_timeout_repairs(snapshot))
 
 
-def _timeouts_left(snapshot: Snapshot) -> Iterator[Repair]:
-    """A ``failover-timeout`` that an interrupted run lowered. The other Sentinels have the old value. If there is none, it was probably the default."""
+def _failover_timeout_repairs(snapshot: Snapshot) -> Iterator[Repair]:
+    """A repair for each Sentinel whose ``failover-timeout`` an interrupted run left lowered.
+
+    It restores the highest value among the unaffected Sentinels, or else Sentinel's default.
+    """
     found = {view.address: view.master.failover_timeout_ms for view in snapshot.monitoring_sentinels if view.master}
     usual_ms = max((it for it in found.values() if it not in LOWERED_TIMEOUTS_MS), default=DEFAULT_TIMEOUT_MS)
     for sentinel, milliseconds in found.items():
@@ -61,10 +64,10 @@ def _timeouts_left(snapshot: Snapshot) -> Iterator[Repair]:
             yield Repair(sentinel, (("failover-timeout", usual_ms),), on_sentinel=True)
 
 
-def _left_behind(snapshot: Snapshot) -> list[Repair]:
-    """Replicas that follow another replica: the master was moved, and they were not told.
+def _chained_replica_repairs(snapshot: Snapshot) -> list[Repair]:
+    """A repair for each replica that replicates from another replica after a switchover, to repoint it to the master.
 
-    Sentinel leads them to the new master, too, but only after failover-timeout. A node that may have the last copy of the data is left alone.
+    Sentinel would do that only after ``failover-timeout``. A node that may have the last copy of the data is skipped.
     """
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.is_master or snapshot.master_address is None:
@@ -91,17 +94,19 @@ def is_fence(repair: Repair) -> bool:
 
 
 def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
-    """The plan to join a failover that somebody has begun; ``None`` if no failover is in progress.
+    """The plan to wait for a Sentinel failover that is already running; ``None`` if there is none.
 
     Raises:
-        RefusedError: That failover neither began at the master that the caller expects, nor leads to it or where the caller wants the master.
+        RefusedError: ``expected_master`` is neither its old nor its new master, and it does not satisfy ``target`` or ``avoid``.
     """
     leading = [view for view in snapshot.monitoring_sentinels if view.master and view.master.failover_in_progress]
     if not leading or leading[0].master is None:
         return None
     view, entry = leading[0], leading[0].master
     # An interrupted run may have begun at the master that the caller expects, and may have moved the master on from there.
-    if not _leads_as_expected(snapshot, request, entry.address, view.current) and not begun_by_a_run(snapshot):
+    if not _running_failover_matches_request(snapshot, request, entry.address, view.current) and not begun_by_a_run(
+        snapshot
+    ):
         now = f"Sentinel {view.address} leads a failover that began at {entry.address}"
         raise refuse([expected_mismatch(now, request.expected_master)])
     return Plan(
@@ -110,36 +115,41 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
         leaders=(view.address,),
         others=known_replicas(snapshot, ()),
         # Which master the replicas are to follow is not known before the failover has ended.
-        repairs=_settings_left(snapshot),
+        repairs=_leftover_setting_repairs(snapshot),
         notes=(
             f"a failover led by Sentinel {view.address} is in progress ({entry.failover_state}); this run waits for it instead of starting another",
         ),
     )
 
 
-def _leads_as_expected(snapshot: Snapshot, request: Request, old_master: Address, named: Address | None) -> bool:
-    """Whether a failover begins at the master that the caller expects, or leads to it, or where the caller wants the master.
+def _running_failover_matches_request(
+    snapshot: Snapshot, request: Request, old_master: Address, reported: Address | None
+) -> bool:
+    """Whether a running Sentinel failover is compatible with the user's options.
 
-    Before the promotion, its leader reports the old master, and nobody knows where the failover leads.
+    It is if ``expected_master`` is unset or names the old or new master, or if the new master satisfies ``target`` or ``avoid``.
+    ``reported`` is the master according to the leading Sentinel, which is still the old one until the promotion.
     """
     if request.expected_master is None or snapshot.same(request.expected_master, old_master):
         return True
-    if named is None or snapshot.same(named, old_master):
+    if reported is None or snapshot.same(reported, old_master):
         return False
-    return snapshot.same(request.expected_master, named) or _begins_as_expected(snapshot, request, old_master, named)
+    return snapshot.same(request.expected_master, reported) or _unfinished_move_matches_request(
+        snapshot, request, old_master, reported
+    )
 
 
 def begun_by_a_run(snapshot: Snapshot) -> bool:
-    """Whether it is certain that an interrupted run of this module began the failovers that are in progress.
+    """Whether every running Sentinel failover was certainly started by an interrupted run of this module.
 
-    Such a run makes the old master a replica before the failover begins. Sentinel itself does that last. It waits for eight seconds or more after it
-    has seen the promotion, and lets the old master follow the promoted replica. Only in a coordinated failover do the servers demote it earlier.
+    The sign is an old master that is a replica too early: this module demotes it before the failover, Sentinel at least
+    eight seconds after the promotion. Coordinated failovers also demote early, so they never count.
     """
     led = [view for view in snapshot.monitoring_sentinels if view.master and view.master.failover_in_progress]
-    return bool(led) and all(_demoted_before(snapshot, view) for view in led)
+    return bool(led) and all(_was_master_demoted_before_failover(snapshot, view) for view in led)
 
 
-def _demoted_before(snapshot: Snapshot, leader: SentinelView) -> bool:
+def _was_master_demoted_before_failover(snapshot: Snapshot, leader: SentinelView) -> bool:
     if leader.master is None or leader.master.coordinated:
         return False
     old_master = snapshot.node(leader.master.address)
@@ -189,74 +199,75 @@ def hello_under_way(snapshot: Snapshot) -> Announcement | None:
     return Announcement(old, promoted, tuple(view.address for view in aware), max(epochs))
 
 
-def _announced_replica(snapshot: Snapshot, request: Request) -> Announcement | None:
-    """A replica that Sentinels report because a run was interrupted between its hello and the promotion; ``None`` if there is none.
+def _announced_but_unpromoted_replica(snapshot: Snapshot, request: Request) -> Announcement | None:
+    """Find a node that an interrupted run announced to the Sentinels as the new master, but did not promote; else ``None``.
 
-    It and the old master follow each other. They do that after the demotion, too, but then the Sentinels still report the old master.
+    That node and the old master are then replicas of each other. They are before the announcement too, but then the
+    Sentinels still report the old master.
     """
     views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
     epoch = max((view.master.config_epoch for view in views if view.master), default=0)
     aware = [view for view in views if view.master and view.master.config_epoch == epoch]
-    named = aware[0].current if aware else None
-    old = _followed_by(snapshot, named)
+    reported = aware[0].current if aware else None
+    old = _master_of_replica(snapshot, reported)
     if (
-        named is None
+        reported is None
         or old is None
-        or snapshot.same(named, old)
-        or not snapshot.same(_followed_by(snapshot, old), named)
+        or snapshot.same(reported, old)
+        or not snapshot.same(_master_of_replica(snapshot, old), reported)
     ):
         return None
-    if not all(snapshot.same(view.current, named if view in aware else old) for view in views):
+    if not all(snapshot.same(view.current, reported if view in aware else old) for view in views):
         return None
     if any(
         is_held(node) or has_restarted_as_replica(snapshot, node)
-        for node in map(snapshot.node, (named, old))
+        for node in map(snapshot.node, (reported, old))
         if node is not None
     ):
         return None
-    if len(aware) == len(views) and not _was_the_master(snapshot, request, old, named):
+    if len(aware) == len(views) and not _was_most_recent_master(snapshot, request, old, reported):
         return None
-    return Announcement(old, named, tuple(view.address for view in aware), epoch)
+    return Announcement(old, reported, tuple(view.address for view in aware), epoch)
 
 
-def _followed_by(snapshot: Snapshot, address: Address | None) -> Address | None:
+def _master_of_replica(snapshot: Snapshot, address: Address | None) -> Address | None:
     """The node that a replica follows. ``None`` for a master, and for a node that does not answer."""
     node = snapshot.node(address)
     return node.role.master if node is not None and node.role is not None and not node.is_master else None
 
 
-def _was_the_master(snapshot: Snapshot, request: Request, old: Address, named: Address) -> bool:
-    """Whether, of two replicas that follow each other, the one that no Sentinel reports was the last master.
+def _was_most_recent_master(snapshot: Snapshot, request: Request, old: Address, reported: Address) -> bool:
+    """Whether ``old`` was the master more recently than ``reported``, when the two are replicas of each other.
 
-    The other replicas still follow the last master. If there is none, only the request can tell. A wrong answer loses nothing: before either of the
-    two is promoted, it is seen to have all that the other one has.
+    The one that the other replicas point to was the last master. Without other replicas, the user's options decide.
+    A wrong answer loses no data: neither node is promoted before it has caught up with the other.
     """
-    followed = [_followed_by(snapshot, it) for it in known_replicas(snapshot, (old, named))]
-    if any(snapshot.same(it, old) or snapshot.same(it, named) for it in followed):
-        return not any(snapshot.same(it, named) for it in followed)
+    followed = [_master_of_replica(snapshot, it) for it in known_replicas(snapshot, (old, reported))]
+    if any(snapshot.same(it, old) or snapshot.same(it, reported) for it in followed):
+        return not any(snapshot.same(it, reported) for it in followed)
     if request.expected_master is not None:
         return snapshot.same(request.expected_master, old)
     if request.target is not None:
-        return snapshot.same(request.target, named)
-    return snapshot.on_host(old, request.avoid) and not snapshot.on_host(named, request.avoid)
+        return snapshot.same(request.target, reported)
+    return snapshot.on_host(old, request.avoid) and not snapshot.on_host(reported, request.avoid)
 
 
 def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | None:
-    """The plan to finish an interrupted run that had told some Sentinels of the new master, and may have promoted it; ``None`` if there is none.
+    """The plan to finish a switchover that was interrupted while announcing the new master to the Sentinels; else ``None``.
 
-    A caller who expects the new master knows that the move has ended. Then a Sentinel was only away, and there is nothing to finish.
+    Also ``None`` if that node is promoted and ``expected_master`` names it: a Sentinel has then merely missed the news.
 
     Raises:
-        RefusedError: The move neither began at the master that the caller expects, nor leads where the caller wants the master.
+        RefusedError: ``expected_master`` is neither the old nor the new master, and the move does not satisfy ``target`` or ``avoid``.
     """
-    unpromoted = _announced_replica(snapshot, request)
+    unpromoted = _announced_but_unpromoted_replica(snapshot, request)
     announced = unpromoted or hello_under_way(snapshot)
     if announced is None or (unpromoted is None and snapshot.same(request.expected_master, announced.promoted)):
         return None
     if unpromoted is not None:
-        _require_as_expected(snapshot, request, announced.old_master, announced.promoted)
+        _require_unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted)
         note = f"an interrupted run had told a Sentinel of {announced.promoted}, and had not promoted it; this run finishes that move"
-    elif _begins_as_expected(snapshot, request, announced.old_master, announced.promoted):
+    elif _unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted):
         note = (
             f"an interrupted run had promoted {announced.promoted} and told some Sentinels; this run tells the others"
         )
@@ -279,19 +290,27 @@ def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | No
     )
 
 
-def _require_as_expected(snapshot: Snapshot, request: Request, old_master: Address, promoted: Address) -> None:
-    """Require that the caller expects the old or the new master of a move that has left no master, or wants the master where that move leads."""
-    expected = _begins_as_expected(snapshot, request, old_master, promoted)
+def _require_unfinished_move_matches_request(
+    snapshot: Snapshot, request: Request, old_master: Address, promoted: Address
+) -> None:
+    """Fail if an interrupted switchover conflicts with the user's options.
+
+    It passes if ``expected_master`` is unset or names the old or new master, or if the new master satisfies ``target`` or ``avoid``.
+    """
+    expected = _unfinished_move_matches_request(snapshot, request, old_master, promoted)
     if not expected and not snapshot.same(request.expected_master, promoted):
         was = f"the master was {old_master}, which an interrupted run has demoted"
         remedy = f"To finish that move, run again with expected_master={old_master}."
         raise refuse([expected_mismatch(was, request.expected_master, remedy)])
 
 
-def _begins_as_expected(snapshot: Snapshot, request: Request, old_master: Address, promoted: Address) -> bool:
-    """Whether an unfinished move began at the master that the caller expects, or leads where the caller wants the master.
+def _unfinished_move_matches_request(
+    snapshot: Snapshot, request: Request, old_master: Address, promoted: Address
+) -> bool:
+    """Whether an interrupted switchover from ``old_master`` to ``promoted`` is the one that the user asks for.
 
-    The second case matters if a run was killed while it moved the master on. That second move did not begin at the master that the run was given.
+    It is if ``expected_master`` is unset or equals ``old_master``. It also is if ``promoted`` satisfies ``target`` or ``avoid``,
+    because a run may need two switchovers (A to B to C), and the second does not start at ``expected_master``.
     """
     if request.expected_master is None or snapshot.same(request.expected_master, old_master):
         return True
@@ -307,10 +326,10 @@ def plan_to_finish_move(
     repairs: tuple[Repair, ...],
     unsubscribed: Collection[Address],
 ) -> Plan | None:
-    """The plan to finish an interrupted run that had demoted the old master, if no Sentinel knows of a new one; else ``None``.
+    """The plan to finish a switchover that was interrupted after the demotion, before any Sentinel was told; else ``None``.
 
     Raises:
-        RefusedError: The caller expects neither the old nor the new master, and the move does not lead where the caller wants the master.
+        RefusedError: ``expected_master`` is neither the old nor the new master, and the move does not satisfy ``target`` or ``avoid``.
     """
     node = snapshot.node(old_master)
     if node is None or not node.reachable or node.role is None or node.is_master or node.role.master is None:
@@ -325,7 +344,7 @@ def plan_to_finish_move(
     if has_restarted_as_replica(snapshot, node):
         # Nobody has demoted it. Sentinel chooses the replica that has most of the data, which this run could not do better.
         return None
-    _require_as_expected(snapshot, request, old_master, promoted)
+    _require_unfinished_move_matches_request(snapshot, request, old_master, promoted)
     shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)
     who = "a failover under another name" if other_names(snapshot) else "an interrupted run"
     if node.was_never_followed:

@@ -52,7 +52,7 @@ def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: Promot
 
 
 def clients_pause_ms(rows: Sequence[ClientRow], release: Release) -> int:
-    """What the connections of the master add to the write pause."""
+    """The milliseconds that disconnecting the master's clients is expected to add to the write pause."""
     chosen = len(release.to_list(rows))
     closed = max(chosen, sum(row.is_blocked for row in rows))
     return release.wait_ms + int(CONNECTION_MS * len(rows) + SOCKET_CLOSE_MS * closed + release.cost.each_ms * chosen)

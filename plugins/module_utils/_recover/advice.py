@@ -19,7 +19,7 @@ from .._checks.result import joined
 from .._model.address import Address
 from .._model.command_line import Remedy, Shell
 from .._model.errors import FailoverError, failure
-from .._model.hold import PLACEHOLDER_AUTH, Hold, is_kept
+from .._model.hold import PLACEHOLDER_AUTH, Hold, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.request import command
 from .._model.snapshot import NodeView
@@ -30,8 +30,8 @@ from .members import Members, is_agreed_master, is_reported
 from .plan import is_recovery_needed
 from .settings import MIN_REPLICAS, current_or_new_hold, replicas_needed
 
-_CLI_OPTIONS = {"--user": "redis_username"}
-_CLI_TLS_OPTIONS = {"--cacert": "ca_certs", "--cert": "client_cert_file", "--key": "client_key_file"}
+_OPTION_BY_REDIS_CLI_FLAG = {"--user": "redis_username"}
+_TLS_OPTION_BY_REDIS_CLI_FLAG = {"--cacert": "ca_certs", "--cert": "client_cert_file", "--key": "client_key_file"}
 
 
 def hold_config_lines(sibling: NodeView) -> str:
@@ -63,7 +63,7 @@ class Advice:
         If a password is needed, the command reads it from ``REDIS_PASSWORD``, and fails if that is unset.
         """
         given, reached = self.evidence.snapshot.connection, self.reach(address)
-        names = {**_CLI_OPTIONS, **(_CLI_TLS_OPTIONS if "tls" in given else {})}
+        names = {**_OPTION_BY_REDIS_CLI_FLAG, **(_TLS_OPTION_BY_REDIS_CLI_FLAG if "tls" in given else {})}
         options = [word for flag, name in names.items() if name in given for word in (flag, given[name])]
         if "tls" in given:
             options += ["--tls", "--insecure"] if "validate_certs" in given else ["--tls"]
@@ -93,15 +93,15 @@ class Advice:
 
         ``None`` if there is none.
         """
-        found = [*self._foreign_master_errors(), *self._data_loss_errors(choice)]
+        found = [*self._unrelated_master_errors(), *self._data_loss_errors(choice)]
         if found or is_recovery_needed(self.evidence.snapshot, choice, self.request):
             found += [*self._missing_sentinel_errors(), *self._unreachable_node_errors(choice)]
         if not found:
             return self._plan_changed_error(choice)
-        remedy = Remedy(*(error.remedy for error in found), *self._next_steps(choice))
+        remedy = Remedy(*(error.remedy for error in found), *self._rerun_instructions(choice))
         return failure(found[0].code, ". Also, ".join(error.message for error in found), remedy=remedy)
 
-    def _foreign_master_errors(self) -> Iterator[FailoverError]:
+    def _unrelated_master_errors(self) -> Iterator[FailoverError]:
         if self.members.doubtful and not self.request.keep_diverged:
             yield failure(
                 "foreign_node",
@@ -120,7 +120,7 @@ class Advice:
             remedy = Remedy("To wait for the nodes that load:", self.rerun_command()) if waits else "Choose the master."
             yield failure("target_needed", f"no node is known to have every write: {reasons}. {verdict}", remedy=remedy)
         elif request.target is None and is_barred_from_promotion(self.evidence.snapshot, choice.master):
-            why = "was kept beside another master" if is_kept(choice.master) else "has replica-priority 0"
+            why = "was kept beside another master" if is_held_as_diverged(choice.master) else "has replica-priority 0"
             text = f"{master} has the newest data that can be read, but {why}"
             yield failure("target_needed", text, remedy="Name it as the target, and move the master later.")
         elif reasons and not (request.accept_loss or request.keep_diverged):
@@ -148,7 +148,7 @@ class Advice:
                 remedy="Make sure that the other Sentinels are down and not just cut off.",
             )
 
-    def _why_stale(self, master: NodeView) -> str:
+    def _why_candidate_may_be_stale(self, master: NodeView) -> str:
         """Why an unreachable node may have much newer data than this candidate.
 
         Empty if it is the agreed master already.
@@ -187,7 +187,11 @@ class Advice:
     def _unreachable_node_errors(self, choice: Choice) -> Iterator[FailoverError]:
         # An accept_loss that has not let the run pass yet must not hide what else it will waive.
         is_waived = self.request.accept_loss and not [*self._data_loss_errors(choice), *self._missing_sentinel_errors()]
-        stale = [f"{node.address} {why}" for node in self._targets_to_offer(choice) if (why := self._why_stale(node))]
+        stale = [
+            f"{node.address} {why}"
+            for node in self._targets_to_offer(choice)
+            if (why := self._why_candidate_may_be_stale(node))
+        ]
         if stale and not is_waived:
             silent = joined(node.address for node in self.members.silent)
             yield failure(
@@ -219,18 +223,23 @@ class Advice:
             return [choice.master]
         return sorted(candidates(self.evidence), key=lambda node: not (choice.likely and node is choice.master))
 
-    def _next_steps(self, choice: Choice) -> list[str]:
+    def _rerun_instructions(self, choice: Choice) -> list[str]:
         master, offered = choice.master, self._targets_to_offer(choice)
         if not choice.lacking:
             is_named = (
                 self.request.target or is_barred_from_promotion(self.evidence.snapshot, master) or self.members.doubtful
             )
             named = (
-                {"target": master.address, "keep_diverged": bool(self._required_overrides(master))} if is_named else {}
+                {"target": master.address, "keep_diverged": bool(self._options_required_to_promote(master))}
+                if is_named
+                else {}
             )
-            return [f"To go on with {master.address}:", self.rerun_command(**named, **self._required_overrides(master))]
+            return [
+                f"To go on with {master.address}:",
+                self.rerun_command(**named, **self._options_required_to_promote(master)),
+            ]
         keeping = [
-            self.rerun_command(target=node.address, keep_diverged=True, **self._required_overrides(node))
+            self.rerun_command(target=node.address, keep_diverged=True, **self._options_required_to_promote(node))
             for node in offered
         ]
         which = "One of these" if len(offered) > 1 else "This"
@@ -241,19 +250,19 @@ class Advice:
             self.backup_remedy([node.address for node in self.evidence.loaded if holds_data(node)]),
         ]
 
-    def _required_overrides(self, master: NodeView) -> dict[str, object]:
+    def _options_required_to_promote(self, master: NodeView) -> dict[str, object]:
         """The values of ``accept_loss`` and ``min_sentinels`` that a rerun needs in order to promote this node."""
         if self._lacks_sentinel_majority:
             return {"min_sentinels": len(self.evidence.snapshot.monitoring_sentinels), "accept_loss": True}
-        return {"accept_loss": True} if self._why_stale(master) else {}
+        return {"accept_loss": True} if self._why_candidate_may_be_stale(master) else {}
 
     def backup_remedy(self, addresses: Collection[Address]) -> str:
         commands = [self.redis_cli(address, "BGSAVE") for address in addresses]
         return Remedy("Before that, save their data, and copy the dump files:", *commands) if commands else ""
 
-    def kept_nodes_remedy(self, master: NodeView, kept: Sequence[Address]) -> str:
-        """The operator's two choices for diverged nodes that have kept their data: promote one, or overwrite them."""
-        waivers = self._required_overrides(master) if self._lacks_sentinel_majority else {}
+    def diverged_nodes_remedy(self, master: NodeView, kept: Sequence[Address]) -> str:
+        """Advice on the diverged nodes that stay held after a recovery: how to promote one of them, or overwrite them."""
+        waivers = self._options_required_to_promote(master) if self._lacks_sentinel_majority else {}
         return Remedy(
             "To make a held node the master instead:",
             *(self.rerun_command(target=address, keep_diverged=True, **waivers) for address in kept),

@@ -33,7 +33,7 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
     views = {view.address: view for view in snapshot.monitoring_sentinels}
     for view in views.values():
         job.record(f"Sentinel {view.address} reports", view.current, master)
-    away = _begin_detour(job, snapshot, master, epoch - 1)
+    away = _prepare_temporary_master_switch(job, snapshot, master, epoch - 1)
 
     def tell(address: Address) -> Address:
         view = views[address]
@@ -76,7 +76,9 @@ def _sentinels_about_to_fail_over(job: Job, snapshot: Snapshot, master: Address)
     ]
 
 
-def _begin_detour(job: Job, snapshot: Snapshot, master: Address, epoch: int) -> dict[Address, list[tuple[object, ...]]]:
+def _prepare_temporary_master_switch(
+    job: Job, snapshot: Snapshot, master: Address, epoch: int
+) -> dict[Address, list[tuple[object, ...]]]:
     """Prepare to switch Sentinels to another node and back, which stops them from failing over the new master.
 
     Return each Sentinel's commands for the first switch, to be pipelined with those for the second. Sentinel runs its
@@ -91,11 +93,11 @@ def _begin_detour(job: Job, snapshot: Snapshot, master: Address, epoch: int) -> 
     away = {view.address: hello_commands(snapshot, view, detour, epoch) for view in snapshot.monitoring_sentinels}
     if scripted := _sentinels_with_reconfig_script(snapshot):
         job.pool.gather(away, lambda address: job.pool.sentinel(address).query_many(away[address]))
-        _wait_for_scripts(job, scripted)
+        _wait_for_reconfig_scripts(job, scripted)
     return {address: away[address] for address in doubting}
 
 
-def _wait_for_scripts(job: Job, sentinels: list[Address]) -> None:
+def _wait_for_reconfig_scripts(job: Job, sentinels: list[Address]) -> None:
     def is_idle(address: Address) -> bool:
         return parse_info(job.pool.sentinel(address).query("INFO")).get("sentinel_scripts_queue_length", "0") == "0"
 

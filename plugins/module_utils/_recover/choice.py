@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from .._checks.node_state import is_loading, node_state
 from .._model.address import Address
 from .._model.condition import Condition
-from .._model.hold import is_held, is_kept
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
@@ -87,8 +87,12 @@ class Choice:
 
         Nodes that an earlier run set aside with ``keep_diverged`` do not count, unless ``master`` is one of them.
         """
-        has_precedence = not is_kept(self.master)
-        return [node for node in self.nodes if node.address in self.lacking and not (has_precedence and is_kept(node))]
+        has_precedence = not is_held_as_diverged(self.master)
+        return [
+            node
+            for node in self.nodes
+            if node.address in self.lacking and not (has_precedence and is_held_as_diverged(node))
+        ]
 
     @property
     def certainty(self) -> str:
@@ -120,7 +124,7 @@ def _survived_master_restart(snapshot: Snapshot, replica: NodeView, master: Node
     """
     waits = follows(snapshot, replica, master) or follows_itself(snapshot, replica)
     waits = waits or (was_promoted(replica) and (replica.uptime_s or 0) > (master.uptime_s or 0))
-    return waits and holds_data(replica) and replication_of(replica).backlog_active and not is_kept(replica)
+    return waits and holds_data(replica) and replication_of(replica).backlog_active and not is_held_as_diverged(replica)
 
 
 def candidates(evidence: Evidence) -> list[NodeView]:
@@ -167,7 +171,7 @@ def evaluate_candidate(evidence: Evidence, master: NodeView, ignored: Collection
         if node.address in ignored and not counts_all and (is_loading(node) or is_marked_for_overwrite(node))
     )
     reasons = {
-        node.address: _why_ahead(evidence, master, node)
+        node.address: _why_ignored_node_is_ahead(evidence, master, node)
         if node.address in exempt
         else evidence.why_lacking(master, node)
         for node in evidence.nodes
@@ -176,8 +180,8 @@ def evaluate_candidate(evidence: Evidence, master: NodeView, ignored: Collection
     return replace(choice, likely=evidence.why_likely(master, choice.contested))
 
 
-def _why_ahead(evidence: Evidence, master: NodeView, ignored: NodeView) -> str:
-    """Why an otherwise ignored node counts after all: its replication offset is ahead of ``master``.
+def _why_ignored_node_is_ahead(evidence: Evidence, master: NodeView, ignored: NodeView) -> str:
+    """A message if the node ``ignored``, which was left out of the choice, has a higher offset than ``master``; else empty.
 
     Empty if it is not. Writes that it accepted alone after a restart are not counted.
     """
@@ -196,7 +200,9 @@ def is_barred_from_promotion(snapshot: Snapshot, node: NodeView) -> bool:
 
     Never true of the master that the Sentinels report.
     """
-    return (original_priority(node) == 0 or is_kept(node)) and not (node.is_master and is_reported(snapshot, node))
+    return (original_priority(node) == 0 or is_held_as_diverged(node)) and not (
+        node.is_master and is_reported(snapshot, node)
+    )
 
 
 def _candidate_sort_key(
@@ -235,7 +241,7 @@ def endangered(evidence: Evidence) -> list[NodeView]:
     masters = [node for node in evidence.nodes if node.is_master]
     reported = [node for node in masters if is_reported(snapshot, node) or not snapshot.monitoring_sentinels]
     is_master_known = reported and (snapshot.monitoring_sentinels or all(node.reachable for node in snapshot.nodes))
-    newest = [] if is_master_known else _most_recent_nodes(evidence, exposed)
+    newest = [] if is_master_known else _fewest_nodes_with_all_writes(evidence, exposed)
     return [
         node
         for node in exposed
@@ -255,7 +261,7 @@ def _has_data_and_no_live_master(snapshot: Snapshot, node: NodeView) -> bool:
     return (holds_data(node) or is_loading(node)) and not is_loading_full_sync(node)
 
 
-def _most_recent_nodes(evidence: Evidence, nodes: Sequence[NodeView]) -> list[NodeView]:
+def _fewest_nodes_with_all_writes(evidence: Evidence, nodes: Sequence[NodeView]) -> list[NodeView]:
     """A minimal subset of ``nodes`` that together has every write.
 
     Among equal replicas it takes the one that Sentinel would promote (``compareSlavesForPromotion``).
@@ -280,9 +286,9 @@ def _most_recent_nodes(evidence: Evidence, nodes: Sequence[NodeView]) -> list[No
 
 
 def active_master(evidence: Evidence, choice: Choice) -> NodeView | None:
-    """The master that all Sentinels report, if its new writes should be protected; otherwise ``None``.
+    """The master that all Sentinels report, if no held replica should be promoted in its place; otherwise ``None``.
 
-    That is so if it is the best candidate, or if no best candidate is known and clients have written to it.
+    It qualifies if it has the best data, or if the best node is unknown and clients have written to this one.
     """
     master = next((node for node in evidence.loaded if is_agreed_master(evidence.snapshot, node)), None)
     if choice.certainty == "unknown":
@@ -295,7 +301,7 @@ def redundant_replicas(evidence: Evidence, master: NodeView, held: Sequence[Node
 
     The master has each of their compared keys, and another node that stays held has all their writes.
     """
-    staying = _most_recent_nodes(evidence, held)
+    staying = _fewest_nodes_with_all_writes(evidence, held)
     return [
         node
         for node in held

@@ -37,9 +37,9 @@ EXPIRY_SLACK_MS = 1000
 as a duration, so expiries may also differ by this much."""
 
 Info = Mapping[str, str]
-_SAVE_COUNTERS = ("rdb_last_save_time", "rdb_saves")
-_CHANGE_COUNTERS = ("run_id", "loading", "rdb_changes_since_last_save", "evicted_keys", *_SAVE_COUNTERS)
-_REASONS_BY_ERROR_PATTERN = {
+_RDB_SAVE_INFO_FIELDS = ("rdb_last_save_time", "rdb_saves")
+_DATA_CHANGE_INFO_FIELDS = ("run_id", "loading", "rdb_changes_since_last_save", "evicted_keys", *_RDB_SAVE_INFO_FIELDS)
+_EXPLANATION_BY_ERROR_REGEX = {
     "NOPERM|ACL|user executing": "the collection's user may not read its keys (docs/permissions.md)",
     "MASTERDOWN": "it serves no data without its master (replica-serve-stale-data no)",
     "[Uu]nknown .*command": "scripts, or a command that reads keys, are disabled or renamed",
@@ -50,12 +50,12 @@ class _OutOfTimeError(Exception):
     """The comparison has reached its time limit."""
 
 
-class _UnreadableError(Exception):
+class _KeysUnreadableError(Exception):
     """The keys of some nodes cannot be read: they do not answer, or reply with an error."""
 
     def __init__(self, errors: Mapping[Address, ServerError]) -> None:
         super().__init__()
-        self.reasons = {address: _unreadable_reason(error) for address, error in errors.items()}
+        self.reasons = {address: _why_keys_unreadable(error) for address, error in errors.items()}
 
 
 def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], budget_s: float = BUDGET_S) -> Comparison:
@@ -67,7 +67,7 @@ def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], bu
         reading = _ComparisonPass(pool, clock, nodes, began_s + budget_s)
         try:
             found = reading.run()
-        except _UnreadableError as error:
+        except _KeysUnreadableError as error:
             unread.update(error.reasons)
             continue
         # A save resets the count of changes, and so hides whether there were any.
@@ -91,22 +91,22 @@ class _ComparisonPass:
         """Compare keys until all are done or the deadline passes.
 
         Raises:
-            _UnreadableError: A node has failed. The counts are then incomplete, so the pass must be repeated without it.
+            _KeysUnreadableError: A node has failed. The counts are then incomplete, so the pass must be repeated without it.
         """
         after: dict[Address, Info] = {}
         with suppress(_OutOfTimeError):
             self._before = self._read_info()
-            self._compare_functions()
+            self._compare_redis_functions()
             self._compare_keys()
             after = self._read_info()
-        self.has_seen_save = any(_has_saved(self._before[node], info) for node, info in after.items())
+        self.has_seen_save = any(_has_saved_rdb(self._before[node], info) for node, info in after.items())
         total = sum(sum(keys_by_database(info).values()) for info in self._before.values())
         return Comparison(
             nodes=tuple(self._nodes),
             differences={pair: Difference(**counts) for pair, counts in self._counts.items()},
             is_complete=bool(after),
             covered_percent=100 if after else min(99, 100 * self._scanned // max(1, total)),
-            changed=frozenset(node for node, info in after.items() if _may_have_changed(self._before[node], info)),
+            changed=frozenset(node for node, info in after.items() if _data_may_have_changed(self._before[node], info)),
         )
 
     def _read_info(self) -> dict[Address, Info]:
@@ -115,10 +115,10 @@ class _ComparisonPass:
         }
         # A node that has only begun to load shows no keys, and would pass for empty.
         if loading := [node for node, info in infos.items() if info.get("loading") == "1"]:
-            raise _UnreadableError({node: ReplyError(str(node), "LOADING", "") for node in loading})
+            raise _KeysUnreadableError({node: ReplyError(str(node), "LOADING", "") for node in loading})
         return dict(infos)
 
-    def _compare_functions(self) -> None:
+    def _compare_redis_functions(self) -> None:
         """Compare the nodes' Redis Functions, which a full sync also overwrites.
 
         All libraries together count as one key.
@@ -157,7 +157,7 @@ class _ComparisonPass:
                     " ".join(names[len(found[node]) :]),
                     states[node],
                     horizon_ms,
-                    *self._expiry_flags(node, database),
+                    *self._pexpiretime_and_hash_ttl_flags(node, database),
                 )
                 for node in unfinished
             }
@@ -166,7 +166,7 @@ class _ComparisonPass:
                 states[node] = state
         self._count_differences(found, len(names))
 
-    def _expiry_flags(self, node: Address, database: int) -> tuple[int, int]:
+    def _pexpiretime_and_hash_ttl_flags(self, node: Address, database: int) -> tuple[int, int]:
         """Two flags for the fingerprint script: the node has ``PEXPIRETIME``; the database has hash fields with a TTL."""
         info = self._before[node]
         has_field_expiry = re.search(r"(subexpiry|keys_with_volatile_items)=[1-9]", info[f"db{database}"])
@@ -200,7 +200,7 @@ class _ComparisonPass:
         }
         answers = self._pool.exchange(messages)
         if errors := {node: answer for node, answer in answers.items() if isinstance(answer, ServerError)}:
-            raise _UnreadableError(errors) if self._clock.now_s() < self._deadline_s else _OutOfTimeError
+            raise _KeysUnreadableError(errors) if self._clock.now_s() < self._deadline_s else _OutOfTimeError
         return answers
 
 
@@ -212,17 +212,17 @@ def _fields_differ(before: Info, after: Info, names: Sequence[str]) -> bool:
     return any(before.get(name) != after.get(name) for name in names)
 
 
-def _has_saved(before: Info, after: Info) -> bool:
+def _has_saved_rdb(before: Info, after: Info) -> bool:
     """Whether a node saved an RDB file between two ``INFO`` replies.
 
     Before Redis 7.0 there is no ``rdb_saves``, and a second save within one second shows only as a reset of the change
     counter.
     """
     changes = "rdb_changes_since_last_save"
-    return _fields_differ(before, after, _SAVE_COUNTERS) or after.get(changes) == "0" != before.get(changes)
+    return _fields_differ(before, after, _RDB_SAVE_INFO_FIELDS) or after.get(changes) == "0" != before.get(changes)
 
 
-def _may_have_changed(before: Info, after: Info) -> bool:
+def _data_may_have_changed(before: Info, after: Info) -> bool:
     """Whether a node's data may have changed between two ``INFO`` replies, by writes or by a full sync.
 
     Replication offsets cannot tell, because pings and Sentinel's hello messages advance them too.
@@ -230,16 +230,16 @@ def _may_have_changed(before: Info, after: Info) -> bool:
     has_synced = after.get("master_link_status") == "up" and _fields_differ(
         before, after, ("master_link_status", "master_replid")
     )
-    return has_synced or _fields_differ(before, after, _CHANGE_COUNTERS)
+    return has_synced or _fields_differ(before, after, _DATA_CHANGE_INFO_FIELDS)
 
 
-def _unreadable_reason(error: ServerError) -> str:
+def _why_keys_unreadable(error: ServerError) -> str:
     """Why a node's keys cannot be read. The server's error text is left out, because it may contain a key name."""
     if not isinstance(error, ReplyError):
         return error.message
     known = (
         reason
-        for pattern, reason in _REASONS_BY_ERROR_PATTERN.items()
+        for pattern, reason in _EXPLANATION_BY_ERROR_REGEX.items()
         if re.search(pattern, f"{error.prefix} {error.message}")
     )
     return next(known, f"it answers {error.prefix}")

@@ -22,7 +22,7 @@ OPAQUE = "~"
 It hashes the ``DUMP``, which may differ for equal values.
 """
 
-_PRELUDE = """
+_SHARED_LUA_PRELUDE = """
 local call, sha1, format = redis.call, redis.sha1hex, string.format
 if ARGV[1] ~= '0' then call('SELECT', ARGV[1]) end
 local function unescape(hex) return string.char(tonumber(hex, 16)) end
@@ -34,7 +34,7 @@ end
 """
 
 SCAN = (
-    _PRELUDE
+    _SHARED_LUA_PRELUDE
     + """
 local function escape(byte) return format('%%%02x', byte:byte()) end
 local cursor, names = unpack(call('SCAN', ARGV[2], 'COUNT', 400))
@@ -45,7 +45,7 @@ return {cursor, table.concat(names, ' '), format('%.0f', now_ms())}
 """Lua script for one ``SCAN`` step. Takes a cursor; returns the next cursor, key names, and the server's time in ms."""
 
 MISSING = (
-    _PRELUDE
+    _SHARED_LUA_PRELUDE
     + """
 local missing, lifetime_ms = {}, tonumber(ARGV[3])
 for name in ARGV[2]:gmatch('%S+') do
@@ -58,7 +58,7 @@ return {table.concat(missing, ' ')}
 """Lua script that takes key names and a time in ms, and returns the keys that are absent or expire within that time."""
 
 FINGERPRINTS = (
-    _PRELUDE
+    _SHARED_LUA_PRELUDE
     + """
 local horizon_ms, has_expiretime, has_field_expiry = tonumber(ARGV[4]), ARGV[5] == '1', ARGV[6] == '1'
 local PIECE_BYTES, PIECE_ELEMENTS, MOST_ELEMENT_BYTES = 65536, 200, 4194304

@@ -84,14 +84,14 @@ class Comparison:
 
 def comparison_lines(result: Mapping[str, Any]) -> list[str]:
     """Format the result of a comparison as lines for the terminal."""
-    lines = [_pair_line(pair) for pair in result["pairs"]]
+    lines = [_format_node_pair_differences(pair) for pair in result["pairs"]]
     if lines and not result["complete"]:
         lines.append(f"only {result['covered_percent']} % of the keys were compared in time, which proves nothing")
     lines += [f"{address} may have changed during the comparison" for address in result["changed"]]
     return lines + [f"{row['address']} was not compared: {row['reason']}" for row in result["unread"]]
 
 
-def _pair_line(pair: Mapping[str, Any]) -> str:
+def _format_node_pair_differences(pair: Mapping[str, Any]) -> str:
     here, there = pair["here"], pair["there"]
     if pair["equal"]:
         return f"{here} and {there} have equal data"

@@ -17,7 +17,7 @@ from functools import cached_property
 from .._checks.node_state import is_loading
 from .._checks.result import counted
 from .._model.address import Address
-from .._model.hold import is_held, is_kept
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot
 from .comparison import Comparison, Difference
 from .history import (
@@ -52,9 +52,11 @@ class Compared:
         if not self.comparison.proves_equal(holder.address, other.address):
             return False
         is_same_master_process = holder.is_master and holder.run_id == self.before[holder.address].run_id
-        return self._is_unchanged(other) and (is_same_master_process or self._is_unchanged(holder))
+        return self._is_unchanged_since_comparison(other) and (
+            is_same_master_process or self._is_unchanged_since_comparison(holder)
+        )
 
-    def _is_unchanged(self, node: NodeView) -> bool:
+    def _is_unchanged_since_comparison(self, node: NodeView) -> bool:
         signs = ("run_id", "rdb_changes_since_last_save", "rdb_last_save_time", "rdb_saves")
         before = self.before[node.address]
         # A full sync replaces the data without counting a change.
@@ -109,7 +111,7 @@ class Evidence:
         return not self.why_lacking(holder, other)
 
     def is_resyncing(self, replica: NodeView) -> bool:
-        """Whether a disconnected replica is merely resyncing with its running master, and so has no writes to protect.
+        """Whether a disconnected replica is merely resyncing with its running master, and so has no writes to lose.
 
         It has either flushed its data for the transfer, or got them from that same master.
         """
@@ -127,7 +129,11 @@ class Evidence:
 
         That is so if it has served more syncs than it has connected or held replicas.
         """
-        held = [node for node in self.nodes if is_held(node) and not is_kept(node) and self.master_of(node) is master]
+        held = [
+            node
+            for node in self.nodes
+            if is_held(node) and not is_held_as_diverged(node) and self.master_of(node) is master
+        ]
         return sum(master.sync_counters) > len(replication_of(master).attached) + len(held)
 
     def why_likely(self, holder: NodeView, others: Sequence[NodeView]) -> str:
@@ -135,7 +141,9 @@ class Evidence:
 
         Empty if the comparison does not suggest that.
         """
-        reasons = [self._why_better(holder, other) for other in others if not self._compared_keys_match(holder, other)]
+        reasons = [
+            self._why_likely_newer(holder, other) for other in others if not self._compared_keys_match(holder, other)
+        ]
         return "; ".join(reasons) if all(reasons) else ""
 
     def _compared_keys_match(self, holder: NodeView, other: NodeView) -> bool:
@@ -143,7 +151,7 @@ class Evidence:
         is_alike = found is not None and found == Difference(same=found.same)
         return is_alike and key_count(holder) >= key_count(other) and not self.covers(holder=other, other=holder)
 
-    def _why_better(self, holder: NodeView, other: NodeView) -> str:
+    def _why_likely_newer(self, holder: NodeView, other: NodeView) -> str:
         found = self.compared.comparison.between(holder.address, other.address)
         if found is None or self.covers(holder=other, other=holder):
             return ""

@@ -74,8 +74,8 @@ class Holds:
         self.failed: dict[Address, str] = {}
         self._applied: set[tuple[str, bool]] = set()
 
-    def update_from(self, nodes: Iterable[NodeView]) -> None:
-        """Update the set of held nodes from these nodes' current ``masteruser``."""
+    def track_held_nodes(self, nodes: Iterable[NodeView]) -> None:
+        """Add each of these nodes to the set ``held`` if its settings show a hold, and remove it otherwise. Sends no command."""
         for node in nodes:
             (self.held.add if is_held(node) else self.held.discard)(node.address)
 
@@ -110,15 +110,15 @@ class Holds:
         """
         return [master for node in nodes if not accepts_config_set(node) and (master := evidence.master_of(node))]
 
-    def _needs_hold_commands(self, node: NodeView, is_source: bool) -> bool:
-        is_settled = is_held(node) and (hold_of(node) is None or (node.run_id, is_source) in self._applied)
+    def _needs_hold_commands(self, node: NodeView, postpone_full_syncs: bool) -> bool:
+        is_settled = is_held(node) and (hold_of(node) is None or (node.run_id, postpone_full_syncs) in self._applied)
         return accepts_config_set(node) and not is_settled
 
-    def _hold_node(self, node: NodeView, is_source: bool) -> None:
+    def _hold_node(self, node: NodeView, postpone_full_syncs: bool) -> None:
         address, client = node.address, self._job.pool.node(node.address)
         if "masteruser" not in node.config or node.master_auth_set is None:
             raise ReplyError(str(address), "ERR", "it does not answer CONFIG GET")
-        commands = [*hold_commands(node), *(postpone_sync_commands(node) if is_source else [])]
+        commands = [*hold_commands(node), *(postpone_sync_commands(node) if postpone_full_syncs else [])]
         role = parse_role(client.query_many([*commands, ("ROLE",)])[-1])
         self.held.add(address)
         if not is_held(node):
@@ -128,7 +128,7 @@ class Holds:
             # It may have logged in already. Only a change of its master ends that attempt.
             away, back = ("REPLICAOF", address.host, CLOSED_PORT), ("REPLICAOF", role.master.host, role.master.port)
             client.query_many([away, back])
-        self._applied.add((node.run_id, is_source))
+        self._applied.add((node.run_id, postpone_full_syncs))
         self.save(address, "its hold")
 
     def prevent_promotion(self, node: NodeView) -> None:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs ``recover``: protects the nodes from a resync, chooses and promotes a master, and builds the result.
+"""Runs ``recover``: holds nodes so that they cannot resync, chooses and promotes a master, and builds the result.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -61,11 +61,11 @@ class _RecoverRun:
                 return self._recover()
             except ServerError as error:
                 code = "recovery_unfinished" if self._result["outcome"] == Outcome.INCOMPLETE else "contact_lost"
-                raise self._protect_and_extend_error(failure(code, str(error))) from error
+                raise self._hold_nodes_and_list_them_in_error(failure(code, str(error))) from error
             except FailoverError as error:
-                raise self._protect_and_extend_error(error) from error
+                raise self._hold_nodes_and_list_them_in_error(error) from error
         finally:
-            self._flag_overwritten_rows()
+            self._flag_overwritten_replicas_in_result()
             self._result["held"] = _address_strings(sorted(triage.holds.held))
 
     def _record_old_master(self) -> None:
@@ -81,12 +81,12 @@ class _RecoverRun:
         if refusal := triage.advice.refusal(choice):
             raise refusal
         if not is_recovery_needed(snapshot, choice, triage.request):
-            return self._finish_unchanged(choice)
+            return self._report_no_recovery_needed(choice)
         require_reachable(snapshot, choice.master)
         require_commands(choice, job.rewrite_config)
         _require_sentinel_permissions(job, snapshot, choice)
         if job.check_mode or triage.request.plan_only:
-            return self._finish_planned(choice)
+            return self._report_planned_recovery(choice)
         triage.raise_if_cancelled()
         return self._execute_recovery(Recovery(job, triage.holds, triage.advice, choice, triage.should_stop))
 
@@ -133,7 +133,7 @@ class _RecoverRun:
         """Put the table of nodes, the certainty of the choice and the suggested target into the result."""
         result = self._result
         result["nodes"] = node_rows(advice, choice)
-        self._flag_overwritten_rows()
+        self._flag_overwritten_replicas_in_result()
         result["table"] = [
             *map(node_line, result["nodes"]),
             *(comparison_lines(result["comparison"]) if result["comparison"] else ()),
@@ -144,7 +144,7 @@ class _RecoverRun:
             is_partial = not choice.contested and (choice.lacking or advice.why_silent_may_be_newer(choice.master))
             result.update(certainty="unknown" if is_partial else choice.certainty, suggested_target=suggested)
 
-    def _flag_overwritten_rows(self) -> None:
+    def _flag_overwritten_replicas_in_result(self) -> None:
         """Correct the result rows of replicas that lost their data in a full sync during this run.
 
         Their offsets now match their master's, which would hide the loss.
@@ -167,17 +167,17 @@ class _RecoverRun:
         remedy = Remedy("Start the Sentinels, which overwrite no held node. Then:", self._triage.advice.rerun_command())
         return FailoverError(error.code, error.message, remedy)
 
-    def _protect_before_exit(self, is_master_alive: bool = False) -> str:
+    def _hold_nodes_and_unfence_before_exit(self, is_master_alive: bool = False) -> str:
         """Hold the nodes whose data are at risk and lift this run's write fences, when the run ends without a recovery.
 
-        Return the sentences for ``msg`` that list the held and the unprotected nodes.
+        Return the sentences for ``msg`` that list the held nodes, and those still at risk.
         """
         triage = self._triage
         find = triage.endangered_without_link if is_master_alive else triage.endangered
         spare: list[NodeView] = []
         with suppress(FailoverError):
-            triage.protect(find())
-            spare = triage.protect_new_writes()
+            triage.update_holds(find())
+            spare = triage.prevent_stale_promotion()
         with suppress(FailoverError):
             triage.lift_fences()
         held = sorted(triage.holds.held)
@@ -195,13 +195,13 @@ class _RecoverRun:
         return held_text + (f". Not held, and in danger of being overwritten: {joined(exposed)}" if exposed else "")
 
     def _check_mode_remedy(self) -> str:
-        """In check mode, which protects no node, the command for a real run. Empty if no data are at risk."""
+        """In check mode, advice to run for real, so that nodes at risk of being overwritten get held. Empty if none is at risk."""
         if not (self._job.check_mode and self._result["endangered"]):
             return ""
         text = "Check mode holds nothing. This holds them, and recovers if a node is proved to have every write:"
         return Remedy(text, self._triage.advice.rerun_command())
 
-    def _protect_and_extend_error(self, error: FailoverError) -> FailoverError:
+    def _hold_nodes_and_list_them_in_error(self, error: FailoverError) -> FailoverError:
         """Hold the nodes whose data are at risk, and return ``error`` extended by the list of those nodes.
 
         If the master now has too few replicas to accept writes, the message begins with that.
@@ -215,7 +215,8 @@ class _RecoverRun:
         if not self._result["nodes"]:
             self._record_node_table(triage.advice, None)
         messages = [
-            error.message.rstrip(".") + self._protect_before_exit(error.code in ("master_heard", "interrupted"))
+            error.message.rstrip(".")
+            + self._hold_nodes_and_unfence_before_exit(error.code in ("master_heard", "interrupted"))
         ]
         start = "" if error.code == "master_heard" else triage.advice.safe_start_advice()
         remedies = [self._check_mode_remedy(), error.remedy, "" if start in error.remedy else start]
@@ -246,7 +247,7 @@ class _RecoverRun:
             kept=_address_strings(kept),
         )
 
-    def _report_kept_nodes(self, master: NodeView, kept: list[Address]) -> str:
+    def _report_held_diverged_nodes(self, master: NodeView, kept: list[Address]) -> str:
         """Warn of the diverged nodes that keep their own data, and return the commands that promote or overwrite them."""
         if not kept:
             return ""
@@ -258,14 +259,16 @@ class _RecoverRun:
         for node in self._triage.evidence.nodes:
             if node.address in kept and node.setting("replica-serve-stale-data") == "no":
                 self._job.note(f"{node.address} can be read only after CONFIG SET replica-serve-stale-data yes")
-        return Remedy(f"Held with their own data: {joined(kept)}.", self._triage.advice.kept_nodes_remedy(master, kept))
+        return Remedy(
+            f"Held with their own data: {joined(kept)}.", self._triage.advice.diverged_nodes_remedy(master, kept)
+        )
 
-    def _overwritten_message(self) -> str:
+    def _overwritten_replicas_message(self) -> str:
         """The message that names the replicas which resynced before this run could hold them. Empty if none did."""
         late = self._triage.overwritten
         return f"the hold came too late for {joined(late)}, and writes that no other node had are lost" if late else ""
 
-    def _finish_unchanged(self, choice: Choice) -> str:
+    def _report_no_recovery_needed(self, choice: Choice) -> str:
         members, master, kept = self._triage.members, choice.master, list(choice.lacking)
         advice, doubt = self._triage.advice, ""
         if why := advice.why_silent_may_be_newer(master):
@@ -276,14 +279,16 @@ class _RecoverRun:
             raise FailoverError(starved.code, f"{starved.message}. {doubt}".strip(), starved.remedy)
         self._record_outcome(Outcome.UNCHANGED, master, (), kept)
         caveats = f"; the notes say why the run ignores {joined(members.strangers)}" if members.strangers else ""
-        caveats += f"; {self._overwritten_message()}" if self._overwritten_message() else ""
+        caveats += f"; {self._overwritten_replicas_message()}" if self._overwritten_replicas_message() else ""
         caveats += (
             f"; there is no answer from {joined(node.address for node in members.silent)}" if members.silent else ""
         )
         text = f"{self._name} needs no recovery: {master.address} is its only master, and the Sentinels report it{caveats}."
-        return Remedy(text, doubt and f"{doubt}. {advice.safe_start_advice()}", self._report_kept_nodes(master, kept))
+        return Remedy(
+            text, doubt and f"{doubt}. {advice.safe_start_advice()}", self._report_held_diverged_nodes(master, kept)
+        )
 
-    def _finish_planned(self, choice: Choice) -> str:
+    def _report_planned_recovery(self, choice: Choice) -> str:
         triage, master, snapshot = self._triage, choice.master, self._triage.evidence.snapshot
         overwritten = [address for address in choice.lacking if triage.request.overwrites]
         kept = [address for address in choice.lacking if address not in overwritten]
@@ -292,11 +297,11 @@ class _RecoverRun:
         self._record_outcome(Outcome.PLANNED, master, overwritten, kept)
         loss = (
             why_diverged(overwritten, kept)
-            or self._overwritten_message()
+            or self._overwritten_replicas_message()
             or why_not_lossless(snapshot, triage.members, choice)
         )
         self._result["lossless_reason"] = loss or None
-        text = f"{master.address} would be the only master of {self._name}; {loss or 'no write would be lost'}{self._protect_before_exit()}."
+        text = f"{master.address} would be the only master of {self._name}; {loss or 'no write would be lost'}{self._hold_nodes_and_unfence_before_exit()}."
         starved = triage.advice.too_few_replicas(master, kept) or self._min_replicas_error()
         return Remedy(starved.sentence if starved else "", text, self._check_mode_remedy())
 
@@ -314,7 +319,9 @@ class _RecoverRun:
             self._triage.stop_detecting_overwrites()
             loss = (
                 "; ".join(
-                    filter(None, (why_diverged(recovery.overwritten, recovery.kept), self._overwritten_message()))
+                    filter(
+                        None, (why_diverged(recovery.overwritten, recovery.kept), self._overwritten_replicas_message())
+                    )
                 )
                 or loss
             )
@@ -332,7 +339,7 @@ class _RecoverRun:
         return Remedy(
             f"{choice.master.address} is the only master of {self._name}, and the Sentinels report it; {loss or 'no write was lost'}.",
             *(f"{row['address']}: {row['advice']}" for row in result["silent"]),
-            self._report_kept_nodes(choice.master, list(recovery.kept)),
+            self._report_held_diverged_nodes(choice.master, list(recovery.kept)),
         )
 
     def _require_finished(self, recovery: Recovery) -> None:
@@ -350,7 +357,7 @@ class _RecoverRun:
                 failure("recovery_unfinished", text, remedy="" if recovery.unfinished else "Choose whose data count.")
             )
         if errors:
-            remedy = Remedy(*(error.remedy for error in errors), self._report_kept_nodes(master, list(kept)))
+            remedy = Remedy(*(error.remedy for error in errors), self._report_held_diverged_nodes(master, list(kept)))
             raise failure("recovery_unfinished", ". ".join(error.message for error in errors), remedy=remedy)
 
 

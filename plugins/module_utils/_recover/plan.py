@@ -22,7 +22,7 @@ from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import FailoverError, failure
-from .._model.hold import hold_of, is_held, is_kept
+from .._model.hold import hold_of, is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot, is_loopback
 from .choice import Choice, RecoverRequest
 from .history import replication_of, was_promoted
@@ -47,7 +47,7 @@ def is_recovery_needed(snapshot: Snapshot, choice: Choice, request: RecoverReque
         not is_agreed_master(snapshot, master)
         or not all(is_downstream_of(snapshot, master, node) for node in choice.others)
         or any(map(has_leftovers, choice.nodes))
-        or not all(is_kept(node) and own_priority(node) == 0 for node in staying)
+        or not all(is_held_as_diverged(node) and own_priority(node) == 0 for node in staying)
         or any(is_held(node) or node.address in choice.lacking for node in choice.nodes if node not in staying)
     )
 
@@ -177,15 +177,15 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> st
         )
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:
         return "most Sentinels do not answer, and may have another master"
-    if _was_handed_over(snapshot, choice):
+    if _was_clean_switchover(snapshot, choice):
         return ""
     return (
         f"{master.address} has every write that a node still had; one that has restarted or copied it may have had more"
     )
 
 
-def _was_handed_over(snapshot: Snapshot, choice: Choice) -> bool:
-    """Whether the former master and all other nodes follow the promoted one, without a restart or a full synchronization."""
+def _was_clean_switchover(snapshot: Snapshot, choice: Choice) -> bool:
+    """Whether the old master and all other nodes replicate from the chosen master, and needed no restart or full sync for that."""
     master = replication_of(choice.master)
     have_continued = all(
         own.link_up

@@ -21,11 +21,11 @@ from .evidence import Evidence
 from .history import key_count, replication_of
 from .members import Members, is_loading_full_sync, master_address_of
 
-_NULL_KEYS_OF_UNREACHABLE_NODE = (
+_FIELDS_UNKNOWN_FOR_UNREACHABLE_NODE = (
     *("follows", "replid", "replid2", "offset", "second_offset", "key_count", "uptime_s"),
     *("covered", "held", "save_command"),
 )
-_MASTER_DETAIL_BY_CERTAINTY = {
+_CHOSEN_MASTER_TEXT_BY_CERTAINTY = {
     "proved": "is the best choice",
     "likely": "is likely the best choice",
     "unknown": "is only the node that the others are compared with",
@@ -45,7 +45,7 @@ def node_rows(advice: Advice, choice: Choice | None) -> list[dict[str, Any]]:
         {
             "address": str(node.address),
             "role": "silent",
-            **dict.fromkeys(_NULL_KEYS_OF_UNREACHABLE_NODE),
+            **dict.fromkeys(_FIELDS_UNKNOWN_FOR_UNREACHABLE_NODE),
             "detail": node.error,
         }
         for node in advice.members.silent
@@ -55,7 +55,7 @@ def node_rows(advice: Advice, choice: Choice | None) -> list[dict[str, Any]]:
 
 def _node_row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str, Any]:
     own, master = replication_of(node), master_address_of(node)
-    covered, detail = _write_coverage(advice.evidence, choice, node) if choice else (None, "is not judged")
+    covered, detail = _check_master_has_writes_of(advice.evidence, choice, node) if choice else (None, "is not judged")
     if choice and node.address == advice.request.target:
         detail = "is the target"
     return {
@@ -75,10 +75,10 @@ def _node_row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str
     }
 
 
-def _write_coverage(evidence: Evidence, choice: Choice, node: NodeView) -> tuple[bool, str]:
+def _check_master_has_writes_of(evidence: Evidence, choice: Choice, node: NodeView) -> tuple[bool, str]:
     """Whether the chosen master has every write of ``node``, and the explanation for the table of nodes."""
     if node is choice.master:
-        return True, _MASTER_DETAIL_BY_CERTAINTY[choice.certainty]
+        return True, _CHOSEN_MASTER_TEXT_BY_CERTAINTY[choice.certainty]
     if node.address in choice.lacking:
         return False, choice.lacking[node.address]
     if node.address in choice.given_up:

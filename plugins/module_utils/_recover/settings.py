@@ -31,7 +31,7 @@ def _config_set(name: str, value: object) -> RedisCommand:
     return ("CONFIG", "SET", name, value)
 
 
-def _unfenced_settings(node: NodeView) -> tuple[tuple[str, int], ...]:
+def _original_min_replicas_settings(node: NodeView) -> tuple[tuple[str, int], ...]:
     """A node's original ``min-replicas-*`` settings, without what a fence has added. Empty if they were not read."""
     count, lag = node.number(MIN_REPLICAS), node.number(MAX_LAG)
     if count is None or lag is None:
@@ -41,7 +41,7 @@ def _unfenced_settings(node: NodeView) -> tuple[tuple[str, int], ...]:
 
 def replicas_needed(node: NodeView) -> int:
     """A node's original ``min-replicas-to-write``; 0 if ``min-replicas-max-lag`` turns that check off."""
-    usual = dict(_unfenced_settings(node))
+    usual = dict(_original_min_replicas_settings(node))
     return usual[MIN_REPLICAS] if usual.get(MAX_LAG) else 0
 
 
@@ -54,10 +54,10 @@ def original_priority(node: NodeView) -> int | None:
 
 
 def is_fenced(node: NodeView) -> bool:
-    return any(node.number(name) != value for name, value in _unfenced_settings(node))
+    return any(node.number(name) != value for name, value in _original_min_replicas_settings(node))
 
 
-def _has_raised_priority(node: NodeView) -> bool:
+def _has_replica_priority_override(node: NodeView) -> bool:
     priority = own_priority(node) or 0
     return priority != without_override(priority)
 
@@ -67,7 +67,7 @@ def is_marked_for_overwrite(node: NodeView) -> bool:
 
     The mark is a fence together with a raised ``replica-priority``, which a switchover never puts on the same node.
     """
-    return is_fenced(node) and _has_raised_priority(node)
+    return is_fenced(node) and _has_replica_priority_override(node)
 
 
 def postpones_syncs(node: NodeView) -> bool:
@@ -76,7 +76,7 @@ def postpones_syncs(node: NodeView) -> bool:
 
 def has_leftovers(node: NodeView) -> bool:
     """Whether an interrupted run has left a fence or a raised priority on a node."""
-    return is_fenced(node) or _has_raised_priority(node)
+    return is_fenced(node) or _has_replica_priority_override(node)
 
 
 def fence_commands(node: NodeView) -> list[RedisCommand]:
@@ -85,11 +85,11 @@ def fence_commands(node: NodeView) -> list[RedisCommand]:
     ``CLIENT PAUSE`` would expire if the run is killed, and let the nodes diverge further.
     """
     added = {MIN_REPLICAS: FENCE_MIN_REPLICAS, MAX_LAG: FENCE_MAX_LAG}
-    return [_config_set(name, value + added[name]) for name, value in _unfenced_settings(node)]
+    return [_config_set(name, value + added[name]) for name, value in _original_min_replicas_settings(node)]
 
 
 def unfence_commands(node: NodeView) -> list[RedisCommand]:
-    return [_config_set(name, value) for name, value in _unfenced_settings(node)]
+    return [_config_set(name, value) for name, value in _original_min_replicas_settings(node)]
 
 
 def mark_commands(node: NodeView) -> list[RedisCommand]:

@@ -23,7 +23,7 @@ from .._client.job import Job
 from .._client.polling import polling_loop
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
-from .._model.hold import is_held, is_kept
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.notes import UNWRITABLE_REMEDY
 from .._model.snapshot import NodeView, Snapshot
@@ -85,7 +85,7 @@ class Recovery:
         self._given_up = self.choice.given_up
         self._reported_as_master = {node.address for node in self.choice.nodes if is_reported(self._snapshot, node)}
         self._repointed: set[Address] = set()
-        self._run_ids_cleared_to_sync: set[str] = set()
+        self._run_ids_allowed_to_sync: set[str] = set()
         self._undo: dict[Address, list[RedisCommand]] = {}
 
     @property
@@ -106,11 +106,11 @@ class Recovery:
                 self.holds.hold(
                     self._evidence, [node for node in endangered(self._evidence) if node is self.choice.master]
                 )
-            self._hold_or_fail(self._nodes_to_preserve(self.choice))
+            self._hold_or_fail(self._nodes_not_to_overwrite(self.choice))
             self._detach_replicas()
             self._fence_masters()
             self._demote_other_masters()
-            self._mark_cleared_nodes()
+            self._mark_nodes_safe_to_overwrite()
         except (FailoverError, ServerError):
             self._roll_back()
             raise
@@ -119,13 +119,13 @@ class Recovery:
             self.unfinished.update(announce(self.job, self._snapshot, self.choice.master.address))
         self._repoint_and_wait()
 
-    def _nodes_to_preserve(self, choice: Choice) -> list[NodeView]:
+    def _nodes_not_to_overwrite(self, choice: Choice) -> list[NodeView]:
         """The nodes that may have writes which the chosen master lacks, and that the user has not agreed to overwrite."""
         return [
             node
             for node in choice.others
             if (node.address in choice.lacking or (node.address in choice.given_up and is_loading(node)))
-            and node.run_id not in self._run_ids_cleared_to_sync
+            and node.run_id not in self._run_ids_allowed_to_sync
             and not self._request.may_overwrite(node.address)
         ]
 
@@ -142,7 +142,7 @@ class Recovery:
             master = self._evidence.master_of(node)
             return master is not None and is_linked(node) and not is_loading(master)
 
-        self._detach(
+        self._make_replicas_of_themselves(
             "detach", [node for node in self._nodes_to_detach() if not node.is_master and not has_live_master(node)]
         )
 
@@ -169,27 +169,27 @@ class Recovery:
         left.
         """
         for _round in range(MAX_DEMOTION_ROUNDS):
-            self._choose_again()
-            self._hold_or_fail(self._nodes_to_preserve(self.choice))
+            self._refresh_and_choose_master_again()
+            self._hold_or_fail(self._nodes_not_to_overwrite(self.choice))
             to_detach = self._nodes_to_detach()
             if not to_detach:
                 return
             for node in to_detach:
                 self._undo.setdefault(node.address, []).insert(0, _replicaof(master_address_of(node)))
-            self._detach("demote", to_detach)
+            self._make_replicas_of_themselves("demote", to_detach)
         raise failure(
             "failover_started", f"somebody else is changing the roles of {joined(node.address for node in to_detach)}"
         )
 
-    def _refresh(self) -> list[NodeView]:
+    def _refresh_and_list_unreachable_nodes(self) -> list[NodeView]:
         """Query all nodes and Sentinels again. Return the nodes that no longer answer."""
         snapshot, nodes = refresh_snapshot(self.job.pool, self._snapshot, self.choice.nodes)
         self._evidence = replace(self._evidence, snapshot=snapshot, nodes=[node for node in nodes if node.reachable])
-        self.holds.update_from(self._evidence.nodes)
+        self.holds.track_held_nodes(self._evidence.nodes)
         return [node for node in nodes if not node.reachable]
 
-    def _choose_again(self) -> None:
-        if silent := self._refresh():
+    def _refresh_and_choose_master_again(self) -> None:
+        if silent := self._refresh_and_list_unreachable_nodes():
             raise failure("contact_lost", "; ".join(f"{node.address}: {node.error}" for node in silent))
         if not self._snapshot.monitoring_sentinels:
             raise failure("contact_lost", "no Sentinel answers any more")
@@ -202,18 +202,18 @@ class Recovery:
         if refusal := self.advice.refusal(choice):
             raise refusal
 
-    def _mark_cleared_nodes(self) -> None:
-        """Record which nodes may sync from the new master, and mark those with another replication id in their settings.
+    def _mark_nodes_safe_to_overwrite(self) -> None:
+        """Record which nodes may sync from the new master. Those with another replication id also get a marker in their config.
 
         The promotion overwrites the new master's ``master_replid2``. If this run is then killed, the next could not
         relate those nodes to the master, and would take them for diverged.
         """
-        master, to_preserve = self.choice.master, self._nodes_to_preserve(self.choice)
-        cleared = [node for node in self.choice.others if not is_loading(node) and node not in to_preserve]
-        self._run_ids_cleared_to_sync = {node.run_id for node in cleared}
+        master, to_preserve = self.choice.master, self._nodes_not_to_overwrite(self.choice)
+        allowed_to_sync = [node for node in self.choice.others if not is_loading(node) and node not in to_preserve]
+        self._run_ids_allowed_to_sync = {node.run_id for node in allowed_to_sync}
         nodes = [
             node
-            for node in ([] if master.is_master else cleared)
+            for node in ([] if master.is_master else allowed_to_sync)
             if holds_data(node)
             and not is_marked_for_overwrite(node)
             and replication_of(node).replid != replication_of(master).replid
@@ -254,7 +254,12 @@ class Recovery:
             self.job.record(str(master.address), _describe_role(master), "master")
         self.is_committed = True
         self._send_and_rewrite_config(
-            {master.address: [*([] if master.is_master else [_replicaof(None)]), *self._cleanup_commands(master)]}
+            {
+                master.address: [
+                    *([] if master.is_master else [_replicaof(None)]),
+                    *self._restore_settings_commands(master),
+                ]
+            }
         )
         self.job.say("promote", f"{master.address} is the only master")
 
@@ -264,15 +269,15 @@ class Recovery:
         for _waited_s in polling_loop(self.job.clock, _poll_interval_s, deadline_s=self.job.deadline_s):
             choice = self._poll_after_promotion()
             late = [node for node in choice.others if node.is_master and not is_loading(node)]
-            self._detach("demote", late)
-            self._run_ids_cleared_to_sync -= {node.run_id for node in late}
-            to_preserve = self._nodes_to_preserve(choice)
+            self._make_replicas_of_themselves("demote", late)
+            self._run_ids_allowed_to_sync -= {node.run_id for node in late}
+            to_preserve = self._nodes_not_to_overwrite(choice)
             self._hold_or_fail(to_preserve)
-            self._keep_or_clear_replicas(choice, to_preserve)
+            self._decide_which_replicas_may_sync(choice, to_preserve)
             self._repoint_replicas(choice)
             if not self.holds.masters_to_hold_instead(self._evidence, to_preserve):
                 self.holds.release(choice.master)
-            pending = [node for node in choice.others if not self._is_in_final_state(choice.master, node)]
+            pending = [node for node in choice.others if not self._is_fully_reconfigured(choice.master, node)]
             if not pending or self.should_stop():
                 break
         for node in pending:
@@ -283,7 +288,7 @@ class Recovery:
 
         Fail if the new master has stopped, restarted or been demoted, or if a Sentinel has begun another failover.
         """
-        chosen, silent = self.choice.master, self._refresh()
+        chosen, silent = self.choice.master, self._refresh_and_list_unreachable_nodes()
         master = next((node for node in self._evidence.nodes if node.run_id == chosen.run_id), None)
         if master is None or not master.is_master:
             raise failure(
@@ -304,21 +309,21 @@ class Recovery:
         # No node is ignored any more: one that has loaded, restarted or been a master since the choice is checked now.
         return evaluate_candidate(self._evidence, master, ())
 
-    def _keep_or_clear_replicas(self, choice: Choice, to_preserve: Sequence[NodeView]) -> None:
-        """Decide for each replica not cleared before the promotion whether it keeps its data or syncs from the master."""
+    def _decide_which_replicas_may_sync(self, choice: Choice, to_preserve: Sequence[NodeView]) -> None:
+        """Decide for each replica that is not yet allowed to sync whether it stays held, or may now sync from the new master."""
         for node in choice.others:
             if node in to_preserve:
                 self.kept[node.address] = choice.lacking[node.address]
-            elif not (node.is_master or is_loading(node) or node.run_id in self._run_ids_cleared_to_sync):
-                self._run_ids_cleared_to_sync.add(node.run_id)
+            elif not (node.is_master or is_loading(node) or node.run_id in self._run_ids_allowed_to_sync):
+                self._run_ids_allowed_to_sync.add(node.run_id)
                 self.kept.pop(node.address, None)
                 if node.address in choice.lacking:
                     self.overwritten[node.address] = choice.lacking[node.address]
 
-    def _is_in_final_state(self, master: NodeView, node: NodeView) -> bool:
+    def _is_fully_reconfigured(self, master: NodeView, node: NodeView) -> bool:
         """Whether a node is in sync with the master or, if it keeps its diverged data, points to it with priority 0."""
         if node.address in self.kept:
-            return _is_kept_with_priority_zero(node) and is_downstream_of(self._snapshot, master, node)
+            return _is_held_as_diverged_and_unpromotable(node) and is_downstream_of(self._snapshot, master, node)
         return not is_loading(node) and is_linked(node) and is_downstream_of(self._snapshot, master, node)
 
     def _repoint_replicas(self, choice: Choice) -> None:
@@ -333,7 +338,7 @@ class Recovery:
         for node in released:
             pipelines[node.address] += self.holds.release_commands(node)
         for node in replicas:
-            if node.address in self.kept and not _is_kept_with_priority_zero(node):
+            if node.address in self.kept and not _is_held_as_diverged_and_unpromotable(node):
                 pipelines.setdefault(node.address, []).extend(prevent_promotion_commands(node))
                 self.job.record(f"{node.address} hold", "held", "kept beside the master")
         self._send_and_rewrite_config({address: commands for address, commands in pipelines.items() if commands})
@@ -348,13 +353,16 @@ class Recovery:
             self.unfinished.pop(node.address, None)
         # Clients that wait at a former master look for the new one only when they are disconnected.
         if is_downstream_of(self._snapshot, master, node):
-            return [*(KILL_CLIENTS if node.address in self._reported_as_master else ()), *self._cleanup_commands(node)]
+            return [
+                *(KILL_CLIENTS if node.address in self._reported_as_master else ()),
+                *self._restore_settings_commands(node),
+            ]
         self.job.record(str(node.address), _describe_role(node), f"replica of {master.address}")
         fate = "stays held beside" if node.address in self.kept else "follows"
         self.job.say("follow", f"{node.address} {fate} {master.address}")
-        return [_replicaof(master.address), *KILL_CLIENTS, *self._cleanup_commands(node)]
+        return [_replicaof(master.address), *KILL_CLIENTS, *self._restore_settings_commands(node)]
 
-    def _cleanup_commands(self, node: NodeView) -> list[RedisCommand]:
+    def _restore_settings_commands(self, node: NodeView) -> list[RedisCommand]:
         if not has_leftovers(node):
             return []
         self.job.record(f"{node.address} settings", "fenced or passed over", "as usual")
@@ -373,7 +381,7 @@ class Recovery:
             and not (follows_itself(snapshot, node) or is_downstream_of(snapshot, master, node))
         ]
 
-    def _detach(self, step: str, nodes: Iterable[NodeView]) -> None:
+    def _make_replicas_of_themselves(self, step: str, nodes: Iterable[NodeView]) -> None:
         """Make each node a replica of itself: it keeps its data and its replication id, and refuses writes."""
         pipelines: dict[Address, list[RedisCommand]] = {}
         for node in nodes:
@@ -436,5 +444,5 @@ def _replicaof(master: Address | None) -> RedisCommand:
     return ("REPLICAOF", master.host, master.port) if master else ("REPLICAOF", "NO", "ONE")
 
 
-def _is_kept_with_priority_zero(node: NodeView) -> bool:
-    return is_kept(node) and own_priority(node) == 0
+def _is_held_as_diverged_and_unpromotable(node: NodeView) -> bool:
+    return is_held_as_diverged(node) and own_priority(node) == 0

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The first phase of a recovery, which protects the data until a master can be chosen.
+"""The first phase of a recovery, which prevents full syncs from overwriting data until a master can be chosen.
 
 It queries the nodes, holds those that a full sync would overwrite (see ``_model/hold.py``), waits for those that are
 loading, and compares their keys.
@@ -21,7 +21,7 @@ from .._client.job import Job
 from .._client.polling import polling_loop
 from .._model.address import Address
 from .._model.errors import ServerError, failure
-from .._model.hold import is_held, is_kept
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.notes import warning
 from .._model.snapshot import NodeView
@@ -64,13 +64,13 @@ class Triage:
         self._at_risk_of_resync: dict[Address, NodeView] = {}
         self.overwritten: list[Address] = []
         """The replicas that lost their data in a full sync before this run could prevent it."""
-        self._survey()
+        self._discover_and_query_servers()
 
-    def _survey(self) -> None:
+    def _discover_and_query_servers(self) -> None:
         snapshot, named = survey(self.job.pool, self.request)
         self.members = members_of(snapshot, named)
         self.evidence = Evidence(snapshot, self.members.answering)
-        self.holds.update_from(self.evidence.nodes)
+        self.holds.track_held_nodes(self.evidence.nodes)
         self.detect_overwrites(self.evidence)
         for address, why in self.members.strangers.items():
             self.job.note(f"{address} is left alone, because {why}")
@@ -82,7 +82,7 @@ class Triage:
         silent = (*self.members.silent, *(node for node in nodes if not node.reachable))
         self.members = replace(self.members, answering=answering, silent=silent)
         self.evidence = replace(self.evidence, snapshot=snapshot, nodes=answering)
-        self.holds.update_from(answering)
+        self.holds.track_held_nodes(answering)
         self.detect_overwrites(self.evidence)
 
     def detect_overwrites(self, evidence: Evidence) -> None:
@@ -155,7 +155,7 @@ class Triage:
         own = replace(self.evidence, nodes=[node for node in self.evidence.nodes if node.address not in unrelated])
         return endangered(own)
 
-    def protect(self, nodes: Sequence[NodeView]) -> None:
+    def update_holds(self, nodes: Sequence[NodeView]) -> None:
         """Hold these nodes so that they cannot resync, and release held replicas whose writes the current master has.
 
         Raises:
@@ -174,7 +174,7 @@ class Triage:
         if has_sent or needless:
             self.refresh()
 
-    def protect_new_writes(self) -> list[NodeView]:
+    def prevent_stale_promotion(self) -> list[NodeView]:
         """Keep Sentinel from promoting a stale held replica while the current master accepts writes.
 
         Held nodes get ``replica-priority 0``. Those whose data another held node also has may be released instead, so
@@ -186,7 +186,9 @@ class Triage:
         evidence = self.evidence
         choice = choose(evidence, replace(self.request, target=None), given_up(evidence))
         master = active_master(evidence, choice) if choice else None
-        held = [node for node in evidence.loaded if is_held(node) and not is_kept(node) and node is not master]
+        held = [
+            node for node in evidence.loaded if is_held(node) and not is_held_as_diverged(node) and node is not master
+        ]
         if master is None or not held or self.job.check_mode:
             return []
         lock(self.job, evidence.nodes)
@@ -214,7 +216,7 @@ class Triage:
     def _is_needlessly_held(self, node: NodeView) -> bool:
         evidence = self.evidence
         reported = [master for master in evidence.loaded if master.is_master and is_reported(evidence.snapshot, master)]
-        if not is_held(node) or is_kept(node) or not reported:
+        if not is_held(node) or is_held_as_diverged(node) or not reported:
             return False
         if node.is_master:
             return postpones_syncs(node) and node in reported
@@ -232,10 +234,14 @@ class Triage:
         for attempt, waited_s in enumerate(polling_loop(job.clock, self._next_poll_delay_s, deadline_s=job.deadline_s)):
             if attempt:
                 self.raise_if_cancelled()
-                self._survey()
+                self._discover_and_query_servers()
                 require_own_nodes(self.evidence.snapshot, self.members)
             stalled = why_stalled(self.evidence.snapshot, self.members)
-            why = self._wait_for_failover() or self._wait_for_master(stalled, waited_s) or self._wait_for_loading()
+            why = (
+                self._hold_nodes_if_failover_running()
+                or self._hold_nodes_if_master_may_be_alive(stalled, waited_s)
+                or self._hold_and_fence_if_nodes_loading()
+            )
             if not why:
                 break
             if why != said and waited_s - said_at_s >= PROGRESS_S:
@@ -267,26 +273,28 @@ class Triage:
                 break
         return 0.0 if loading else POLL_S
 
-    def _endangered_by_failover(self) -> list[NodeView]:
+    def _nodes_at_risk_in_failover(self) -> list[NodeView]:
         """The nodes that could lose writes in Sentinel's failover, because it may promote a node that is behind them."""
         evidence = self.evidence
         return [node for node in self.endangered() if not all(evidence.covers(other, node) for other in evidence.nodes)]
 
-    def _wait_for_failover(self) -> str:
+    def _hold_nodes_if_failover_running(self) -> str:
+        """While Sentinel fails over, hold the nodes that could lose writes. Return the reason to go on waiting, or an empty string."""
         if not any(view.master and view.master.failover_in_progress for view in self.evidence.snapshot.sentinels):
             return ""
-        nodes = self._endangered_by_failover()
+        nodes = self._nodes_at_risk_in_failover()
         if self.job.check_mode and not all(map(is_held, nodes)):
             # To wait would be to watch them being overwritten.
             return ""
-        self.protect(nodes)
+        self.update_holds(nodes)
         return why_failing_over(self.evidence.snapshot)
 
-    def _wait_for_master(self, stalled: str, waited_s: float) -> str:
+    def _hold_nodes_if_master_may_be_alive(self, stalled: str, waited_s: float) -> str:
+        """While an unreachable master may be alive, hold the disconnected nodes at risk. Return the reason to go on waiting, or an empty string."""
         why = stalled or why_still_alive(self.evidence.snapshot, self.members)
         if not why or (waited_s >= UNREACHABLE_MASTER_WAIT_S and (self.job.check_mode or not stalled)):
             return ""
-        self.protect(self.endangered_without_link())
+        self.update_holds(self.endangered_without_link())
         return why
 
     def endangered_without_link(self) -> list[NodeView]:
@@ -296,13 +304,17 @@ class Triage:
         """
         return [node for node in self.endangered() if not (node.replication and node.replication.link_up)]
 
-    def _wait_for_loading(self) -> str:
+    def _hold_and_fence_if_nodes_loading(self) -> str:
+        """While a candidate loads its data, hold the nodes at risk and fence restarted masters.
+
+        Return the loading progress, or an empty string if there is nothing to wait for.
+        """
         choice, target = self.choice(), self.request.target
         undecided = self.evidence.nodes if choice is None else choice.contested
         loading = [node for node in undecided if is_loading(node) and target in (None, node.address)]
         if not loading or self.job.check_mode:
             return ""
-        self.protect(self.endangered())
+        self.update_holds(self.endangered())
         self._fence_restarted_masters()
         return "; ".join(
             f"{node.address} has loaded {node.info.get('loading_loaded_perc', '0')} % of its data" for node in loading
@@ -353,7 +365,7 @@ class Triage:
 
     def compare(self) -> None:
         """Hold the nodes whose data are at risk, then compare the keys of all nodes that have finished loading."""
-        self.protect(self.endangered())
+        self.update_holds(self.endangered())
         before = {node.address: node for node in self.evidence.loaded}
         self.job.say("compare", f"the histories prove nothing, so the data of {joined(before)} are compared")
         comparison = compare(self.job.pool, self.job.clock, list(before))

@@ -21,7 +21,7 @@ from .._checks.result import CRITICAL, Check
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind
-from .._model.hold import is_kept
+from .._model.hold import is_held_as_diverged
 from .._model.identity import own_nodes
 from .._model.snapshot import SentinelView, Snapshot
 from .deadline import Deadline, Verdict, in_vain
@@ -128,7 +128,7 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collec
         pardoned = {snapshot.identity(one) for one in excused}
         for node in own_nodes(snapshot):
             if not snapshot.same(node.address, address):
-                is_excused = snapshot.identity(node.address) in pardoned or is_kept(node)
+                is_excused = snapshot.identity(node.address) in pardoned or is_held_as_diverged(node)
                 state = node_state(snapshot, node.address, max_lag_bytes)
                 followers.append(Follower(state, "" if state.in_sync else node_remedy(snapshot, state), is_excused))
     unsettled += [

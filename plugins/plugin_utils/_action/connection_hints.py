@@ -15,7 +15,7 @@ from typing import Any, Callable
 from ...module_utils._ansible.connection_options import OPTIONS
 from .._common.text import abridged
 
-_OPTION_BY_ERROR = {
+_OPTION_NAME_BY_ERROR_CODE = {
     "sentinel_unreachable": "sentinels",
     "sentinel_auth": "sentinel_password",
     "node_auth": "redis_password",
@@ -48,7 +48,9 @@ class ModuleContext:
 def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
     """Sentences that explain why a module could not reach the servers or log in; none if it could."""
     codes = _error_codes(result)
-    missing = [option for code, option in _OPTION_BY_ERROR.items() if code in codes and option not in context.given]
+    missing = [
+        option for code, option in _OPTION_NAME_BY_ERROR_CODE.items() if code in codes and option not in context.given
+    ]
     found = list(filter(None, (_missing_option_hint(option, context) for option in missing)))
     if found or "sentinel_unreachable" not in codes or not context.reads_variables:
         return found

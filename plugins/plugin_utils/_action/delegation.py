@@ -49,8 +49,8 @@ SAFE_TO_RETRY = frozenset(
 INSTALL = (
     "Install the package python3-redis (Debian, Ubuntu, Fedora, SUSE; EPEL on RHEL) or py3-redis (Alpine) on the host."
 )
-_LIBRARY_ERRORS = ("library_missing", "library_too_old")
-_INTERPRETER = "ansible_python_interpreter"
+_REDIS_PY_ERROR_CODES = ("library_missing", "library_too_old")
+_PYTHON_INTERPRETER_VARIABLE = "ansible_python_interpreter"
 _RC_COMMAND_NOT_FOUND = 127
 
 Run = Callable[[], "dict[str, Any]"]
@@ -113,16 +113,16 @@ class DelegatingAction(ActionBase):
         probe = functools.partial(self._execute_module, PROBE, module_args={}, task_vars=task_vars)
         faults: dict[str, Mapping[str, Any]] = {}
         try:
-            for host in (host for host in self._delegates(task_vars) if host != serving):
+            for host in (host for host in self._delegate_hosts(task_vars) if host != serving):
                 faults[host] = self._try_delegate(host, probe, task_vars)
-                if not _delegate_fault(faults[host]):
+                if not _why_delegate_unusable(faults[host]):
                     return
         finally:
             self.cleanup(force=True)
             self._task.delegate_to, self._connection = serving, connection
         if faults:
             self._display.warning(
-                f"Only {serving} can run the modules, so the run stops if it is lost. {_describe_faults(faults)}"
+                f"Only {serving} can run the modules, so the run stops if it is lost. {_describe_unusable_delegates(faults)}"
             )
 
     def _is_collection_task(self) -> bool:
@@ -130,23 +130,23 @@ class DelegatingAction(ActionBase):
         folders = Path(self._task.get_path().rpartition(":")[0]).resolve().parents
         return COLLECTION / "roles" in folders or COLLECTION / "playbooks" in folders
 
-    def _delegates(self, task_vars: dict[str, Any]) -> list[str]:
+    def _delegate_hosts(self, task_vars: dict[str, Any]) -> list[str]:
         return delegates_of(self._templar, task_vars)
 
     def _run_on_first_usable_delegate(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
         faults: dict[str, dict[str, Any]] = {}
-        hosts = self._delegates(task_vars)
+        hosts = self._delegate_hosts(task_vars)
         shown = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to, {})
         for host in hosts:
             result = self._try_delegate(host, run, task_vars)
             # Ansible prints the address of the first delegate beside the name of the last.
             shown.update({"ansible_host": host} if faults else {})
-            if not _delegate_fault(result) or hosts == [CONTROLLER]:
+            if not _why_delegate_unusable(result) or hosts == [CONTROLLER]:
                 return result
             note_failure(host)
             faults[host] = result
             if host != hosts[-1]:
-                self._display.warning(f"The next delegate takes over. {_describe_faults({host: result})}")
+                self._display.warning(f"The next delegate takes over. {_describe_unusable_delegates({host: result})}")
         return _no_delegate_result(faults)
 
     def _try_delegate(self, host: str, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -189,8 +189,8 @@ class DelegatingAction(ActionBase):
 
     def _set_interpreter(self, host: str, host_vars: dict[str, Any], task_vars: dict[str, Any]) -> None:
         given = interpreter_of(host, self._templar, task_vars)
-        host_vars.pop(_INTERPRETER, None)
-        host_vars.update({_INTERPRETER: given} if given else {})
+        host_vars.pop(_PYTHON_INTERPRETER_VARIABLE, None)
+        host_vars.update({_PYTHON_INTERPRETER_VARIABLE: given} if given else {})
 
     def _add_connection_hints(self, result: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         context = ModuleContext(
@@ -225,13 +225,13 @@ def interpreter_of(host: str, templar: Any, task_vars: Mapping[str, Any]) -> Any
     The play's interpreter is ignored, as it is meant for the play's hosts. localhost uses Ansible's own, since the system's may lack redis-py.
     """
     variables = Variables(templar, task_vars)
-    if _INTERPRETER in variables.extra:
-        return variables.value(_INTERPRETER)
+    if _PYTHON_INTERPRETER_VARIABLE in variables.extra:
+        return variables.value(_PYTHON_INTERPRETER_VARIABLE)
     if given := setting(resolver_of(variables), _role_name(task_vars), "python_interpreter").value:
         return given
     if host == CONTROLLER:
         return task_vars["ansible_playbook_python"]
-    return task_vars["hostvars"][host].get(_INTERPRETER) if host in task_vars["hostvars"] else None
+    return task_vars["hostvars"][host].get(_PYTHON_INTERPRETER_VARIABLE) if host in task_vars["hostvars"] else None
 
 
 def _role_name(task_vars: Mapping[str, Any]) -> str:
@@ -242,19 +242,19 @@ def _last_line(error: Exception) -> str:
     return printable(str(error).strip().rpartition("\n")[2].rstrip(".: "))[-300:]
 
 
-def _delegate_fault(result: Mapping[str, Any]) -> str:
+def _why_delegate_unusable(result: Mapping[str, Any]) -> str:
     """Why a host could not run a module; empty if it could."""
     if result.get("unreachable"):
         return f"does not answer ({result['msg']})"
-    if result.get("error") in _LIBRARY_ERRORS:
+    if result.get("error") in _REDIS_PY_ERROR_CODES:
         return "lacks redis-py" if result["error"] == "library_missing" else "has a redis-py that is too old"
     return "lacks the Python interpreter" if result.get("rc") == _RC_COMMAND_NOT_FOUND else ""
 
 
-def _describe_faults(faults: Mapping[str, Mapping[str, Any]]) -> str:
+def _describe_unusable_delegates(faults: Mapping[str, Mapping[str, Any]]) -> str:
     lacks_library = any(result.get("error") == "library_missing" for result in faults.values())
     return (
-        "; ".join(f"{host} {_delegate_fault(result)}" for host, result in faults.items())
+        "; ".join(f"{host} {_why_delegate_unusable(result)}" for host, result in faults.items())
         + "."
         + f" {INSTALL}" * lacks_library
     )
@@ -269,8 +269,11 @@ def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, An
         "error": "delegate_unavailable",
         "remedy": "Make one of them reachable, or name other hosts or a group of the inventory in redis_ha_delegate_to. Then run it again.",
     }
-    result = next((result for result in faults.values() if result.get("error") in _LIBRARY_ERRORS), unreachable)
-    return {**result, "msg": f"No host of redis_ha_delegate_to can run the module: {_describe_faults(faults)}"}
+    result = next((result for result in faults.values() if result.get("error") in _REDIS_PY_ERROR_CODES), unreachable)
+    return {
+        **result,
+        "msg": f"No host of redis_ha_delegate_to can run the module: {_describe_unusable_delegates(faults)}",
+    }
 
 
 def _connection_lost_result(host: str, cause: str) -> dict[str, Any]:

@@ -40,7 +40,11 @@ from .._roles.commands import NOT_INHERITED, Invocation, PlaybookVariables
 RUNNER = "AWX_ISOLATED_DATA_DIR"
 """The environment variable that ansible-runner sets. Its inventory and its files of variables are deleted with the job."""
 
-_PROMPT_FLAGS = {"ask_vault_pass": "--ask-vault-pass", "ask_pass": "--ask-pass", "become_ask_pass": "--ask-become-pass"}
+_PASSWORD_PROMPT_CLI_FLAGS = {
+    "ask_vault_pass": "--ask-vault-pass",
+    "ask_pass": "--ask-pass",
+    "become_ask_pass": "--ask-become-pass",
+}
 _CLI_OPTIONS_WITH_VALUE = {
     "remote_user": ("--user", constants.DEFAULT_REMOTE_USER),
     "private_key_file": ("--private-key", constants.DEFAULT_PRIVATE_KEY_FILE),
@@ -54,11 +58,11 @@ _CLI_OPTIONS_WITH_VALUE = {
 
 _SSH_ARGUMENT_KEYS = ("ssh_common_args", "ssh_extra_args", "scp_extra_args", "sftp_extra_args")
 """Keys in Ansible's command line whose values may hold a password, for example in a ProxyCommand."""
-_VARIABLE_REFERENCE = re.compile(r"\{\{ *[A-Za-z_][\w.]* *\}\}")
-_ENCRYPTED = object()
-_Rendered = TypeVar("_Rendered")
+_JINJA_VARIABLE_REGEX = re.compile(r"\{\{ *[A-Za-z_][\w.]* *\}\}")
+_ENCRYPTED_VALUE_PLACEHOLDER = object()
+_RenderResultT = TypeVar("_RenderResultT")
 
-_ANSIBLE_VARIABLES = (
+_NON_SECRET_ANSIBLE_VARIABLES = (
     "ansible_python_interpreter",
     "ansible_connection",
     "ansible_user",
@@ -69,7 +73,7 @@ _ANSIBLE_VARIABLES = (
 _DELEGATION_OPTIONS = ("delegate_to", "python_interpreter")
 
 
-def render_or_warn(write: Callable[[], _Rendered], fallback: _Rendered, display: Any) -> _Rendered:
+def render_or_warn(write: Callable[[], _RenderResultT], fallback: _RenderResultT, display: Any) -> _RenderResultT:
     """Call ``write`` to render commands; on an error, warn and return ``fallback``.
 
     A master may have moved already, so such an error must not prevent the result, the report or the history.
@@ -101,17 +105,20 @@ def names_of(playbook: str) -> PlaybookVariables:
         option = variable.removeprefix("redis_ha_").removeprefix(f"{playbook}_")
         spellings.setdefault(option, []).extend(filter(None, (short.get(variable), variable)))
     return PlaybookVariables(
-        {option: tuple(dict.fromkeys(names)) for option, names in spellings.items()}, _collection_variables()
+        {option: tuple(dict.fromkeys(names)) for option, names in spellings.items()}, _collection_variable_names()
     )
 
 
 @functools.cache
-def _collection_variables() -> frozenset[str]:
+def _collection_variable_names() -> frozenset[str]:
     return catalog.role_variables() | set(catalog.short_names().values())
 
 
 def _variable_sort_key(variable: str) -> tuple[bool, str]:
-    """Sort ``redis_ha_`` variables before role variables, except for delegation options: there a role variable in the inventory would win."""
+    """Sort key for the variables that set one option: ``redis_ha_*`` first, then the role's own variable.
+
+    For delegation options the order is reversed, because a role variable in the inventory would override ``redis_ha_*``.
+    """
     return variable.startswith("redis_ha_") == variable.endswith(_DELEGATION_OPTIONS), variable
 
 
@@ -133,11 +140,11 @@ class InvocationReader:
 
     def of_role(self, role: str, options: Result) -> Invocation:
         """Describe how a role or playbook of this collection was started. ``options`` are copied into the commands that it prints."""
-        run, playbook = self._command_line(), self._evaluate_variable("redis_ha_playbook")
+        run, playbook = self._invocation_from_command_line(), self._evaluate_variable("redis_ha_playbook")
         is_limited = bool(run.limit) and playbook in catalog.PLAYBOOKS and playbook != "fleet"
         selection = self.variables.get(SELECTION) or {}
         # Without a limit, the command runs with the variables of localhost.
-        changes_host = self._host != "localhost" and not is_limited
+        changes_host = self._inventory_hostname != "localhost" and not is_limited
         overridden = set(self._host_vars("localhost")) if changes_host else set()
         placement = {
             name: _join_if_list(value)
@@ -147,10 +154,14 @@ class InvocationReader:
         }
         # Only a module on the controller has the controller's environment.
         exported = _options_from_environment() if placement.get("delegate_to", "localhost") == "localhost" else {}
-        resolved = {"sentinels": self._sentinels_file.read_text("utf-8")} if self._sentinels_file.exists() else {}
+        resolved = (
+            {"sentinels": self._sentinel_address_cache_file.read_text("utf-8")}
+            if self._sentinel_address_cache_file.exists()
+            else {}
+        )
         extra = {name.removeprefix("redis_ha_") for name in (*run.in_files, *run.inline, *run.withheld)}
         secrets = [name for name in SECRET_OPTIONS if self.connection.get(name) and name not in extra and run.playbooks]
-        references = self._secret_references(secrets)
+        references = self._hostvars_templates_for_secrets(secrets)
         return replace(
             run,
             deployment_limit=",".join(selection["hosts"])
@@ -159,7 +170,7 @@ class InvocationReader:
             if is_limited
             else "",
             inherited={
-                **dict(_printable_connection_options({**exported, **self.connection, **resolved}, overridden)),
+                **dict(_non_secret_connection_options({**exported, **self.connection, **resolved}, overridden)),
                 **options,
                 **placement,
                 **(references if changes_host else {}),
@@ -172,10 +183,10 @@ class InvocationReader:
 
     def of_module(self, host: str, becomes: bool) -> Invocation:
         """The invocation of a module that the user has called on ``host``, ad hoc or in a task."""
-        run, text = self._command_line(), context.CLIARGS.get("module_args") or ""
+        run, text = self._invocation_from_command_line(), context.CLIARGS.get("module_args") or ""
         typed = _parse_extra_vars(self.loader, text) if text else {}
         references = {
-            name: value for name, value in typed.items() if is_secret(name) and _is_printable(name, value, ())
+            name: value for name, value in typed.items() if is_secret(name) and _is_free_of_secrets(name, value, ())
         }
         folder = self.variables.get("playbook_dir") if run.playbooks else context.CLIARGS.get("basedir")
         has_variables = folder and any(os.path.isdir(f"{folder}/{name}") for name in ("group_vars", "host_vars"))
@@ -184,22 +195,25 @@ class InvocationReader:
             *(["--playbook-dir", _absolute_if_path(str(folder))] if has_variables else []),
             *(["--become"] if becomes and "--become" not in run.arguments else []),
         )
-        inherited = {**self._secret_references(SECRET_OPTIONS if RUNNER not in os.environ else ()), **references}
+        inherited = {
+            **self._hostvars_templates_for_secrets(SECRET_OPTIONS if RUNNER not in os.environ else ()),
+            **references,
+        }
         return replace(run, ad_hoc_host=host, arguments=arguments, inherited=inherited)
 
     def cache_sentinels(self, addresses: str) -> None:
         """Store the Sentinel addresses that a module has resolved, for the commands that later tasks print."""
         with contextlib.suppress(OSError):
-            replace_file(self._sentinels_file, addresses, 0o600)
+            replace_file(self._sentinel_address_cache_file, addresses, 0o600)
 
     @property
-    def _sentinels_file(self) -> Path:
+    def _sentinel_address_cache_file(self) -> Path:
         """The cache file of resolved Sentinel addresses. It is in Ansible's temporary directory, which all tasks of a run share."""
-        key = hashlib.sha256(repr([self._host, self.connection.get("sentinels")]).encode()).hexdigest()
+        key = hashlib.sha256(repr([self._inventory_hostname, self.connection.get("sentinels")]).encode()).hexdigest()
         return Path(constants.DEFAULT_LOCAL_TMP) / f"redis_ha_sentinels_{key}"
 
     @property
-    def _host(self) -> str:
+    def _inventory_hostname(self) -> str:
         return str(self.variables.get("inventory_hostname"))
 
     def _host_vars(self, host: str) -> Result:
@@ -213,19 +227,21 @@ class InvocationReader:
     def _evaluate_variable(self, name: str) -> Any:
         return evaluate(self.templar, self.variables.get(name))
 
-    def _command_line(self) -> Invocation:
+    def _invocation_from_command_line(self) -> Invocation:
         playbook = self._evaluate_variable("redis_ha_playbook")
         short = catalog.short_names(playbook).values() if playbook in catalog.PLAYBOOKS else ()
-        own = {*catalog.role_variables(), *short, *_ANSIBLE_VARIABLES} - set(
+        own = {*catalog.role_variables(), *short, *_NON_SECRET_ANSIBLE_VARIABLES} - set(
             listed(self._evaluate_variable("redis_ha_other_variables"))
         )
         return _read_command_line(self.loader, self.connection, own)
 
-    def _secret_references(self, secrets: Iterable[str]) -> dict[str, Expression]:
+    def _hostvars_templates_for_secrets(self, secrets: Iterable[str]) -> dict[str, Expression]:
         """A ``hostvars`` template for each secret that comes from the inventory, so that a printed command need not contain its value."""
-        host_vars = self._host_vars(self._host)
+        host_vars = self._host_vars(self._inventory_hostname)
         return {
-            name: Expression(f"{{{{ hostvars[{json.dumps(self._host, ensure_ascii=False)}].{variable} }}}}")
+            name: Expression(
+                f"{{{{ hostvars[{json.dumps(self._inventory_hostname, ensure_ascii=False)}].{variable} }}}}"
+            )
             for name in secrets
             for variable in (name, f"redis_ha_{name}")
             if self.connection.get(name)
@@ -235,49 +251,51 @@ class InvocationReader:
 
     def _host_var_equals(self, variable: str, value: Any) -> bool:
         try:
-            return str(self._host_vars(self._host)[variable]) == str(value)
+            return str(self._host_vars(self._inventory_hostname)[variable]) == str(value)
         except AnsibleError:
             return False
 
 
 def _read_command_line(loader: Any, connection: Result, own: Collection[str]) -> Invocation:
     """Read the command line of this run. A variable that is not among ``own`` may hold a secret, so only its name is kept."""
-    line, is_shell = context.CLIARGS, RUNNER not in os.environ
+    cli_args, is_shell = context.CLIARGS, RUNNER not in os.environ
     files: list[str] = []
     in_files: set[str] = set()
     inline: dict[str, Any] = {}
-    for text in filter(None, line.get("extra_vars") or ()):
+    for text in filter(None, cli_args.get("extra_vars") or ()):
         variables = _parse_extra_vars(loader, text)
         if text.startswith("@") and is_shell and os.path.isfile(os.path.expanduser(text[1:])):
             files += ["-e", f"@{_absolute_if_path(text[1:])}"]
             in_files |= variables.keys()
             inline = {name: value for name, value in inline.items() if name not in variables}
         else:
-            inline.update(variables if is_shell else _survey_answers(variables))
+            inline.update(variables if is_shell else _awx_survey_answers(variables))
     inline.pop(REQUIRED_VARIABLES, None)
-    limit = line.get("subset") or ""
+    limit = cli_args.get("subset") or ""
     passwords = [str(value) for name, value in connection.items() if name.endswith("_password") and value]
-    kept = {name: value for name, value in inline.items() if name in own and _is_printable(name, value, passwords)}
-    free_text = [f"--{key.replace('_', '-')}" for key in _SSH_ARGUMENT_KEYS if line.get(key) and is_shell]
+    kept = {
+        name: value for name, value in inline.items() if name in own and _is_free_of_secrets(name, value, passwords)
+    }
+    free_text = [f"--{key.replace('_', '-')}" for key in _SSH_ARGUMENT_KEYS if cli_args.get(key) and is_shell]
     return Invocation(
         names_of=names_of,
-        scope=tuple(_check_and_tag_arguments(line)),
+        scope=tuple(_check_mode_and_tags_cli_arguments(cli_args)),
         limit=f"@{_absolute_if_path(limit[1:])}" if limit.startswith("@") else limit,
-        playbooks=tuple(map(_absolute_if_path, line.get("args") or ()))
-        if is_shell and "module_name" not in line
+        playbooks=tuple(map(_absolute_if_path, cli_args.get("args") or ()))
+        if is_shell and "module_name" not in cli_args
         else (),
-        arguments=(*_inventory_and_login_arguments(line), *files) if is_shell else (),
+        arguments=(*_inventory_and_login_arguments(cli_args), *files) if is_shell else (),
         in_files=frozenset(map(str, in_files)),
         inline=kept,
         withheld=(*(str(name) for name in inline if name not in kept), *free_text),
     )
 
 
-def _is_printable(name: str, value: Any, passwords: Iterable[str]) -> bool:
+def _is_free_of_secrets(name: str, value: Any, passwords: Iterable[str]) -> bool:
     """Whether an extra variable is safe to print. A password or a shell command is safe only as a plain ``{{ variable }}`` reference."""
     if is_secret(name) or name.endswith("_command"):
-        return isinstance(value, Expression) and bool(_VARIABLE_REFERENCE.fullmatch(value))
-    return value is not _ENCRYPTED and not any(password in str(value) for password in passwords)
+        return isinstance(value, Expression) and bool(_JINJA_VARIABLE_REGEX.fullmatch(value))
+    return value is not _ENCRYPTED_VALUE_PLACEHOLDER and not any(password in str(value) for password in passwords)
 
 
 def _parse_extra_vars(loader: Any, text: str) -> dict[str, Any]:
@@ -288,17 +306,19 @@ def _parse_extra_vars(loader: Any, text: str) -> dict[str, Any]:
         return dict(found or {})
     found = loader.load(text) if text[0] in "[{" else parse_kv(text)
     if "!vault" in text or "__ansible_vault" in text:
-        return dict.fromkeys(found, _ENCRYPTED)
+        return dict.fromkeys(found, _ENCRYPTED_VALUE_PLACEHOLDER)
     is_literal = "!unsafe" in text
     return {
         name: Expression(value) if isinstance(value, str) and not is_literal else value for name, value in found.items()
     }
 
 
-def _survey_answers(variables: Result) -> dict[str, Any]:
+def _awx_survey_answers(variables: Result) -> dict[str, Any]:
     """The non-empty extra variables of an AWX job that belong to this collection. The others come from AWX or its credentials."""
     return {
-        name: value for name, value in variables.items() if name in _collection_variables() and value not in ("", None)
+        name: value
+        for name, value in variables.items()
+        if name in _collection_variable_names() and value not in ("", None)
     }
 
 
@@ -307,27 +327,27 @@ def _absolute_if_path(word: str) -> str:
     return os.path.abspath(os.path.expanduser(word)) if os.path.exists(os.path.expanduser(word)) else word
 
 
-def _check_and_tag_arguments(line: Result) -> Iterator[str]:
-    yield from ["--check"] if line.get("check") else []
-    yield from (f"--tags={tag}" for tag in line.get("tags") or () if list(line["tags"]) != ["all"])
-    yield from (f"--skip-tags={tag}" for tag in line.get("skip_tags") or ())
+def _check_mode_and_tags_cli_arguments(cli_args: Result) -> Iterator[str]:
+    yield from ["--check"] if cli_args.get("check") else []
+    yield from (f"--tags={tag}" for tag in cli_args.get("tags") or () if list(cli_args["tags"]) != ["all"])
+    yield from (f"--skip-tags={tag}" for tag in cli_args.get("skip_tags") or ())
 
 
-def _inventory_and_login_arguments(line: Result) -> Iterator[str]:
-    if list(line.get("inventory") or ()) != list(constants.DEFAULT_HOST_LIST or ()):
-        for source in line.get("inventory") or ():
+def _inventory_and_login_arguments(cli_args: Result) -> Iterator[str]:
+    if list(cli_args.get("inventory") or ()) != list(constants.DEFAULT_HOST_LIST or ()):
+        for source in cli_args.get("inventory") or ():
             yield from ("-i", _absolute_if_path(source))
-    for vault_id in line.get("vault_ids") or ():
+    for vault_id in cli_args.get("vault_ids") or ():
         label, at, source = vault_id.rpartition("@")
         yield from ("--vault-id", f"{label}{at}{_absolute_if_path(source)}")
-    for path in line.get("vault_password_files") or ():
+    for path in cli_args.get("vault_password_files") or ():
         yield from ("--vault-password-file", _absolute_if_path(path))
-    yield from (option for key, option in _PROMPT_FLAGS.items() if line.get(key))
-    yield from ["--become"] if line.get("become") and not constants.DEFAULT_BECOME else []
+    yield from (option for key, option in _PASSWORD_PROMPT_CLI_FLAGS.items() if cli_args.get(key))
+    yield from ["--become"] if cli_args.get("become") and not constants.DEFAULT_BECOME else []
     yield from (
-        f"{option}={line[key]}"
+        f"{option}={cli_args[key]}"
         for key, (option, usual) in _CLI_OPTIONS_WITH_VALUE.items()
-        if line.get(key) not in (usual, None, "")
+        if cli_args.get(key) not in (usual, None, "")
     )
 
 
@@ -359,7 +379,7 @@ def _join_if_list(value: Any) -> Any:
     return ",".join(value) if isinstance(value, list) else value
 
 
-def _printable_connection_options(connection: Result, overridden: Collection[str]) -> Iterator[tuple[str, Any]]:
+def _non_secret_connection_options(connection: Result, overridden: Collection[str]) -> Iterator[tuple[str, Any]]:
     """The connection options that are not secret. Those at their default are left out, unless their variable is in ``overridden``."""
     for name, value in connection.items():
         option = OPTIONS.get(name)

@@ -28,9 +28,9 @@ MOVE_VARIABLE = "__redis_ha_move_options"
 Ansible warns about a template in ``args``, and ``module_defaults`` of a role would replace those of the user's play.
 """
 
-_IDEMPOTENCY_OPTIONS = ("target", "avoid", "expected_master")
+_OPTIONS_MAKING_MOVE_IDEMPOTENT = ("target", "avoid", "expected_master")
 _PER_HOST_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
-_TOPOLOGY_OPTIONS = {
+_TOPOLOGY_INFO_OPTION_NAMES = {
     "master_name",
     *CONNECTION,
     *(alias for spec in CONNECTION.values() for alias in spec.get("aliases", ())),
@@ -38,10 +38,10 @@ _TOPOLOGY_OPTIONS = {
 
 
 class MoveAction(LiveAction):
-    """Adds the options that a role passes to the arguments of the task."""
+    """An action plugin that merges the calling role's switchover options into the task's arguments."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module with all options."""
+        """Merge the role's switchover options, if any, into the task's arguments, and run the module."""
         if task_vars and MOVE_VARIABLE in task_vars:
             self._task.args = {**self._task.args, **self._templar.template(task_vars[MOVE_VARIABLE])}
         return super().run(tmp, task_vars)
@@ -59,11 +59,11 @@ class MoveOnceAction(MoveAction):
             return super().run_module(name, task_vars)
         host = task_vars["inventory_hostname"]
         others = [other for other in task_vars["ansible_play_batch"] if other != host]
-        with _lock_all(self._lock_files(task_vars)) as claims:
+        with _lock_all(self._lock_file_paths(task_vars)) as claims:
             first = next((json.loads(text) for claim in claims if (text := claim.read_text())), None)
             # The same host comes again in a loop or a retry, and further hosts with ``serial``. The user has asked for those moves.
             if first and host in first["others"]:
-                return self._verify_first_hosts_move(name, first["host"], first["result"], task_vars)
+                return self._verify_move_made_by_first_host(name, first["host"], first["result"], task_vars)
             result: dict[str, Any] = {"failed": True, "msg": "Its result is not known. Check the status."}
             try:
                 result = super().run_module(name, task_vars)
@@ -76,14 +76,14 @@ class MoveOnceAction(MoveAction):
             return result
 
     def _could_move_twice(self, task_vars: Mapping[str, Any]) -> bool:
-        is_guarded = any(self._task.args.get(option) for option in _IDEMPOTENCY_OPTIONS)
+        is_guarded = any(self._task.args.get(option) for option in _OPTIONS_MAKING_MOVE_IDEMPOTENT)
         # ansible_play_batch would not do here: it shrinks when a host fails, perhaps after its move.
         is_alone = self._task.run_once or len(task_vars.get("ansible_play_hosts_all", ())) <= 1
         return not (is_guarded or is_alone or self._task.check_mode)
 
-    def _lock_files(self, task_vars: dict[str, Any]) -> list[Path]:
+    def _lock_file_paths(self, task_vars: dict[str, Any]) -> list[Path]:
         """One lock file for each Sentinel of the master. They are keyed by run id, because 127.0.0.1 is a different Sentinel on every host."""
-        options = {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_OPTIONS}
+        options = {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_INFO_OPTION_NAMES}
         masters = self._run_with_options(options, "redis_ha.sentinel.topology_info", task_vars).get("masters", {})
         keys = {
             json.dumps([self._task._uuid, master_name, sentinel["run_id"]])
@@ -96,10 +96,13 @@ class MoveOnceAction(MoveAction):
             Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_{hashlib.sha256(key.encode()).hexdigest()}") for key in keys
         ]
 
-    def _verify_first_hosts_move(
+    def _verify_move_made_by_first_host(
         self, name: str, first_host: str, first: dict[str, Any], task_vars: dict[str, Any]
     ) -> dict[str, Any]:
-        """Return the failure of the host that ran the move, or verify its new master. With ``target`` equal to ``expected_master``, nothing moves."""
+        """The result for a host that waited while ``first_host`` moved the master: the same failure, or a check of the new master.
+
+        The check runs the module with the new master as both ``target`` and ``expected_master``, so nothing moves.
+        """
         if first.get("failed") or not first.get("new_master"):
             return {
                 **first,

@@ -42,15 +42,15 @@ USUAL = frozenset(
 )
 """Kinds of entries that every move has. With the option ``brief`` they are not shown."""
 
-_AFTER_THE_FENCE = (
+_ENTRY_KINDS_SHOWING_TIME_SINCE_FENCE = (
     EntryKind.FENCE_LIFTED,
     EntryKind.DEMOTED,
     EntryKind.ROLLED_BACK,
     EntryKind.PROMOTED,
     EntryKind.AGREED,
 )
-_SENTENCES = (
-    *_AFTER_THE_FENCE,
+_ENTRY_KINDS_PRINTED_VERBATIM = (
+    *_ENTRY_KINDS_SHOWING_TIME_SINCE_FENCE,
     EntryKind.FENCE_RAISED,
     EntryKind.LATE_WRITES,
     EntryKind.TRIGGERED,
@@ -83,17 +83,17 @@ class MoveFormatter:
             self._fenced_ms = entry["at_ms"]
         if kind in self._hidden:
             return None
-        return escaped(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {self._text(entry)}")
+        return escaped(f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {self._describe_entry(entry)}")
 
-    def _text(self, entry: Mapping[str, Any]) -> str:
+    def _describe_entry(self, entry: Mapping[str, Any]) -> str:
         kind, detail = entry["kind"], entry["detail"]
         if kind == EntryKind.STEP_BEGINS:
             return PURPOSES.get(entry["step"], "")
         if kind == EntryKind.WAITING:
             return f"still waiting: {detail}"
         said = ENTRY_KINDS[kind].replace("the subject", entry["subject"] or "a server", 1)
-        text = detail if kind in _SENTENCES else f"{said}: {detail}" if detail else said
-        if kind in _AFTER_THE_FENCE and self._fenced_ms is not None:
+        text = detail if kind in _ENTRY_KINDS_PRINTED_VERBATIM else f"{said}: {detail}" if detail else said
+        if kind in _ENTRY_KINDS_SHOWING_TIME_SINCE_FENCE and self._fenced_ms is not None:
             text += f", {entry['at_ms'] - self._fenced_ms:.1f} ms after writes were stopped"
         return text
 
@@ -170,7 +170,7 @@ class ProgressPrinter:
         self._formatter = formatter
         self._over = threading.Event()
         self._began_s = self._shown_s = time.monotonic()
-        self._thread = threading.Thread(target=self._poll_until_over, daemon=True)
+        self._thread = threading.Thread(target=self._poll_until_run_ends, daemon=True)
 
     def __enter__(self) -> ProgressPrinter:
         self._thread.start()
@@ -180,7 +180,7 @@ class ProgressPrinter:
         self._over.set()
         self._thread.join()
 
-    def _poll_until_over(self) -> None:
+    def _poll_until_run_ends(self) -> None:
         while not self._over.wait(POLL_S):
             self.poll()
         self._show_new_entries()
@@ -188,7 +188,7 @@ class ProgressPrinter:
     def poll(self) -> None:
         """Show the new entries. If nothing was shown for a while, say that the run is still running."""
         self._show_new_entries()
-        self._break_silence()
+        self._print_heartbeat_if_due()
 
     def _show_new_entries(self) -> None:
         try:
@@ -196,18 +196,18 @@ class ProgressPrinter:
                 if not self._formatter.step:
                     self._began_s = time.monotonic() - entry["at_ms"] / 1000
                 if (line := self._formatter.line(entry)) is not None:
-                    self._say(line)
+                    self._print_line(line)
         except (OSError, ValueError, LookupError, TypeError) as error:
             self._file = None
-            self._say(f"Live progress cannot be shown: {error}")
+            self._print_line(f"Live progress cannot be shown: {error}")
 
-    def _break_silence(self) -> None:
+    def _print_heartbeat_if_due(self) -> None:
         now_s = time.monotonic()
         if now_s - self._shown_s >= LONGEST_SILENCE_S:
             step = self._formatter.step
             doing = f"{step:<10}  still running" if step else f"running on {self._where}"
-            self._say(f"{f'{now_s - self._began_s:.1f} s':>11}  {doing}")
+            self._print_line(f"{f'{now_s - self._began_s:.1f} s':>11}  {doing}")
 
-    def _say(self, line: str) -> None:
+    def _print_line(self, line: str) -> None:
         self._shown_s = time.monotonic()
         self._show(line)

@@ -28,10 +28,18 @@ BOUND_ROLES = {
     "replace_host": ("old",),
 }
 """Role -> the options that identify its plan among several in one workflow. Their hash is part of the artifact's name."""
-_FLEET_MARKER_VARIABLE = "__fleet_guard"
-_APPROVED_OPTIONS = ("target", "targets", "avoid", "master_names", "expected_master", "strategy", "accept_loss")
+_VARIABLE_SET_ONLY_IN_FLEET_RUNS = "__fleet_guard"
+_OPTIONS_FROZEN_BY_APPROVAL = (
+    "target",
+    "targets",
+    "avoid",
+    "master_names",
+    "expected_master",
+    "strategy",
+    "accept_loss",
+)
 """The options that must not change between the plan and the run. Their digest is stored, so this list is fixed."""
-_RELAUNCH_ADVICE = "launch the workflow again, and approve its new plan"
+_RELAUNCH_WORKFLOW_MESSAGE = "launch the workflow again, and approve its new plan"
 
 
 class PlannedMove(NamedTuple):
@@ -69,8 +77,8 @@ def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: 
         OptionError: The run is not the one that was approved.
     """
     is_dry_run = check_mode or bool(options.get("plan_only"))
-    launch = _launch_digest(resolver, role)
-    name = _artifact_name(resolver, role, options)
+    launch = _awx_launch_parameters_digest(resolver, role)
+    name = _plan_artifact_name(resolver, role, options)
     name = name if is_dry_run else _find_plan_artifact(resolver, name, launch)
     plan = (
         _parse_plan(name, resolver.variables.value(name))
@@ -83,7 +91,7 @@ def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: 
         "request": _options_digest(options),
         "is_dry_run": is_dry_run,
         "is_needed": not is_dry_run and bool(plan or options["confirm"]),
-        "uses_exported_master": role == "failover" and _uses_exported_master(resolver, options),
+        "uses_exported_master": role == "failover" and _is_expected_master_from_earlier_job(resolver, options),
     }
     if plan is None:
         return {"options": dict(options), "approval": approval}
@@ -100,7 +108,7 @@ def _apply_approved_plan(role: str, options: Mapping[str, Any], plan: ApprovedPl
         _options_digest(options),
         is_exported and _options_digest({**options, "expected_master": ""}),
     ):
-        raise OptionError(f"the options have changed since the approved plan was made: {_RELAUNCH_ADVICE}")
+        raise OptionError(f"the options have changed since the approved plan was made: {_RELAUNCH_WORKFLOW_MESSAGE}")
     bound = dict(options)
     if plan.not_after:
         # A deadline that the inventory has gained since then still counts.
@@ -112,18 +120,18 @@ def _apply_approved_plan(role: str, options: Mapping[str, Any], plan: ApprovedPl
     return bound
 
 
-def _fleet_deployment(resolver: Resolver) -> str:
+def _inventory_hostname_if_fleet_run(resolver: Resolver) -> str:
     variables = resolver.variables.all
-    return str(variables.get("inventory_hostname")) if _FLEET_MARKER_VARIABLE in variables else ""
+    return str(variables.get("inventory_hostname")) if _VARIABLE_SET_ONLY_IN_FLEET_RUNS in variables else ""
 
 
-def _artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any]) -> str:
-    deployment = _fleet_deployment(resolver)
+def _plan_artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any]) -> str:
+    deployment = _inventory_hostname_if_fleet_run(resolver)
     subject = (deployment, resolver.find("redis_ha_sentinels").value, *map(options.get, BOUND_ROLES[role]))
-    return f"{PLAN_PREFIX}{'fleet_' * bool(deployment)}{role}_{_digest(subject)}"
+    return f"{PLAN_PREFIX}{'fleet_' * bool(deployment)}{role}_{_short_sha256(subject)}"
 
 
-def _launch_digest(resolver: Resolver, role: str) -> str:
+def _awx_launch_parameters_digest(resolver: Resolver, role: str) -> str:
     """A hash of the job's launch parameters: playbook, inventory id, limit, and the variables that select servers.
 
     It finds the approved plan when an edit of the inventory has changed the artifact's name.
@@ -136,7 +144,7 @@ def _launch_digest(resolver: Resolver, role: str) -> str:
     }
     playbook = resolver.playbook or variables.all.get("awx_job_template_id")
     scope = map(variables.all.get, ("awx_inventory_id", "ansible_limit"))
-    return f"sha256:{_digest((_fleet_deployment(resolver), playbook, *scope, given))}"
+    return f"sha256:{_short_sha256((_inventory_hostname_if_fleet_run(resolver), playbook, *scope, given))}"
 
 
 def _find_plan_artifact(resolver: Resolver, name: str, launch: str) -> str:
@@ -150,15 +158,15 @@ def _find_plan_artifact(resolver: Resolver, name: str, launch: str) -> str:
         return name
     prefix = name[: name.rindex("_") + 1]
     plans = {other: variables.value(other) for other in sorted(variables.extra) if other.startswith(prefix)}
-    if (deployment := _fleet_deployment(resolver)) and any(plans.values()):
-        raise OptionError(f"{deployment} is not in the approved plan: {_RELAUNCH_ADVICE}")
+    if (deployment := _inventory_hostname_if_fleet_run(resolver)) and any(plans.values()):
+        raise OptionError(f"{deployment} is not in the approved plan: {_RELAUNCH_WORKFLOW_MESSAGE}")
     launched_alike = (
         other for other, plan in plans.items() if isinstance(plan, Mapping) and plan.get("launch") == launch
     )
     return next(launched_alike, name)
 
 
-def _uses_exported_master(resolver: Resolver, options: Mapping[str, Any]) -> bool:
+def _is_expected_master_from_earlier_job(resolver: Resolver, options: Mapping[str, Any]) -> bool:
     """Whether ``expected_master`` is the artifact of an earlier pre-check or dry run."""
     precheck = resolver.variables.value("redis_ha_precheck")
     return isinstance(precheck, Mapping) and precheck.get("master") == options["expected_master"]
@@ -184,10 +192,10 @@ def _parse_plan(name: str, artifact: Any) -> ApprovedPlan | None:
 
 
 def _options_digest(options: Mapping[str, Any]) -> str:
-    return f"sha256:{_digest(map(options.get, _APPROVED_OPTIONS))}"
+    return f"sha256:{_short_sha256(map(options.get, _OPTIONS_FROZEN_BY_APPROVAL))}"
 
 
-def _digest(values: Iterable[object]) -> str:
+def _short_sha256(values: Iterable[object]) -> str:
     return hashlib.sha256(json.dumps(list(values), default=str).encode()).hexdigest()[:16]
 
 

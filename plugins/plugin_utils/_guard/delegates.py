@@ -89,17 +89,19 @@ def _hosts_under_maintenance(resolver: Resolver) -> set[str]:
     return found
 
 
-def _failures_file() -> Path:
+def _failed_delegates_file() -> Path:
     """The file that lists failed delegates. It is in Ansible's temporary directory, which all tasks of a run share."""
     return Path(constants.DEFAULT_LOCAL_TMP) / "redis_ha_failed_delegates"
 
 
 def failed_delegates() -> list[str]:
     """The hosts that could not run a module in this run, in the order of time."""
-    return _failures_file().read_text(encoding="utf-8").splitlines() if _failures_file().exists() else []
+    return (
+        _failed_delegates_file().read_text(encoding="utf-8").splitlines() if _failed_delegates_file().exists() else []
+    )
 
 
 def note_failure(host: str) -> None:
     """Record that a delegate has failed, so that later tasks of this run try it last."""
-    with _failures_file().open("a", encoding="utf-8") as file:
+    with _failed_delegates_file().open("a", encoding="utf-8") as file:
         file.write(f"{host}\n")

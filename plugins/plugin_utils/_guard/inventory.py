@@ -50,18 +50,20 @@ class Inventory:
         self._hostvars = task_vars["hostvars"]
 
     @property
-    def _manager(self) -> Any:
+    def _variable_manager(self) -> Any:
         return self._hostvars._variable_manager
 
     @property
     def extra(self) -> Mapping[str, Any]:
         """The extra variables, not evaluated."""
-        extra: Mapping[str, Any] = self._manager._extra_vars
+        extra: Mapping[str, Any] = self._variable_manager._extra_vars
         return extra
 
     def selected(self, pattern: str) -> list[str]:
         """The hosts that match both a pattern and ``--limit``."""
-        return [str(host.name) for host in self._manager._inventory.get_hosts(pattern, ignore_restrictions=True)]
+        return [
+            str(host.name) for host in self._variable_manager._inventory.get_hosts(pattern, ignore_restrictions=True)
+        ]
 
     def variables(self, host: str, without_extra: Collection[str] = (), **scope: Any) -> dict[str, Any]:
         """The variables of a host, not evaluated.
@@ -72,27 +74,27 @@ class Inventory:
             scope: ``play`` and ``task``, whose variables are then included.
         """
         extra = self.extra
-        self._manager._extra_vars = {name: value for name, value in extra.items() if name not in without_extra}
+        self._variable_manager._extra_vars = {name: value for name, value in extra.items() if name not in without_extra}
         try:
-            found: dict[str, Any] = self._manager.get_vars(host=self._host(host), **scope)
+            found: dict[str, Any] = self._variable_manager.get_vars(host=self._find_or_create_host(host), **scope)
         finally:
-            self._manager._extra_vars = extra
+            self._variable_manager._extra_vars = extra
         return found
 
     def inline(self, host: str) -> dict[str, Any]:
         """The host's own, mutable variables from the inventory file. Changes made before a play begins last for the whole run."""
-        found: dict[str, Any] = self._host(host).vars
+        found: dict[str, Any] = self._find_or_create_host(host).vars
         return found
 
     def set_on_host(self, host: str) -> set[str]:
         """The names of the variables that a host has by itself, and not from a group."""
-        return self._variable_names_of(self._host(host))
+        return self._variable_names_of(self._find_or_create_host(host))
 
     def owners(self, names: Collection[str]) -> list[str]:
         """The groups that set one of these variables."""
         return [
             str(name)
-            for name, group in self._manager._inventory.groups.items()
+            for name, group in self._variable_manager._inventory.groups.items()
             if self._variable_names_of(group) & set(names)
         ]
 
@@ -109,13 +111,13 @@ class Inventory:
                 on_error(f"{variable} of the host {host} is undefined or is not an address, so it is not used.")
         return [address for address in dict.fromkeys(found) if address != host]
 
-    def _host(self, name: str) -> Any:
-        inventory = self._manager._inventory
+    def _find_or_create_host(self, name: str) -> Any:
+        inventory = self._variable_manager._inventory
         by_address = (host for host in inventory.hosts.values() if host.address == name)
         return inventory.get_host(name) or next(by_address, None) or Host(name)
 
     def _variable_names_of(self, entity: Any) -> set[str]:
-        loader, sources = self._manager._loader, self._manager._inventory._sources
+        loader, sources = self._variable_manager._loader, self._variable_manager._inventory._sources
         try:
             return {
                 *entity.vars,

@@ -32,8 +32,8 @@ BORROWED = "__redis_ha_borrowed"
 """The host variable that lists the variables copied to a host from localhost."""
 SINGLE_MASTER_PLAYBOOKS = ("status", "precheck", "failover", "drill", "recover")
 """The playbooks that use a ``master_name`` set in the inventory."""
-_LOOPBACK = frozenset({"127.0.0.1", "::1", "localhost"})
-_NEVER_COPIED_VARIABLES = frozenset({ADDRESS, *INVENTORY_VARIABLES, *ROLE_RESULTS})
+_LOOPBACK_HOSTS = frozenset({"127.0.0.1", "::1", "localhost"})
+_VARIABLES_NOT_COPIED_FROM_LOCALHOST = frozenset({ADDRESS, *INVENTORY_VARIABLES, *ROLE_RESULTS})
 
 _PLAYBOOKS_WITH_HOOKS = ("failover", "replace_host")
 
@@ -70,8 +70,8 @@ class Limit:
         self._selected = [name for name in self._inventory.selected("all") if name != CONTROLLER]
         self._role = next(iter(catalog.PLAYBOOKS[playbook].roles), "")
         self._cached_inventory_sentinels = functools.cache(self._sentinels_in_inventory)
-        self._cached_with_addresses = functools.cache(self._with_addresses)
-        self._cached_is_shared = functools.cache(self._is_shared_beyond_limit)
+        self._cached_with_inventory_addresses = functools.cache(self._with_inventory_addresses)
+        self._cached_is_shared = functools.cache(self._group_uses_sentinels_outside_limit)
 
     def play_hosts(self) -> list[str]:
         """The hosts of the play; none if the limit matches nothing. Sets ``SELECTION`` on each, and copies localhost's variables as fallbacks."""
@@ -101,7 +101,11 @@ class Limit:
     def _copy_localhost_variables(self, host: str) -> None:
         """Copy the variables of localhost that a host lacks to that host, so that templates and hooks see them too."""
         self._remove_copied_variables(host)
-        lacking = self._localhost_variables.keys() - self._inventory.variables(host).keys() - _NEVER_COPIED_VARIABLES
+        lacking = (
+            self._localhost_variables.keys()
+            - self._inventory.variables(host).keys()
+            - _VARIABLES_NOT_COPIED_FROM_LOCALHOST
+        )
         names = [name for name in lacking if not name.startswith(("ansible_", "discovered_", "__"))]
         self._inventory.inline(host).update(
             {BORROWED: names, **{name: self._localhost_variables[name] for name in names}}
@@ -112,7 +116,7 @@ class Limit:
         for name in inline.pop(BORROWED, ()):
             del inline[name]
 
-    def _resolver(self, host: str) -> Resolver:
+    def _variable_resolver_for(self, host: str) -> Resolver:
         """A variable resolver for one host. Its inventory variables override the play's, because those include the role defaults."""
         own = self._inventory.variables(host)
         given = {
@@ -127,14 +131,14 @@ class Limit:
         return self._inventory.variables(host).keys() & (catalog.all_names() - {ADDRESS})
 
     def _has_same_options_as_localhost(self, host: str) -> bool:
-        there, here = self._resolver(host).variables, self._resolver(CONTROLLER).variables
+        there, here = self._variable_resolver_for(host).variables, self._variable_resolver_for(CONTROLLER).variables
         return all(
-            _value_or_template(there, name) == _value_or_template(here, name)
+            _value_or_raw_template(there, name) == _value_or_raw_template(here, name)
             for name in self._collection_variables_of(host)
         )
 
     def _describe_host(self, host: str) -> SelectedHost:
-        resolver = self._resolver(host)
+        resolver = self._variable_resolver_for(host)
         try:
             servers = self._parse_sentinels(resolver.find("redis_ha_sentinels").value)
             master_name = self._master_name(resolver)
@@ -144,7 +148,7 @@ class Limit:
             return SelectedHost(host, ("unknown",))
         places, count = {place for place, _port in servers}, len(self._collection_variables_of(host))
         sentinels = tuple(sorted(f"{place}:{port}" for place, port in servers))
-        if places <= _LOOPBACK and delegates != [CONTROLLER]:
+        if places <= _LOOPBACK_HOSTS and delegates != [CONTROLLER]:
             # Each delegate has its own loopback, so the address says nothing about the deployment.
             return SelectedHost(
                 host,
@@ -155,7 +159,8 @@ class Limit:
             )
         is_sentinel = bool(places & {host, *self._inventory.addresses(host, self._templar)})
         agrees = bool(
-            self._cached_with_addresses(self._cached_inventory_sentinels(host)) & self._cached_with_addresses(servers)
+            self._cached_with_inventory_addresses(self._cached_inventory_sentinels(host))
+            & self._cached_with_inventory_addresses(servers)
         )
         return SelectedHost(
             host,
@@ -202,7 +207,7 @@ class Limit:
             self._cached_is_shared(group, defined) for group in variables["group_names"]
         )
 
-    def _with_addresses(self, servers: frozenset[tuple[str, int]]) -> set[tuple[str, int]]:
+    def _with_inventory_addresses(self, servers: frozenset[tuple[str, int]]) -> set[tuple[str, int]]:
         """The servers, plus the addresses of those given by inventory hostname, so that both forms compare as equal."""
         named = [(host, port) for host, port in servers if host in self._play_vars["groups"]["all"]]
         return {
@@ -210,14 +215,14 @@ class Limit:
             *((address, port) for host, port in named for address in self._inventory.addresses(host, self._templar)),
         }
 
-    def _is_shared_beyond_limit(self, group: str, defined: frozenset[tuple[str, int]]) -> bool:
+    def _group_uses_sentinels_outside_limit(self, group: str, defined: frozenset[tuple[str, int]]) -> bool:
         return any(
             self._cached_inventory_sentinels(host) == defined
             for host in set(self._play_vars["groups"][group]) - set(self._selected)
         )
 
 
-def _value_or_template(variables: Any, name: str) -> Any:
+def _value_or_raw_template(variables: Any, name: str) -> Any:
     """A variable's value, or its raw template if that cannot be evaluated yet, such as a ``report_name`` that uses results."""
     try:
         return variables.value(name)

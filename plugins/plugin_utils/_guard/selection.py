@@ -66,7 +66,7 @@ def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
         deployments.setdefault((host.sentinels, host.master_name or master_names.get(host.sentinels, "")), []).append(
             host
         )
-    ranked = [sorted(members, key=_variable_source_rank, reverse=True) for members in deployments.values()]
+    ranked = [sorted(members, key=_play_host_sort_key, reverse=True) for members in deployments.values()]
     return [
         Selection(
             hosts=[host.name for host in members],
@@ -79,8 +79,11 @@ def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
     ]
 
 
-def _variable_source_rank(host: SelectedHost) -> tuple[bool, bool, bool, int, bool]:
-    """Sort key for the host whose variables are used. More variables outrank being a Sentinel: passwords are often set only for data nodes."""
+def _play_host_sort_key(host: SelectedHost) -> tuple[bool, bool, bool, int, bool]:
+    """Sort key for choosing the host of ``--limit`` whose variables the playbook uses.
+
+    A host with more of the collection's variables beats a Sentinel host, because passwords are often set only for data nodes.
+    """
     return not host.is_overridden, bool(host.master_name), host.defines, host.option_count, host.is_sentinel
 
 

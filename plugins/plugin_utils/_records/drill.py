@@ -45,7 +45,7 @@ class Comparison:
 
 @dataclass(frozen=True)
 class Drill(TaskResult):
-    """An automatic failover. ``given_back`` is ``None`` if no failback was tried."""
+    """The result of a drill, which stops a master to time Sentinel's failover. ``given_back`` is ``None`` if no failback was tried."""
 
     master_name: str
     proven: bool

@@ -20,7 +20,7 @@ BEGUN = "begun"
 """The outcome of an intent record, which is stored before a move so that an interrupted run leaves a trace."""
 NOTHING_LEFT = ("switched", "unchanged", "planned", "fit")
 """Outcomes after which nothing is left to do for a master."""
-_MOVED = ("switched", "incomplete", "drilled", "not_proven")
+_OUTCOMES_WITH_MOVED_MASTER = ("switched", "incomplete", "drilled", "not_proven")
 
 
 @dataclass(frozen=True)
@@ -61,7 +61,11 @@ class Move:
     @property
     def moved(self) -> bool:
         """Whether the master is known to be on another node than before."""
-        return self.outcome in _MOVED and bool(self.old_master) and self.new_master not in ("", self.old_master)
+        return (
+            self.outcome in _OUTCOMES_WITH_MOVED_MASTER
+            and bool(self.old_master)
+            and self.new_master not in ("", self.old_master)
+        )
 
     @property
     def is_reversible(self) -> bool:
@@ -116,7 +120,7 @@ def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
 
 
 def intent(name: str, old_master: str, now: str, planned_master: str = "") -> Move:
-    """The record that is stored before a master is moved."""
+    """The record to store before a master is moved, by which a later run can detect an interrupted move."""
     return Move(name, BEGUN, old_master=old_master, planned_master=planned_master, started_at=now)
 
 

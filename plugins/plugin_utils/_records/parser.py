@@ -27,12 +27,12 @@ Message = str
 Names = tuple[str, ...]
 """A list of names, which may be given as one text with commas."""
 
-_Record = TypeVar("_Record")
-_Sanitizer = Callable[[str], str]
-_Converter = Callable[[Any, _Sanitizer], Any]
+_DataclassT = TypeVar("_DataclassT")
+_TextSanitizer = Callable[[str], str]
+_FieldConverter = Callable[[Any, _TextSanitizer], Any]
 
 
-def parse(kind: type[_Record], result: object, sanitize: _Sanitizer = str, /, **known: Any) -> _Record:
+def parse(kind: type[_DataclassT], result: object, sanitize: _TextSanitizer = str, /, **known: Any) -> _DataclassT:
     """Build a dataclass from a result dictionary. A nested result of a skipped task counts as empty; a field named ``raw`` gets the whole dictionary.
 
     Args:
@@ -41,7 +41,7 @@ def parse(kind: type[_Record], result: object, sanitize: _Sanitizer = str, /, **
         sanitize: Is applied to every text, at any depth.
         known: Values for fields that are not to be read from the result.
     """
-    source = _mapping(result)
+    source = _mapping_or_empty(result)
     values = {
         name: source if name == "raw" else read(source.get(name), sanitize)
         for name, read in _field_converters(kind).items()
@@ -57,48 +57,48 @@ def read_number(value: object) -> float | None:
     return float(value) if math.isfinite(value) else None
 
 
-def _text(value: object) -> str:
+def _str_or_empty(value: object) -> str:
     return str(value) if isinstance(value, (str, int, float)) else ""
 
 
-def _host_port(value: object) -> str:
+def _host_port_or_empty(value: object) -> str:
     if not isinstance(value, Mapping):
-        return _text(value)
-    return address(value) if _text(value.get("host")) and _text(value.get("port")) else ""
+        return _str_or_empty(value)
+    return address(value) if _str_or_empty(value.get("host")) and _str_or_empty(value.get("port")) else ""
 
 
-def _integer(value: object) -> int | None:
+def _int_or_none(value: object) -> int | None:
     """The value as an integer, or ``None``. Strings of digits count, because Ansible up to 2.18 turns a templated number into a string."""
-    return int(str(value)) if re.fullmatch(r"-?\d{1,30}", _text(value)) else None
+    return int(str(value)) if re.fullmatch(r"-?\d{1,30}", _str_or_empty(value)) else None
 
 
-def _mapping(value: object) -> Result:
+def _mapping_or_empty(value: object) -> Result:
     return value if isinstance(value, Mapping) else {}
 
 
-def _sequence(value: object) -> Sequence[Any]:
+def _sequence_or_empty(value: object) -> Sequence[Any]:
     return value if isinstance(value, Sequence) and not isinstance(value, (str, bytes)) else ()
 
 
-_STRING_CONVERTERS: Mapping[str, Callable[[Any], str]] = {
-    "str": _text,
-    "HostPort": _host_port,
+_STRING_CONVERTER_BY_ANNOTATION: Mapping[str, Callable[[Any], str]] = {
+    "str": _str_or_empty,
+    "HostPort": _host_port_or_empty,
     "Message": lambda value: str(value or ""),
 }
-_VALUE_CONVERTERS: Mapping[str, Callable[[Any], Any]] = {
+_NON_STRING_CONVERTER_BY_ANNOTATION: Mapping[str, Callable[[Any], Any]] = {
     "bool": lambda value: value is True,
     "bool | None": lambda value: value if isinstance(value, bool) else None,
-    "int": lambda value: _integer(value) or 0,
-    "int | None": _integer,
+    "int": lambda value: _int_or_none(value) or 0,
+    "int | None": _int_or_none,
     "float": lambda value: read_number(value) or 0.0,
     "float | None": read_number,
     "Names": listed,
-    "Result": _mapping,
+    "Result": _mapping_or_empty,
     "object": lambda value: value,
 }
 
 
-def _field_converters(kind: type) -> dict[str, _Converter]:
+def _field_converters(kind: type) -> dict[str, _FieldConverter]:
     return {
         name: _converter_for(annotation, base.__module__)
         for base in reversed(kind.__mro__[:-1])
@@ -107,17 +107,21 @@ def _field_converters(kind: type) -> dict[str, _Converter]:
 
 
 @functools.cache
-def _converter_for(annotation: str, module: str) -> _Converter:
+def _converter_for(annotation: str, module: str) -> _FieldConverter:
     """The function that converts a value to the type of a field. Annotations are matched as strings: Python 3.9 cannot evaluate ``bool | None``."""
-    if annotation in _STRING_CONVERTERS:
-        return lambda value, sanitize: sanitize(_STRING_CONVERTERS[annotation](value))
-    if annotation in _VALUE_CONVERTERS:
-        return lambda value, _sanitize: _VALUE_CONVERTERS[annotation](value)
+    if annotation in _STRING_CONVERTER_BY_ANNOTATION:
+        return lambda value, sanitize: sanitize(_STRING_CONVERTER_BY_ANNOTATION[annotation](value))
+    if annotation in _NON_STRING_CONVERTER_BY_ANNOTATION:
+        return lambda value, _sanitize: _NON_STRING_CONVERTER_BY_ANNOTATION[annotation](value)
     if match := re.fullmatch(r"tuple\[(.+), \.\.\.\]", annotation):
         read = _converter_for(match[1], module)
-        return lambda rows, sanitize: tuple(filter(None, (read(row, sanitize) for row in _sequence(rows) if row)))
+        return lambda rows, sanitize: tuple(
+            filter(None, (read(row, sanitize) for row in _sequence_or_empty(rows) if row))
+        )
     if match := re.fullmatch(r"Mapping\[str, (.+)\]", annotation):
         read = _converter_for(match[1], module)
-        return lambda rows, sanitize: {sanitize(str(key)): read(row, sanitize) for key, row in _mapping(rows).items()}
+        return lambda rows, sanitize: {
+            sanitize(str(key)): read(row, sanitize) for key, row in _mapping_or_empty(rows).items()
+        }
     kind = getattr(sys.modules[module], annotation)
     return lambda value, sanitize: parse(kind, unless_skipped(value), sanitize)

@@ -28,58 +28,58 @@ def _describe_moves(masters: Mapping[str, str]) -> Iterator[str]:
     return (f"move {name} from {master}" for name, master in masters.items())
 
 
-def _drain_changes(plan: Result) -> Iterator[str]:
+def _describe_drain_plan(plan: Result) -> Iterator[str]:
     return _describe_moves({move.name: move.old_master for move in _planned_moves(plan)})
 
 
-def _move_back_changes(plan: Result) -> Iterator[str]:
+def _describe_move_back_plan(plan: Result) -> Iterator[str]:
     return (f"move {move['name']} from {move['old_master']} to {move['planned_master']}" for move in plan["planned"])
 
 
-def _rolling_changes(plan: Result) -> Iterator[str]:
+def _describe_rolling_plan(plan: Result) -> Iterator[str]:
     return (f"maintain {host}" for host in plan["order"])
 
 
-def _cordon_changes(plan: Result) -> Iterator[str]:
+def _describe_cordon_plan(plan: Result) -> Iterator[str]:
     return (f"{'cordon' if node['cordoned'] else 'uncordon'} {node['address']}" for node in plan["nodes"])
 
 
-def _forget_changes(plan: Result) -> Iterator[str]:
+def _describe_forget_plan(plan: Result) -> Iterator[str]:
     return (f"forget {entry['address']}" for entry in plan["forgotten"])
 
 
-def _replace_host_changes(plan: Result) -> Iterator[str]:
+def _describe_replace_host_plan(plan: Result) -> Iterator[str]:
     yield from (f"replace {node['old']} with {node['new']}" for node in plan["nodes"])
     yield from _describe_moves({node["master_name"]: node["old"] for node in plan["nodes"] if node["is_master"]})
     yield from (f"forget {sentinel}" for sentinel in plan["sentinels"])
 
 
-def _recover_changes(plan: Result) -> Iterator[str]:
+def _describe_recover_plan(plan: Result) -> Iterator[str]:
     for master in plan["planned"]:
         yield f"make {address(master['new_master'])} the master of {master['name']}"
         yield from (f"overwrite {node}" for node in master["discarded"])
         yield from (f"keep {node} held" for node in master["kept"])
 
 
-_CHANGES_BY_ROLE: dict[str, Callable[[Result], Iterator[str]]] = {
-    "cordon": _cordon_changes,
-    "drain": _drain_changes,
-    "forget": _forget_changes,
-    "move_back": _move_back_changes,
-    "recover": _recover_changes,
-    "replace_host": _replace_host_changes,
-    "rolling": _rolling_changes,
+_PLAN_DESCRIBER_BY_ROLE: dict[str, Callable[[Result], Iterator[str]]] = {
+    "cordon": _describe_cordon_plan,
+    "drain": _describe_drain_plan,
+    "forget": _describe_forget_plan,
+    "move_back": _describe_move_back_plan,
+    "recover": _describe_recover_plan,
+    "replace_host": _describe_replace_host_plan,
+    "rolling": _describe_rolling_plan,
 }
 """Role -> the function that lists its planned changes. failover and drill need none: ``expected_master`` and ``target`` enforce their plan."""
 
 
 def planned_changes(window: Result) -> list[str]:
     """The changes that a role plans, one string each. ``window`` has the ``role``, the result of its ``guard`` task, and its ``plan``."""
-    if window["role"] not in _CHANGES_BY_ROLE:
+    if window["role"] not in _PLAN_DESCRIBER_BY_ROLE:
         return []
     options = window["guard"]["options"]
     settings = (f"use {name}={options[name]}" for name in _OPTIONS_NEEDING_APPROVAL if options.get(name))
-    return list(dict.fromkeys([*_CHANGES_BY_ROLE[window["role"]](window["plan"]), *settings]))
+    return list(dict.fromkeys([*_PLAN_DESCRIBER_BY_ROLE[window["role"]](window["plan"]), *settings]))
 
 
 def pinned_moves(plan: Result) -> dict[str, Any]:

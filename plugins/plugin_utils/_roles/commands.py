@@ -207,7 +207,7 @@ def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: st
         variables.update(dict.fromkeys(given or ["sentinels"], run.inherited["sentinels"]))
     return playbook_command(
         first,
-        {**variables, **_required_variables_marker(run)},
+        {**variables, **_extra_var_requiring_omitted_secrets(run)},
         [*further, *run.arguments, *run.scope, *_limit_arguments(run.limit)],
     )
 
@@ -215,7 +215,7 @@ def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: st
 def _render_playbook_command(playbook: str, options: Mapping[str, Any], run: Invocation) -> str:
     names = run.names_of(playbook)
     variables = _extra_variables_for(run, names, {**run.inherited, **options})
-    required = _required_variables_marker(run) if any(map(names.option_of, run.hooks)) else {}
+    required = _extra_var_requiring_omitted_secrets(run) if any(map(names.option_of, run.hooks)) else {}
     return playbook_command(
         f"{COLLECTION}.{playbook}", {**variables, **required}, [*run.arguments, *_limit_arguments(run.deployment_limit)]
     )
@@ -225,7 +225,7 @@ def _limit_arguments(pattern: str) -> list[str]:
     return ["--limit", pattern] if pattern else []
 
 
-def _required_variables_marker(run: Invocation) -> dict[str, str]:
+def _extra_var_requiring_omitted_secrets(run: Invocation) -> dict[str, str]:
     """The extra variable that makes a pasted command fail until the variables omitted as possible secrets are added again.
 
     Hooks may depend on them. Passwords are exempt: they may come from elsewhere, and the login fails without them anyway.

@@ -126,7 +126,7 @@ def conclude(run: DrillRun) -> dict[str, Any]:
         "missing_bytes": watch.missing_bytes,
         "timeline": list(watch.raw.get("timeline") or ()),
         "given_back": back.new_master == run.old_master if back else None,
-        "planned": _reference_switchover(run),
+        "planned": _switchover_to_compare_with(run),
         "error": (watch.error or "drill_failed") if run.failed else None,
         "msg": _failure_message(run) if run.failed else "",
     }
@@ -153,7 +153,7 @@ def _failure_message(run: DrillRun) -> str:
     return text
 
 
-def _reference_switchover(run: DrillRun) -> dict[str, Any] | None:
+def _switchover_to_compare_with(run: DrillRun) -> dict[str, Any] | None:
     """The switchover to compare the drill with: its failback, else this master's latest switchover in the history file."""
     stored = (read_move(line) for line in read_history(run.history).moves if line.get("master_name") == run.master_name)
     for move in reversed([*stored, run.back]):

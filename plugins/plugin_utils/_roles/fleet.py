@@ -59,7 +59,7 @@ def entry(results: Result) -> dict[str, Any]:
         "deployment": run.deployment,
         "role": run.role,
         "failure": _template_safe_line(run.failure),
-        "masters": [_master_row(move) for move in _moves(run)],
+        "masters": [_fleet_report_row(move) for move in _master_moves_of(run)],
         "report": run.report_files.get("html") or next(iter(run.report_files.values()), ""),
     }
 
@@ -74,7 +74,7 @@ def artifact_name(deployment: str) -> str:
     return f"{DEPLOYMENT_ARTIFACT_PREFIX}{plain}{mark}"
 
 
-def _moves(run: DeploymentRun) -> list[Move]:
+def _master_moves_of(run: DeploymentRun) -> list[Move]:
     """What the role has done with each master. A pre-check has the outcome ``fit`` or ``not_fit``."""
     if run.role == "failover":
         return [replace(run.failover, name=run.master_name)] if run.failover.outcome else []
@@ -91,7 +91,7 @@ def _moves(run: DeploymentRun) -> list[Move]:
     return [checked] if "checks" in run.precheck.raw else []
 
 
-def _master_row(move: Move) -> dict[str, Any]:
+def _fleet_report_row(move: Move) -> dict[str, Any]:
     return {
         "name": move.name,
         "outcome": move.outcome,

@@ -63,7 +63,10 @@ def flow(seen: Result) -> dict[str, Any]:
 
 
 def _masters_to_plan(options: Result, masters: list[str], unhealthy: list[str]) -> list[str]:
-    """The named master, else the unhealthy ones, else all if ``target`` or ``nodes`` is set: Sentinel cannot see a split brain with an unlisted node."""
+    """The names of the masters to plan a recovery for: ``master_name`` if set, otherwise the unhealthy ones.
+
+    If all look healthy but ``target`` or ``nodes`` is set, all are returned: Sentinel cannot see a split brain with an unlisted node.
+    """
     if options["master_name"]:
         return [options["master_name"]]
     return unhealthy or (masters if options["target"] or options["nodes"] else [])

@@ -15,12 +15,12 @@ from itertools import takewhile
 from .._common.text import clean, inert
 from .table import table
 
-_COMMAND = re.compile(r"\b(?:ansible|ansible-playbook|redis-cli|valkey-cli) ")
-_SERVER = re.compile(r"(?<![^\s(])(?<! -\w )(\[[\w:.%]+\]|[\w.-]+):\d{1,5}(?=[.,;:)]*(?:\s|$))")
+_SHELL_COMMAND_START_REGEX = re.compile(r"\b(?:ansible|ansible-playbook|redis-cli|valkey-cli) ")
+_HOST_PORT_REGEX = re.compile(r"(?<![^\s(])(?<! -\w )(\[[\w:.%]+\]|[\w.-]+):\d{1,5}(?=[.,;:)]*(?:\s|$))")
 """``host:port`` as a word of a sentence, and not as the value of an option or a part of a URL."""
-_LEADING_HOST = re.compile(r"^([\w-]*[.:][\w.:-]*\w)(?=: |$)")
+_HOST_AT_LINE_START_REGEX = re.compile(r"^([\w-]*[.:][\w.:-]*\w)(?=: |$)")
 """Matches a host without a port, but only as a line's label or a whole table cell. Within a sentence it may be part of a setting."""
-_HEADER = re.compile(r"( *)[A-Z]+(?: [A-Z]+)*  +(?=[A-Z][A-Z ]*$)")
+_TABLE_HEADER_REGEX = re.compile(r"( *)[A-Z]+(?: [A-Z]+)*  +(?=[A-Z][A-Z ]*$)")
 """The indent and the first column of the header of a table."""
 
 
@@ -45,25 +45,32 @@ class HostNames:
 
     def in_text(self, line: str) -> str:
         """The line with ``192.0.2.21:6379 (redis-a)`` for ``192.0.2.21:6379``. From the start of a command on, nothing is changed."""
-        command = _COMMAND.search(line)
+        command = _SHELL_COMMAND_START_REGEX.search(line)
         end = command.start() if command else len(line)
-        return _LEADING_HOST.sub(self._append_hostname, _SERVER.sub(self._append_hostname, line[:end])) + line[end:]
+        return (
+            _HOST_AT_LINE_START_REGEX.sub(
+                self._append_hostname, _HOST_PORT_REGEX.sub(self._append_hostname, line[:end])
+            )
+            + line[end:]
+        )
 
     def in_lines(self, lines: Sequence[str]) -> list[str]:
         """Add the inventory hostname to each address in the lines, and realign any tables among them."""
         named: list[str] = []
         while len(named) < len(lines):
             first = lines[len(named)]
-            header = _HEADER.match(first)
+            header = _TABLE_HEADER_REGEX.match(first)
             named += (
-                self._annotate_table(lines[len(named) :], header[1], header.end()) if header else [self.in_text(first)]
+                self._add_hostnames_to_table(lines[len(named) :], header[1], header.end())
+                if header
+                else [self.in_text(first)]
             )
         return named
 
-    def _annotate_table(self, lines: Sequence[str], indent: str, second_column: int) -> list[str]:
+    def _add_hostnames_to_table(self, lines: Sequence[str], indent: str, second_column: int) -> list[str]:
         """Add hostnames to the table at the start of ``lines``, and return only that table's lines, realigned."""
         is_row = re.compile(rf"{indent}\S.{{{second_column - len(indent) - 3}}}  \S").match
-        body = list(takewhile(lambda line: is_row(line) and not _HEADER.match(line), lines[1:]))
+        body = list(takewhile(lambda line: is_row(line) and not _TABLE_HEADER_REGEX.match(line), lines[1:]))
         header = re.split("  +", lines[0].strip())
         rows = [re.split("  +", line.strip(), maxsplit=len(header) - 1) for line in body]
         named = [[self.in_text(cell) for cell in row] for row in rows]

@@ -85,7 +85,7 @@ def drain_lines(result: Drain) -> list[str]:
         if master.outcome != "unchanged":
             lines += master_lines(master, actions.get(master.name, ""))
     lines += [f"{master.name}: restored: {setting}" for master in masters for setting in master.repaired]
-    lines += [_host_line(host, masters) for host in result.hosts]
+    lines += [_host_master_count_line(host, masters) for host in result.hosts]
     lines += client_lines(row for master in result.moves_with_outcome("planned") for row in master.clients)
     unknown = result.unknown_hosts
     return lines + ([f"No server is on {', '.join(unknown)}."] if unknown else [])
@@ -119,14 +119,14 @@ def _write_pause_and_loss_text(master: Move) -> str:
     return kept if gap_ms is None else f"write pause {gap_ms:g} ms, {kept}"
 
 
-def _host_line(host: Result, masters: Iterable[Move]) -> str:
-    now = host["masters"] + sum(_masters_gained(master, str(host["host"]).lower()) for master in masters)
+def _host_master_count_line(host: Result, masters: Iterable[Move]) -> str:
+    now = host["masters"] + sum(_master_count_change_on_host(master, str(host["host"]).lower()) for master in masters)
     if now == host["masters_planned"] or not any(master.outcome in ("switched", "incomplete") for master in masters):
         return f"{host['host']}: {host['masters']} -> {host['masters_planned']} masters"
     return f"{host['host']}: {host['masters']} -> {now} masters, {host['masters_planned']} were planned"
 
 
-def _masters_gained(master: Move, host: str) -> int:
+def _master_count_change_on_host(master: Move, host: str) -> int:
     """By how much the move of this master changes the number of masters on a host: 1, 0 or -1."""
     return int(host_part(master.new_master) == host) - int(host_part(master.old_master) == host)
 

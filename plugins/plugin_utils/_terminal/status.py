@@ -18,7 +18,9 @@ from .table import NO_VALUE, number, table
 
 HEADER = ("NAME", "MASTER", "IN SYNC", "LAG BYTES", "SENTINELS", "WOULD PROMOTE", "STATUS")
 
-_RANKING = "by settings that match the master's, then replica-priority, version, and Sentinel's own order"
+_REPLICA_RANKING_EXPLANATION_TEXT = (
+    "by settings that match the master's, then replica-priority, version, and Sentinel's own order"
+)
 
 
 def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
@@ -30,7 +32,7 @@ def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
         lines += ["", f"Cordoned: {', '.join(cordoned)}"]
     for name, row in masters.items():
         if row["details"]:
-            lines += ["", *_detail_lines(name, row["details"])]
+            lines += ["", *_topology_and_check_lines(name, row["details"])]
     if more := sum(bool(row["findings"]) and not row["details"] for row in masters.values()):
         lines += ["", f"Unhealthy masters without details here: {more} more. Name one with master_name."]
     return lines
@@ -50,7 +52,7 @@ def _master_row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
     )
 
 
-def _detail_lines(name: str, details: Mapping[str, Any]) -> list[str]:
+def _topology_and_check_lines(name: str, details: Mapping[str, Any]) -> list[str]:
     plan, refusal = parse(MovePlan, details["plan"]), details["refusal"] or ""
     # The checks below show their remedies.
     for check in details["checks"]:
@@ -71,17 +73,19 @@ def candidate_lines(plan: MovePlan, refusal: str, checks: Sequence[Mapping[str, 
     for check in checks:
         words = check["detail"].split(" ", 2)
         if check["name"] == "replica" and len(words) == 3 and words[1] != chosen:
-            lines.append(f"{words[1]} was passed over: {_rejection_reason(words[2], bool(chosen))}")
+            lines.append(f"{words[1]} was passed over: {_why_replica_not_chosen(words[2], bool(chosen))}")
     return lines + [f"note: {note}" for note in plan.notes]
 
 
-def _rejection_reason(description: str, is_another_chosen: bool) -> str:
+def _why_replica_not_chosen(description: str, is_another_chosen: bool) -> str:
     if description.startswith("is not eligible: "):
         return description[len("is not eligible: ") :]
     if not is_another_chosen:
         return f"the move is not possible, although it {description}"
     reservations = description.partition("is eligible, but: ")[2]
-    return f"it is eligible, but ranks lower ({_RANKING})" + (f"; {reservations}" if reservations else "")
+    return f"it is eligible, but ranks lower ({_REPLICA_RANKING_EXPLANATION_TEXT})" + (
+        f"; {reservations}" if reservations else ""
+    )
 
 
 def _write_pause_forecast(plan: MovePlan) -> str:

@@ -62,12 +62,20 @@ class FencedClients:
         """The ``CLIENT LIST`` to send while writes are paused. ``None`` if no connection can need closing."""
         if not self._release.closes_blocked or not (self._ids or self._fence.blocked_clients):
             return None
-        return self._client_list_message("ID", *self._ids) if self._lists_by_id else self._client_list_message()
+        return (
+            self._client_list_command("ID", *self._ids)
+            if self._should_filter_client_list_by_id
+            else self._client_list_command()
+        )
 
     def early_release(self, listing: str | ServerError) -> EarlyRelease:
         """Build the demotion's ``CLIENT KILL`` commands from the reply to ``CLIENT LIST``; none if that failed."""
         release, fence = self._release, self._fence
-        rows = [] if isinstance(listing, ServerError) else self._with_newly_blocked(self._parse_listing(listing))
+        rows = (
+            []
+            if isinstance(listing, ServerError)
+            else self._relist_if_blocked_clients_missing(self._parse_client_list_reply(listing))
+        )
         to_close = release.to_close(rows)
         is_cut = isinstance(listing, ServerError) or 0 < release.most_closed < fence.blocked_clients
         return EarlyRelease(
@@ -78,26 +86,26 @@ class FencedClients:
         )
 
     @property
-    def _lists_by_id(self) -> bool:
+    def _should_filter_client_list_by_id(self) -> bool:
         knows_enough = len(self._ids) >= min(self._fence.blocked_clients, self._release.most_closed)
         return self._may_list_by_id and knows_enough and len(self._run.clients) > FEW_CONNECTIONS
 
-    def _with_newly_blocked(self, rows: Sequence[ClientRow]) -> Sequence[ClientRow]:
+    def _relist_if_blocked_clients_missing(self, rows: Sequence[ClientRow]) -> Sequence[ClientRow]:
         """Return ``rows``, or a full ``CLIENT LIST`` if the master has more blocked clients than ``rows`` shows."""
         is_missing = sum(row.is_blocked for row in rows) < self._fence.blocked_clients <= self._release.most_closed
         # After an attempt in vain, the lease may have no room for a further round trip.
-        if not (is_missing and self._lists_by_id) or self._run.record.earlier_pause_ms:
+        if not (is_missing and self._should_filter_client_list_by_id) or self._run.record.earlier_pause_ms:
             return rows
-        (listing,) = self._run.pool.exchange({self._fence.address: self._client_list_message()}).values()
-        return rows if isinstance(listing, ServerError) else self._parse_listing(listing)
+        (listing,) = self._run.pool.exchange({self._fence.address: self._client_list_command()}).values()
+        return rows if isinstance(listing, ServerError) else self._parse_client_list_reply(listing)
 
-    def _parse_listing(self, listing: str) -> Sequence[ClientRow]:
+    def _parse_client_list_reply(self, listing: str) -> Sequence[ClientRow]:
         if self._release.closes_resenders:
             return with_libraries(parse_client_list(listing), self._run.request.client_libraries)
         # Parsing takes longer than listing, and a connection without flags is not blocked.
         return parse_client_list("\n".join(line for line in listing.splitlines() if " flags=N " not in line))
 
-    def _client_list_message(self, *filters: object) -> Message[str]:
+    def _client_list_command(self, *filters: object) -> Message[str]:
         client = self._run.pool.node(self._fence.address)
         return Message(client, [("CLIENT", "LIST", *filters)], lambda replies: str(replies[0]), FAST_ANSWER_S)
 
@@ -201,14 +209,14 @@ def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:
     deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
     quiet_polls = 0
     for _wait in run.polling_loop(DISCONNECT_POLL_S, deadline_s=deadline_s):
-        own, rows = other_connections(client, CLIENT_LIST_TIMEOUT_S)
-        quiet_polls = 0 if any(_is_new_client(row, own) for row in rows) else quiet_polls + 1
+        own_id, rows = other_connections(client, CLIENT_LIST_TIMEOUT_S)
+        quiet_polls = 0 if any(_is_new_client(row, own_id) for row in rows) else quiet_polls + 1
         if quiet_polls >= QUIET_POLLS and not any(map(may_split_transaction, rows)):
             break
     return rows
 
 
-def _is_new_client(row: ClientRow, own: int) -> bool:
-    """Whether a connection may belong to a client that has just asked a Sentinel, and not to the module or a Sentinel."""
+def _is_new_client(row: ClientRow, own_id: int) -> bool:
+    """Whether an application has opened this connection just now, and after the module's own connection ``own_id``."""
     ordinary = row.is_ordinary and not row.is_sentinel and row.name != LOCK_NAME
-    return ordinary and row.id > own and row.age_s <= NEW_CONNECTION_AGE_S
+    return ordinary and row.id > own_id and row.age_s <= NEW_CONNECTION_AGE_S

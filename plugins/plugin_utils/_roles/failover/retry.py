@@ -36,7 +36,10 @@ def second_request(results: TaskResults) -> dict[str, Any]:
     if moved_to := _new_master_before_retry(results):
         # If the module is asked for the current master, it moves nothing and restores what is left.
         return {"target": moved_to, "expected_master": moved_to, "avoid": []}
-    return {**results.request.raw, "expected_master": _master_before(results) or _reported_master(results.look_now)}
+    return {
+        **results.request.raw,
+        "expected_master": _master_address_before_move(results) or _master_reported_by_sentinels(results.look_now),
+    }
 
 
 def must_verify_target(results: TaskResults) -> bool:
@@ -44,18 +47,18 @@ def must_verify_target(results: TaskResults) -> bool:
     return bool((results.request.target or results.request.avoid) and _new_master_before_retry(results))
 
 
-def _master_before(results: TaskResults) -> str:
-    return _reported_master(results.before) or results.request.expected_master
+def _master_address_before_move(results: TaskResults) -> str:
+    return _master_reported_by_sentinels(results.before) or results.request.expected_master
 
 
 def _new_master_before_retry(results: TaskResults) -> str:
     """The address of the master if it was moved before the second run; otherwise empty."""
-    before, now = _master_before(results), _reported_master(results.look_now)
+    before, now = _master_address_before_move(results), _master_reported_by_sentinels(results.look_now)
     return now if before and now != before else ""
 
 
-def _reported_master(health: Health) -> str:
-    """The address of the master that the Sentinels report. If Ansible has masked it, the run id of the master stands for the host."""
+def _master_reported_by_sentinels(health: Health) -> str:
+    """The ``host:port`` of the master that the Sentinels report, or ``RUN_ID:port`` if ``no_log`` has masked the address."""
     reported = health.snapshot.master
     if not is_masked(reported):
         return reported
@@ -70,7 +73,7 @@ def module_result(results: TaskResults) -> Switchover:
         return parse(Switchover, _without_success_message(results.first or results.move))
     result = _merge_retry_result(results)
     if results.place and (result.outcome in DONE or result.awaits_replicas):
-        result = result.updated(**_wrong_master_overrides(results, result))
+        result = result.updated(**_result_keys_if_target_unverified(results, result))
     if results.first.lossless is False:
         # The second run sees only what is left. It cannot take back what the first one has seen.
         return result.updated(lossless=False, lossless_reason=results.first.lossless_reason)
@@ -98,7 +101,7 @@ def _merge_retry_result(results: TaskResults) -> Switchover:
             msg=f"the run was interrupted ({first}), and a second run, which was to finish the move, was refused: {retry.msg}",
             lossless_reason="it is not known what the first run has done",
         )
-    old, new = _reported_master(results.before), retry.new_master
+    old, new = _master_reported_by_sentinels(results.before), retry.new_master
     if is_masked(new):
         # If the master was moved already, the second run was given the current master as its target.
         new = str(retry.request.get("target") or "")
@@ -111,11 +114,11 @@ def _merge_retry_result(results: TaskResults) -> Switchover:
             lossless=False,
             lossless_reason="the run that moved the master ended without a result, and left no proof; the post-check compares with the earlier snapshot",
         )
-        return moved.updated(**_rewrite_failure_overrides(moved.raw))
+        return moved.updated(**_result_keys_if_config_rewrite_failed(moved.raw))
     return retry
 
 
-def _rewrite_failure_overrides(retry: Result) -> dict[str, Any]:
+def _result_keys_if_config_rewrite_failed(retry: Result) -> dict[str, Any]:
     """The result keys that mark the move ``incomplete`` if the retry warns that CONFIG REWRITE fails on a node; otherwise empty."""
     unsaved = [text for text in warnings_of(retry) if ROLE_NOT_SAVED in text]
     if not unsaved:
@@ -129,7 +132,7 @@ def _rewrite_failure_overrides(retry: Result) -> dict[str, Any]:
     }
 
 
-def _wrong_master_overrides(results: TaskResults, result: Switchover) -> dict[str, Any]:
+def _result_keys_if_target_unverified(results: TaskResults, result: Switchover) -> dict[str, Any]:
     """The result keys that mark the retry ``incomplete`` unless the master was verified to satisfy ``target`` and ``avoid``."""
     if results.place.plan.action in ACTIONS_WITHOUT_MOVE:
         return {}

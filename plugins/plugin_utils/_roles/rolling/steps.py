@@ -51,64 +51,73 @@ class Steps:
         Raises:
             StopError: This step has failed, or anything before it.
         """
-        {"check": self._check, "drain": self._drain, "verify": self._verify, "release": self._release}[step]()
+        {
+            "check": self._precheck_hosts,
+            "drain": self._cordon_and_drain_hosts,
+            "verify": self._wait_for_sync_and_postcheck,
+            "release": self._uncordon_and_mark_hosts_done,
+        }[step]()
 
     def stopped_result(self) -> dict[str, Any]:
         """The role's result after a ``StopError``. If writing the state file was the failure, it reports the state that was last stored."""
-        end: dict[str, Any] = self._decisions()["end"]
+        end: dict[str, Any] = self._compute_batch_state()["end"]
         if end["stage"]:
             return end
         stored = read_record(self.seen["state"])
         left = [host for host in stored.hosts if host not in stored.done]
         return {**end, "state": stored.as_result(), "done": list(stored.done), "left": left}
 
-    def _decisions(self) -> dict[str, Any]:
+    def _compute_batch_state(self) -> dict[str, Any]:
         """The batch's plan, failure and state, recomputed from the module results so far."""
         return flow({**self.seen, "now": self.now()})
 
-    def _check(self) -> None:
+    def _precheck_hosts(self) -> None:
         """Find out whether the hosts can be taken down. A move that an interrupted run left half done is finished first: it may block writes."""
         self.seen["finished"] = [
-            self._run_drain(hosts=[drain["host"]], master_names=drain["master_names"], prefer=drain["prefer"])
-            for drain in self._decisions()["finish"]
+            self._run_drain_module(hosts=[drain["host"]], master_names=drain["master_names"], prefer=drain["prefer"])
+            for drain in self._compute_batch_state()["finish"]
         ]
         self.seen["topology"] = self.run_module("topology_info", {})
-        self.show(self._decide_or_stop()["step"]["lines"])
+        self.show(self._batch_state_or_raise_if_failed()["step"]["lines"])
 
-    def _drain(self) -> None:
+    def _cordon_and_drain_hosts(self) -> None:
         """Cordon the hosts, and move every master off them."""
-        self._save_state(self._decide_or_stop()["begun"])
-        step = self._decisions()["step"]
+        self._save_state(self._batch_state_or_raise_if_failed()["begun"])
+        step = self._compute_batch_state()["step"]
         if step["touched"] and not step["is_down"]:
-            self.seen["cordon"] = self._cordon(step["leave"], "present")
-            self._decide_or_stop()
+            self.seen["cordon"] = self._run_cordon_module(step["leave"], "present")
+            self._batch_state_or_raise_if_failed()
             # Also the masters that are elsewhere: Sentinel may have moved one to these hosts since the snapshot.
-            self.seen["drain"] = self._run_drain(
+            self.seen["drain"] = self._run_drain_module(
                 hosts=step["leave"], master_names=step["touched"], targets=step["targets"]
             )
-        self._save_state(self._decisions()["drained"])
-        self._decide_or_stop()
+        self._save_state(self._compute_batch_state()["drained"])
+        self._batch_state_or_raise_if_failed()
 
-    def _verify(self) -> None:
+    def _wait_for_sync_and_postcheck(self) -> None:
         """Wait until every server is back and in sync. Then run the post-check of each master that has a node on the hosts."""
-        step = self._decide_or_stop()["step"]
-        limits = self._options("rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval")
+        step = self._batch_state_or_raise_if_failed()["step"]
+        limits = self._select_role_options(
+            "rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval"
+        )
         self.seen["wait"] = self.run_module(
             "wait_for_servers", {**limits, "expected": step["expected"], "demote": True}
         )
-        self._decide_or_stop()
+        self._batch_state_or_raise_if_failed()
         if self.options["postcheck"]:
-            self.seen["health"] = [self._postcheck(name) for name in step["touched"]]
-            self._decide_or_stop()
+            self.seen["health"] = [self._run_postcheck(name) for name in step["touched"]]
+            self._batch_state_or_raise_if_failed()
 
-    def _release(self) -> None:
+    def _uncordon_and_mark_hosts_done(self) -> None:
         """Lift the cordon, and record that the hosts are done."""
-        self.seen["uncordon"] = self._cordon(self._decide_or_stop()["step"]["leave"], "absent")
-        self._save_state(self._decide_or_stop()["end"]["state"])
+        self.seen["uncordon"] = self._run_cordon_module(
+            self._batch_state_or_raise_if_failed()["step"]["leave"], "absent"
+        )
+        self._save_state(self._batch_state_or_raise_if_failed()["end"]["state"])
 
-    def _decide_or_stop(self) -> dict[str, Any]:
+    def _batch_state_or_raise_if_failed(self) -> dict[str, Any]:
         """Recompute and return the batch's plan and state. Raises ``StopError`` if any step has failed so far."""
-        decisions = self._decisions()
+        decisions = self._compute_batch_state()
         if decisions["stop"]["msg"]:
             raise StopError(decisions["stop"]["msg"])
         return decisions
@@ -118,18 +127,18 @@ class Steps:
             raise StopError(failure)
         self.seen["state"] = state
 
-    def _run_drain(self, **arguments: Any) -> Result:
-        return self.run_module("drain", {**self.move_options, **self._options("max_parallel"), **arguments})
+    def _run_drain_module(self, **arguments: Any) -> Result:
+        return self.run_module("drain", {**self.move_options, **self._select_role_options("max_parallel"), **arguments})
 
-    def _cordon(self, hosts: list[str], state: str) -> Result:
-        arguments = {"hosts": hosts, "state": state, **self._options("rewrite_config")}
+    def _run_cordon_module(self, hosts: list[str], state: str) -> Result:
+        arguments = {"hosts": hosts, "state": state, **self._select_role_options("rewrite_config")}
         return self.run_module("cordon", arguments) if self.options["cordon"] and hosts else {}
 
-    def _postcheck(self, master_name: str) -> Result:
-        arguments = {"master_name": master_name, "phase": "after", **self._options("max_lag_bytes")}
+    def _run_postcheck(self, master_name: str) -> Result:
+        arguments = {"master_name": master_name, "phase": "after", **self._select_role_options("max_lag_bytes")}
         if self.options["min_sentinels"]:
-            arguments.update(self._options("min_sentinels"))
+            arguments.update(self._select_role_options("min_sentinels"))
         return {**self.run_module("health_check", arguments), "item": master_name}
 
-    def _options(self, *names: str) -> dict[str, Any]:
+    def _select_role_options(self, *names: str) -> dict[str, Any]:
         return {name: self.options[name] for name in names}
