@@ -1,0 +1,324 @@
+---
+ancestor: null
+releases:
+  1.0.0:
+    changes:
+      known_issues:
+        - failover - Sentinel's log and the event ``+config-update-from`` show another
+          Sentinel as the source of the module's hello.
+        - failover - on Redis 6.0 to 6.2.5, and on a master with vector sets, a run
+          that is killed during the write pause leaves writes refused until the next
+          run.
+        - failover - the write pause is longer where Sentinel has to promote, for
+          example with a single Sentinel, without the permission ``PUBLISH``, or with
+          a ``client-reconfig-script``.
+        - failover, drain - one refused command can stop a stream listener of Spring,
+          a lock of Redisson or a busy job worker. See ``docs/clients.md``.
+        - failover, drain - while ioredis or Lettuce is in use, writes pause for 50
+          ms longer.
+      major_changes:
+        - failover, drain - demote the master before they promote a replica, and verify
+          that no acknowledged write was lost. A rerun finishes or undoes an interrupted
+          move.
+        - failover, drain, health_check - compare each replica with the master in
+          data, users, modules, settings, version and clock, and skip one on which
+          applications would not work. A known loss needs ``accept_loss``.
+        - recover - before it waits or refuses, it holds the nodes whose data are
+          in danger, so that neither Sentinel nor a restarted master overwrites them.
+          ``keep_diverged`` restores service and leaves those nodes their data.
+        - recover - restores one master when there is none, there are two, or the
+          Sentinels report the wrong one. It goes on by itself if histories or data
+          prove that one node has every write. Otherwise it shows what each node has,
+          and you choose.
+      minor_changes:
+        - AWX - ``awx/setup.yml`` creates and updates job templates, surveys, credential
+          types, and workflows with approvals. Results and the Markdown report are
+          exported as artifacts.
+        - Options that name servers take hosts of the inventory, and lists also take
+          groups. The terminal and the reports show these names.
+        - Printed commands repeat the inventory, limit, delegate and vault options
+          of their run. ``remedy_commands`` lists those of a remedy. A command that
+          runs hooks is refused until it has the extra variables in its ``redis_ha_required_variables``.
+        - failover - a task that runs on several hosts of one deployment moves its
+          master once.
+        - failover, drain - ``target``, ``avoid``, ``prefer``, cordons and the master's
+          availability zone decide which replica is promoted.
+        - failover, drain - disconnect clients that return to the old master through
+          a proxy or a virtual address.
+        - failover, drain - release each client as its library needs. Idle workers
+          of Celery and RQ keep running, and ioredis and Lettuce resend their writes.
+          ``client_libraries`` names the libraries that a server does not show.
+        - failover, drain - the plan predicts the write pause, and lists who is connected
+          and what each library will see. The result says who has reached the new
+          master.
+        - health_check, status_info - return the ``state`` of the deployment. If it
+          is not one working master, messages begin with that, and the remedy says
+          what to do next.
+        - health_check, status_info, topology_info - show held nodes. Modules that
+          would promote or change one refuse with ``node_held``.
+        - modules - take ``brief`` for a short result, and run under Mitogen.
+        - playbooks - ``--limit`` selects the deployment. ``redis_ha_delegate_to``
+          takes a host, a group or a list, and skips hosts that are dead or lack redis-py.
+        - playbooks - a confirmed plan binds its run, and so does a dry run in an
+          AWX workflow.
+        - playbooks - input that a run would not follow, such as a misspelt option,
+          is refused before anything changes.
+        - playbooks - the history keeps the moves of a killed run, and a rolling maintenance
+          resumes at the unfinished host.
+        - playbooks - those that make switchovers take the options of a move, ``confirm``,
+          ``not_after`` and ``history_file``. They end with a verdict, a report in
+          HTML and Markdown, and the failback command.
+        - replica, forget - attach, remove and forget servers. They refuse before
+          any change if data or the quorum would be at risk.
+        - status playbook - shows one table of all masters. ``fail_on`` sets an exit
+          status for monitoring.
+      release_summary: First release. It moves a Redis or Valkey master under Sentinel
+        to a replica without losing an acknowledged write, with checks before and
+        after and a report. If you have installed an earlier commit, follow the upgrade
+        steps in ``docs/compatibility.md``.
+      security_fixes:
+        - Printed commands leave out SSH arguments and foreign extra variables. Reports,
+          histories and logs written by earlier commits may hold secrets that were
+          given in this way; see the upgrade steps in ``docs/compatibility.md``.
+    fragments:
+      - 1.0.0.yml
+      - known-issues.yml
+      - maintenance.yml
+      - recovery.yml
+      - switchover.yml
+    modules:
+      - description: '[INTERNAL] End a maintenance window.'
+        name: close_window
+        namespace: ''
+      - description: Keep the Redis or Valkey nodes on some hosts from being promoted.
+        name: cordon
+        namespace: ''
+      - description: Move every Redis or Valkey master away from some hosts without
+          losing a write.
+        name: drain
+        namespace: ''
+      - description: Move a Redis or Valkey master under Sentinel without losing a
+          write.
+        name: failover
+        namespace: ''
+      - description: Remove stale replicas and Sentinels from the Sentinels' lists.
+        name: forget
+        namespace: ''
+      - description: '[INTERNAL] Read the options of a role, and refuse what the run
+          would not follow.'
+        name: guard
+        namespace: ''
+      - description: Check a Redis or Valkey deployment under Sentinel before or after
+          its master is moved.
+        name: health_check
+        namespace: ''
+      - description: '[INTERNAL] Keep a value without showing it.'
+        name: keep
+        namespace: ''
+      - description: '[INTERNAL] Find out which hosts of the inventory belong to a
+          deployment.'
+        name: locate_hosts
+        namespace: ''
+      - description: '[INTERNAL] Store moves before the end of a maintenance window.'
+        name: record_moves
+        namespace: ''
+      - description: Make the node with the newest data the only master when Sentinel
+          cannot.
+        name: recover
+        namespace: ''
+      - description: Plan the replacement of a host.
+        name: replace_host_info
+        namespace: ''
+      - description: Attach a server to the current master, or remove a replica.
+        name: replica
+        namespace: ''
+      - description: Verify replication by writing a key on the master and reading
+          it on every replica.
+        name: replication_marker
+        namespace: ''
+      - description: '[INTERNAL] Run the steps before or after the maintenance of
+          some hosts.'
+        name: rolling_steps
+        namespace: ''
+      - description: '[INTERNAL] Run a module of this collection from its installed
+          files.'
+        name: run_installed
+        namespace: ''
+      - description: '[INTERNAL] Show lines as they are, and fail with a message.'
+        name: say
+        namespace: ''
+      - description: Show the status of every Redis or Valkey master under Sentinel.
+        name: status_info
+        namespace: ''
+      - description: Gather what every Sentinel and node of a Redis or Valkey deployment
+          reports.
+        name: topology_info
+        namespace: ''
+      - description: Wait until every replica follows the master, and show the progress.
+        name: wait_for_replicas
+        namespace: ''
+      - description: Wait until every server of many masters is back, in sync, and
+          seen by every Sentinel.
+        name: wait_for_servers
+        namespace: ''
+      - description: Watch an automatic Sentinel failover, and time each phase.
+        name: watch_failover
+        namespace: ''
+      - description: '[INTERNAL] Write one report on many deployments.'
+        name: write_fleet_report
+        namespace: ''
+      - description: '[INTERNAL] Write the report on one failover.'
+        name: write_report
+        namespace: ''
+    objects:
+      playbook:
+        - description: Keep the nodes on some hosts from being promoted
+          name: cordon
+          namespace: null
+        - description: Move every master off some hosts
+          name: drain
+          namespace: null
+        - description: Stop a master, time Sentinel's automatic failover, and fail
+            back
+          name: drill
+          namespace: null
+        - description: Move a master in a maintenance window, with checks and a report
+          name: failover
+          namespace: null
+        - description: Check, move or drain many deployments, with one report
+          name: fleet
+          namespace: null
+        - description: Merge the results of AWX job slices into one report
+          name: fleet_report
+          namespace: null
+        - description: Let the Sentinels forget replicas and Sentinels that are gone
+          name: forget
+          namespace: null
+        - description: Show the history of moves
+          name: history
+          namespace: null
+        - description: Move every master back to where it was
+          name: move_back
+          namespace: null
+        - description: Check whether a master can be moved
+          name: precheck
+          namespace: null
+        - description: Make the node with the newest data the only master when Sentinel
+            cannot
+          name: recover
+          namespace: null
+        - description: Replace a host without losing a write
+          name: replace_host
+          namespace: null
+        - description: Restart, reboot or upgrade all hosts in turn
+          name: rolling_maintenance
+          namespace: null
+        - description: Show every master, its replicas and its Sentinels
+          name: status
+          namespace: null
+      role:
+        - description: Keep the nodes on some hosts from being promoted.
+          name: cordon
+          namespace: null
+        - description: Move every master away from some hosts in a maintenance window.
+          name: drain
+          namespace: null
+        - description: Test the automatic failover of a deployment that may be disrupted.
+          name: drill
+          namespace: null
+        - description: Move a master in a maintenance window, with pre\-check, post\-check
+            and report.
+          name: failover
+          namespace: null
+        - description: Run a role on many deployments in one play, with a combined
+            report.
+          name: fleet
+          namespace: null
+        - description: Remove stale replicas and Sentinels from the Sentinels' lists.
+          name: forget
+          namespace: null
+        - description: Move masters back to where they were.
+          name: move_back
+          namespace: null
+        - description: Wait until every replica follows, and verify the end state
+            of a failover.
+          name: postcheck
+          namespace: null
+        - description: Check whether a deployment under Sentinel would survive a failover.
+          name: precheck
+          namespace: null
+        - description: Recover masters when Sentinel cannot.
+          name: recover
+          namespace: null
+        - description: Replace a host without losing a write.
+          name: replace_host
+          namespace: null
+        - description: Write the report on one failover.
+          name: report
+          namespace: null
+        - description: Maintain each host in turn without losing a write.
+          name: rolling
+          namespace: null
+    plugins:
+      filter:
+        - description: '[INTERNAL] Checks as lines that a person can read.'
+          name: check_lines
+          namespace: null
+        - description: '[INTERNAL] What a role does next, and its result.'
+          name: decide
+          namespace: null
+        - description: '[INTERNAL] A history of moves as a table that a person can
+            read.'
+          name: history_lines
+          namespace: null
+        - description: '[INTERNAL] The addresses of each host of the inventory.'
+          name: host_addresses
+          namespace: null
+        - description: '[INTERNAL] A list of names, also from a text separated by
+            commas.'
+          name: name_list
+          namespace: null
+        - description: '[INTERNAL] A value as text that cannot control a terminal.'
+          name: printable
+          namespace: null
+        - description: The report on one failover, as HTML and as Markdown.
+          name: report
+          namespace: null
+        - description: '[INTERNAL] The result of a move as lines that a person can
+            read.'
+          name: result_lines
+          namespace: null
+        - description: '[INTERNAL] A value as true or false, as validation reads it.'
+          name: switch
+          namespace: null
+        - description: '[INTERNAL] Find the task files of hooks.'
+          name: task_files
+          namespace: null
+        - description: '[INTERNAL] A topology as a table that a person can read.'
+          name: topology_lines
+          namespace: null
+      inventory:
+        - description: Hosts and groups of Redis and Valkey deployments, as Sentinel
+            sees them.
+          name: sentinel
+          namespace: null
+      lookup:
+        - description: '[INTERNAL] The options of the connection, from the variables
+            of the roles.'
+          name: connection_options
+          namespace: null
+        - description: '[INTERNAL] The host on which the next module of a role runs.'
+          name: delegate
+          namespace: null
+        - description: The address of the current master, as a majority of the Sentinels
+            reports it.
+          name: master
+          namespace: null
+        - description: '[INTERNAL] The hosts whose variables a playbook uses.'
+          name: play_hosts
+          namespace: null
+        - description: '[INTERNAL] A variable of a role, by whichever name it was
+            given.'
+          name: variable
+          namespace: null
+    release_date: '2026-12-28'
