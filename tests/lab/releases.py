@@ -69,6 +69,9 @@ def _moves(example: Mapping[str, Any]) -> bool:
 
 
 def _prepared(task: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    if target := task.get(f"{COLLECTION}recover", {}).get("target"):
+        # The example names a master. Which replica the examples before it have promoted is chance.
+        return [{**LEAD_BACK, f"{COLLECTION}failover": {"master_name": "mymaster", "target": target}}, SETTLE, task]
     if not _moves(task):
         return [task]
     # An example with `vars` goes on from the one before it.
