@@ -67,7 +67,10 @@ def is_held(node: NodeView | None) -> bool:
 
 
 def hold_of(node: NodeView) -> Hold | None:
-    """Parse the hold in a node's ``masteruser``; ``None`` if there is none, or it has the format of a later release."""
+    """The settings that ``recover`` stored in ``masteruser`` when it blocked the node's replication.
+
+    ``None`` if the node is not blocked, or a later release has written the value.
+    """
     found = _HELD_MASTERUSER_REGEX.fullmatch(node.config.get("masteruser", ""))
     if found is None:
         return None

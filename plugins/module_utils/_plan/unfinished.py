@@ -97,7 +97,8 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
     """The plan to wait for a Sentinel failover that is already running; ``None`` if there is none.
 
     Raises:
-        RefusedError: ``expected_master`` is neither its old nor its new master, and it does not satisfy ``target`` or ``avoid``.
+        RefusedError: No earlier run began that failover, it leads neither from nor to ``expected_master``, and it
+            does not satisfy ``target`` or ``avoid``.
     """
     leading = [view for view in snapshot.monitoring_sentinels if view.master and view.master.failover_in_progress]
     if not leading or leading[0].master is None:

@@ -297,9 +297,9 @@ def active_master(evidence: Evidence, choice: Choice) -> NodeView | None:
 
 
 def redundant_replicas(evidence: Evidence, master: NodeView, held: Sequence[NodeView]) -> list[NodeView]:
-    """The held replicas of ``master`` that can resync without loss.
+    """The replicas of ``master`` that are blocked from syncing (``held``), but could resync without loss.
 
-    The master has each of their compared keys, and another node that stays held has all their writes.
+    The comparison of keys found none that the master lacks, and another node that stays held has all their writes.
     """
     staying = _fewest_nodes_with_all_writes(evidence, held)
     return [

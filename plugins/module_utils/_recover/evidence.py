@@ -142,11 +142,13 @@ class Evidence:
         Empty if the comparison does not suggest that.
         """
         reasons = [
-            self._why_likely_newer(holder, other) for other in others if not self._compared_keys_match(holder, other)
+            self._why_likely_newer(holder, other)
+            for other in others
+            if not self._has_same_keys_and_may_be_newer(holder, other)
         ]
         return "; ".join(reasons) if all(reasons) else ""
 
-    def _compared_keys_match(self, holder: NodeView, other: NodeView) -> bool:
+    def _has_same_keys_and_may_be_newer(self, holder: NodeView, other: NodeView) -> bool:
         found = self.compared.comparison.between(holder.address, other.address)
         is_alike = found is not None and found == Difference(same=found.same)
         return is_alike and key_count(holder) >= key_count(other) and not self.covers(holder=other, other=holder)

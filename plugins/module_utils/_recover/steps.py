@@ -109,7 +109,7 @@ class Recovery:
             self._hold_or_fail(self._nodes_not_to_overwrite(self.choice))
             self._detach_replicas()
             self._fence_masters()
-            self._demote_other_masters()
+            self._choose_again_and_detach_others()
             self._mark_nodes_safe_to_overwrite()
         except (FailoverError, ServerError):
             self._roll_back()
@@ -162,7 +162,7 @@ class Recovery:
                 self.job.note(f"{node.address} could not be made to refuse writes while it loads")
         self._send({node.address: fence_commands(node) for node in masters if accepts_config_set(node)})
 
-    def _demote_other_masters(self) -> None:
+    def _choose_again_and_detach_others(self) -> None:
         """Repeat the choice with fresh offsets, then demote or detach the other nodes without letting them resync.
 
         Before Redis 7.0 a Lua script can write despite the fence, so the choice is final only once no other master is

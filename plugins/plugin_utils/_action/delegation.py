@@ -63,7 +63,10 @@ class DelegatingAction(ActionBase):
     _is_delegate_chosen = False
 
     def on_delegate(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Call ``run``, which executes a module, and return its result. The collection's own tasks retry on the next delegate if one is unusable."""
+        """Call ``run``, which executes a module, and return its result with the suggested commands rewritten for this run.
+
+        The collection's own tasks retry on the next delegate if one is unusable.
+        """
         if "hostvars" not in task_vars:
             return run()
         if self._is_delegate_chosen:

@@ -123,7 +123,7 @@ class LineFormatter:
 
 
 class ProgressFormatter(Protocol):
-    """Turns the entries of a module into lines. ``step`` is the step that the run is in, and empty before the first entry."""
+    """Formats a running module's progress events as terminal lines. ``step`` is the current step, or empty before the first event."""
 
     step: str
 
