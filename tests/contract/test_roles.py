@@ -259,19 +259,6 @@ def test_roles_pass_on_every_option() -> None:
 
 
 @pytest.mark.parametrize("role", catalog.ROLES)
-def test_every_option_of_a_role_is_read_by_its_tasks(role: str) -> None:
-    """The guard and the role `window` read the options that roles share. `align` has no effect."""
-    shared = {"delegate_to", "python_interpreter", "waivers", "confirm", "report", "set_stats", "history_file", "align"}
-    files = (f"roles/{role}/tasks/**/*.yml", f"roles/{role}/vars/*.yml", f"playbooks/{role}*.yml")
-    text = "".join(path.read_text() for pattern in files for path in ROOT.glob(pattern))
-    read = set(re.findall(rf"(?:options\.|(?<![\w']){role}_)(\w+)\b(?!:)", text))
-    if role == "rolling":
-        # An action plugin runs the steps of each host.
-        read |= set(re.findall(r'"(\w+)"', (ROOT / "plugins/plugin_utils/_roles/rolling/steps.py").read_text()))
-    assert set(own_specs(role)) - shared - set(catalog.ROLES[role].move.values()) - read == set()
-
-
-@pytest.mark.parametrize("role", catalog.ROLES)
 def test_every_task_that_moves_a_master_passes_the_options_of_a_move(role: str) -> None:
     tasks = [task for path in ROOT.glob(f"roles/{role}/tasks/*.yml") for task in all_tasks(load(path))]
     modules = ("redis_ha.sentinel.failover", "redis_ha.sentinel.drain")

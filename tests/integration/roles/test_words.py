@@ -300,7 +300,7 @@ def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(ro
         read.add("confirm")
     if role == "rolling":
         steps = (CHECKOUT / "plugins/plugin_utils/_roles/rolling/steps.py").read_text()
-        read |= set(re.findall(r"\w+", " ".join(re.findall(r'self\._?options[(\[](".*?")[)\]]', steps))))
+        read |= set(re.findall(r"\w+", " ".join(re.findall(r'self\.\w*options[(\[]\s*(".*?")\s*[)\]]', steps))))
         # The filter task_files finds the hooks, as for the role failover.
         by_plugins |= {"before_tasks", "after_tasks"}
     assert read - by_plugins == options - READ_LATE - by_plugins - {"align"}
