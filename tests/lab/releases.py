@@ -105,7 +105,9 @@ def run_examples(
     folder.mkdir()
     for name in OWN_TASKS:
         (folder / name).write_text(json.dumps([{"ansible.builtin.debug": {"msg": name}}]))
-    plays = dict.fromkeys(json.dumps(play) for release in releases for play in _plays_of(release))
+    texts = (json.dumps(play) for release in releases for play in _plays_of(release))
+    # A release that only rewords the names of its tasks has no new example.
+    plays = {re.sub(r'"name": "[A-Z][^"]*"', "", text): text for text in texts}.values()
     text = f"[{', '.join(plays)}]".replace("/var/lib/changes", str(folder))
     (folder / "examples.yml").write_text(with_addresses(deployment, re.sub(r'"(orders|shop)"', '"mymaster"', text)))
     given = {"REDIS_SENTINELS": deployment.sentinel_addresses[0], **(environment or {})}
