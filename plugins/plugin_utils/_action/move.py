@@ -30,6 +30,10 @@ Ansible warns about a template in ``args``, and ``module_defaults`` of a role wo
 
 _OPTIONS_MAKING_MOVE_IDEMPOTENT = ("target", "avoid", "expected_master")
 _PER_HOST_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
+_SENTINELS_NOT_IDENTIFIED = (
+    "This host moved nothing: it could not read the run ids of the Sentinels, so it cannot tell whether another host of the task moves the same master."
+    " Set expected_master, or run the task on one host."
+)
 _TOPOLOGY_INFO_OPTION_NAMES = {
     "master_name",
     *CONNECTION,
@@ -57,9 +61,16 @@ class MoveOnceAction(MoveAction):
         """Run the module, unless another host of this task has moved the same master."""
         if not task_vars or not self._could_move_twice(task_vars):
             return super().run_module(name, task_vars)
+        # A move without a lock could be the second one. Check mode gives the module's own refusal, as when no Sentinel answers.
+        if not (paths := self._lock_file_paths(task_vars)):
+            plan = self._run_in_check_mode(name, task_vars)
+            if plan.get("failed"):
+                return {**plan, "changed": False}
+            if not (paths := self._lock_file_paths(task_vars)):
+                return {"failed": True, "changed": False, "msg": _SENTINELS_NOT_IDENTIFIED}
         host = task_vars["inventory_hostname"]
         others = [other for other in task_vars["ansible_play_batch"] if other != host]
-        with _lock_all(self._lock_file_paths(task_vars)) as claims:
+        with _lock_all(paths) as claims:
             first = next((json.loads(text) for claim in claims if (text := claim.read_text())), None)
             # The same host comes again in a loop or a retry, and further hosts with ``serial``. The user has asked for those moves.
             if first and host in first["others"]:
@@ -115,6 +126,13 @@ class MoveOnceAction(MoveAction):
             {**self._task.args, "target": master, "expected_master": master}, name, task_vars
         )
         return {**result, "msg": f"{first_host} ran this move. {result.get('msg', '')}"}
+
+    def _run_in_check_mode(self, name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
+        before, self._task.check_mode = self._task.check_mode, True
+        try:
+            return super().run_module(name, task_vars)
+        finally:
+            self._task.check_mode = before
 
     def _run_with_options(self, options: dict[str, Any], name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
         before, self._task.args = self._task.args, options

@@ -5,6 +5,11 @@
 
 from __future__ import annotations
 
+import shlex
+import socket
+
+import pytest
+
 from lab import Deployment
 from lab.adhoc import read_results
 from lab.modules import RunningModule
@@ -26,6 +31,54 @@ def test_the_hosts_of_two_deployments_move_each_master_once(workspace):
         assert sorted(result["outcome"] for result in read_results(output)) == 2 * ["switched"] + 2 * ["unchanged"]
         assert one.master() != old[0]
         assert other.master() != old[1]
+
+
+def move_on_two_hosts(workspace, folder, options, *, failing_queries):
+    """Run one command on two hosts. On the second one, so many runs of topology_info die."""
+    python = folder / "python"
+    python.write_text(
+        "#!/bin/sh\n"
+        f'case "$REDIS_HA_MODULE_FILE" in *topology_info.py) echo >>"$0.runs"; [ "$(wc -l <"$0.runs")" -gt {failing_queries} ] || exit 1; esac\n'
+        f'exec {shlex.quote(workspace.python)} "$@"\n'
+    )
+    python.chmod(0o700)
+    (folder / "hosts").write_text(
+        f"one ansible_python_interpreter={workspace.python}\ntwo ansible_python_interpreter={python}\n"
+    )
+    _status, output = workspace.type(
+        f"ansible all -f 1 -c local -i {folder}/hosts -m redis_ha.sentinel.failover -a 'master_name=mymaster {options}' 2>errors"
+    )
+    return read_results(output)
+
+
+def test_a_host_whose_first_query_fails_does_not_move_the_master_again(workspace, tmp_path):
+    with Deployment(down_after_ms=10_000) as deployment:
+        sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
+        one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=1)
+        assert (one["changed"], two["changed"]) == (True, False)
+        assert deployment.master().port == one["new_master"]["port"]
+
+
+@pytest.mark.exhaustive
+def test_a_host_that_cannot_identify_the_sentinels_refuses_and_its_remedy_works(workspace, tmp_path):
+    with Deployment(down_after_ms=10_000) as deployment:
+        sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
+        one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=100)
+        assert (one["changed"], two["changed"]) == (True, False)
+        assert "Set expected_master" in two["msg"]
+        guarded = f"{sentinels} expected_master={deployment.master().address}"
+        one, two = move_on_two_hosts(workspace, tmp_path, guarded, failing_queries=100)
+        assert (one["changed"], two["changed"]) == (True, False)
+        assert deployment.master().port == one["new_master"]["port"]
+
+
+@pytest.mark.exhaustive
+def test_each_host_gets_the_refusal_of_the_module_if_no_sentinel_answers(workspace, tmp_path):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        sentinels = f"sentinels=127.0.0.1:{closed.getsockname()[1]}"
+        results = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=0)
+    assert [(result["outcome"], result["error"]) for result in results] == 2 * [("refused", "sentinel_unreachable")]
 
 
 def test_a_module_whose_output_is_closed_does_not_stop_writes():
