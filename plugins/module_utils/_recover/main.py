@@ -301,7 +301,8 @@ class _RecoverRun:
             or why_not_lossless(snapshot, triage.members, choice)
         )
         self._result["lossless_reason"] = loss or None
-        text = f"{master.address} would be the only master of {self._name}; {loss or 'no write would be lost'}{self._hold_nodes_and_unfence_before_exit()}."
+        held = self._hold_nodes_and_unfence_before_exit()
+        text = f"{master.address} would be the only master of {self._name}; {loss or 'no write would be lost'}{held}."
         starved = triage.advice.too_few_replicas(master, kept) or self._min_replicas_error()
         return Remedy(starved.sentence if starved else "", text, self._check_mode_remedy())
 
