@@ -89,6 +89,19 @@ def test_the_unit_tests_run_beside_a_suite_that_waits_and_their_failure_is_shown
     assert "---- unit ----\none has failed\n" in capfd.readouterr().out
 
 
+def test_the_linters_that_outlast_the_suites_run_in_parallel(tmp_path, monkeypatch, capfd):
+    """The two linters write and read a named pipe, so neither can end without the other."""
+    pipe = tmp_path / "pipe"
+    os.mkfifo(pipe)
+    monkeypatch.setattr(os, "cpu_count", lambda: 2)
+    monkeypatch.setitem(check.SUITES, "contract", ("true", "tests/contract"))
+    monkeypatch.setitem(check.LINTERS, "lint", (("sh", "-c", f"cat {pipe}; exit 1"),))
+    monkeypatch.setitem(check.LINTERS, "docs", (("sh", "-c", f"echo one has failed >{pipe}"),))
+    results = check.run_all(["docs", "lint", "contract"], [])
+    assert [(result.name, result.passed) for result in results] == [("lint", False), ("docs", True), ("contract", True)]
+    assert "---- lint ----\none has failed\n" in capfd.readouterr().out
+
+
 def test_every_script_of_bash_is_linted() -> None:
     listed = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, check=True, capture_output=True, text=True).stdout
     scripts = {

@@ -24,9 +24,9 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor, as_completed
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -156,17 +156,17 @@ def run_linter(name: str) -> Result:
     return Result(name, passed, time.monotonic() - started, output, skipped)
 
 
-def run_linters(names: list[str], at_once: int | None = None) -> list[Result]:
-    """Run linters, by default one on each core, and print each result as soon as the linter has ended."""
-    results = []
-    with ThreadPoolExecutor(max_workers=at_once or os.cpu_count()) as pool:
-        for future in as_completed([pool.submit(run_linter, name) for name in names]):
-            result = future.result()
-            if not result.passed:
-                print(f"---- {result.name} ----\n{result.output.rstrip()}", flush=True)
-            print(result, flush=True)
-            results.append(result)
-    return sorted(results, key=lambda result: names.index(result.name))
+def run_linters(queue: deque[str]) -> list[Result]:
+    """Take linters from a queue that threads share, and run them until it is empty. Print each result as soon as the linter has ended."""
+    results: list[Result] = []
+    while True:
+        try:
+            name = queue.popleft()
+        except IndexError:
+            return results
+        result = run_linter(name)
+        print(result if result.passed else f"---- {name} ----\n{result.output.rstrip()}\n{result}", flush=True)
+        results.append(result)
 
 
 def elsewhere(name: str) -> str:
@@ -219,16 +219,19 @@ def run_all(wanted: Sequence[str], more_words: list[str]) -> list[Result]:
     alone = [run(name) for name in ALONE if name in wanted]
     suites = [name for name in SUITES if name in wanted and name not in ALONE]
     waiting = [name for name in suites if name not in WITHOUT_SERVERS]
+    linters = deque(name for name in LINTERS if name in wanted)
+    cores = os.cpu_count() or 1
 
     def run_the_rest() -> list[Result]:
-        ran = [run(name, kept=bool(waiting)) for name in suites if name not in waiting]
-        # One at a time, the linters last until the scenarios, and so fill every pause of the suites.
-        return run_linters([name for name in LINTERS if name in wanted], 1 if waiting else None) + ran
+        return [run(name, kept=bool(waiting)) for name in suites if name not in waiting] + run_linters(linters)
 
-    with ThreadPoolExecutor(max_workers=1) as pool:
-        rest = pool.submit(run_the_rest)
+    with ThreadPoolExecutor(max_workers=cores) as pool:
+        # Beside the suites, one linter at a time fills their pauses. After them, each core takes one.
+        threads = [pool.submit(run_the_rest)]
         waited = [run(name) for name in waiting]
-        return rest.result() + alone + waited
+        threads += [pool.submit(run_linters, linters) for _ in range(cores - 1)]
+        rest = [result for thread in threads for result in thread.result()]
+    return sorted(rest, key=lambda result: NAMES.index(result.name)) + alone + waited
 
 
 def main(words: list[str]) -> int:
