@@ -43,6 +43,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.
 from jinja2 import Undefined
 from jinja2.nativetypes import NativeEnvironment
 from tools.generate_options import generated
+from tools.surface import variables_set_by
 
 ROOT = Path(__file__).resolve().parents[2]
 AWX = ROOT / "awx"
@@ -326,23 +327,12 @@ def test_the_readme_names_no_variable_that_the_role_lacks(role: str) -> None:
     )
 
 
-def kept(tasks: Any) -> set[str]:
-    """The names that tasks register or set, at any depth."""
-    found: set[str] = set()
-    for task in tasks or []:
-        found |= {task["register"]} if "register" in task else set()
-        found |= set(task.get("ansible.builtin.set_fact", {}))
-        for part in ("block", "rescue", "always"):
-            found |= kept(task.get(part))
-    return found
-
-
 def test_what_the_roles_leave_is_known_to_the_guard() -> None:
     names = {
         name
         for role in (*ROLES, "report", "fleet", "window")
         for path in (ROOT / f"roles/{role}/tasks").glob("*.yml")
-        for name in kept(load(path))
+        for name in variables_set_by(load(path) or ())
     }
     assert {name for name in names if not name.startswith("__")} | {"failover_failure"} == ROLE_RESULTS
 

@@ -121,11 +121,14 @@ def plugins(tree: Path) -> Iterator[str]:
         yield from (f"group {group} has {member}" for member in (*members, *others))
 
 
-def _set_variables(tasks: Iterable[Mapping[str, Any]]) -> Iterator[str]:
+def variables_set_by(tasks: Iterable[Mapping[str, Any]]) -> Iterator[str]:
+    """The names that tasks register or set, at any depth."""
     for task in tasks:
-        yield from (task.get("register", ""), *task.get("ansible.builtin.set_fact", ()))
+        if "register" in task:
+            yield task["register"]
+        yield from task.get("ansible.builtin.set_fact", ())
         for part in ("block", "rescue", "always"):
-            yield from _set_variables(task.get(part, ()))
+            yield from variables_set_by(task.get(part, ()))
 
 
 def _result_variables(role: Path) -> set[str]:
@@ -134,7 +137,7 @@ def _result_variables(role: Path) -> set[str]:
     derived = (name for file in role.glob("vars/*.yml") for name in _yaml(file.read_text()) or ())
     pages = (role / "meta/argument_specs.yml", *role.glob("README.md"), *role.parents[1].glob("docs/*.md"))
     documented = {name for page in pages for name in re.findall(rf"\b{role.name}_\w+", page.read_text())}
-    return {*_set_variables(tasks), *derived} & documented
+    return {*variables_set_by(tasks), *derived} & documented
 
 
 def roles(tree: Path) -> Iterator[str]:
