@@ -101,8 +101,10 @@
         noun: "{{ 'Sentinel ' if item.who == 'sentinel' else 'node ' }}"
         servers: "{{ sentinels if item.who == 'sentinel' else nodes }}"
         each: "{{ noun ~ servers | join(said ~ '; ' ~ noun) ~ said }}"
+        option: "{{ 'sentinel_password' if item.who == 'sentinel' else 'redis_password' }}"
+        hint: " redis_ha_{{ option }} is set, but a module reads no variables. Pass it as a template in the option {{ option }}, or use a playbook."
         ending: >-
-          {{ ('' if each.endswith('?') else '.') ~ ' ' ~ (set_sentinel if item.who == 'sentinel' else set_node) }}
+          {{ ('' if each.endswith('?') else '.') ~ ' ' ~ (set_sentinel if item.who == 'sentinel' else set_node) ~ ('' if option in item.given else hint) }}
 
     - name: Name a user where Sentinel knows a password only
       redis_ha.sentinel.failover:
