@@ -41,6 +41,7 @@ TEST_TOOLS = (
     "hypothesis>=6.100,<7",
     "jinja2",
     "markdown-it-py",
+    "mitogen>=0.3.54,<0.4",
     "nox",
     "pip>=25",  # The tests download servers with it.
 )
