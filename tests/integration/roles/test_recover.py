@@ -60,7 +60,9 @@ def test_a_refusal_a_dry_run_and_a_missing_confirmation_change_nothing(
 ) -> None:
     replica = deployment.nodes()[1]
     variables = {"sentinels": ",".join(deployment.sentinel_addresses), "report_directory": str(tmp_path)}
-    assert "set nodes" in workspace.run("recover.yml", variables).message
+    refused = workspace.run("recover.yml", variables)
+    assert "no node of mymaster answers" in refused.message
+    assert refused.stdout.count("set nodes") == 1
     assert "needs master_name" in workspace.run("recover.yml", {**variables, "target": replica.address}).message
     named = {**variables, "master_name": NAME, "nodes": replica.address}
     planned = workspace.run("recover.yml", named, check=True)
