@@ -32,6 +32,7 @@ class DrillRun:
     Attributes:
         hosts: Inventory host -> its addresses.
         history: The text of the history file.
+        other_steps: The tasks that start the watch, wait for it, and clean up after it.
         back: The switchover that moved the master back.
         cause: The result of the task that failed.
     """
@@ -55,6 +56,7 @@ class DrillRun:
     stop: TaskResult
     start: TaskResult
     watch: Drill
+    other_steps: tuple[TaskResult, ...]
     back: Switchover
     failed: bool
     cause: TaskResult
@@ -111,6 +113,15 @@ def plan_lines(run: DrillRun) -> list[str]:
     return lines
 
 
+def step_failure(run: DrillRun) -> str:
+    """Why stopping, watching or restarting the master has failed; empty if none has. These tasks ignore errors, so that the restart always runs."""
+    # The watch comes first, because only it knows why another task has waited in vain.
+    steps = (run.watch, run.start, run.stop, *run.other_steps)
+    # An asynchronous task that has crashed may have the number 1 in ``failed``.
+    faults = [step for step in steps if step.unreachable] or [step for step in steps if step.raw.get("failed")]
+    return next((step.msg for step in faults if step.msg), faults[0].reason) if faults else ""
+
+
 def conclude(run: DrillRun) -> dict[str, Any]:
     """The role's result: the timings from watch_failover, whether the failback succeeded, and a switchover to compare with."""
     watch, back = run.watch, run.back
@@ -134,20 +145,21 @@ def conclude(run: DrillRun) -> dict[str, Any]:
 
 def _failure_message(run: DrillRun) -> str:
     cause, stop, start = run.cause, run.stop, run.start
-    # Ansible calls a task unreachable, not failed, if it cannot reach the host, and then it gives no cause.
-    text = (cause.msg or start.msg or stop.reason).strip()
+    text = cause.msg.strip()
     if stop.failed:
         # The watch fails later, and knows only that the master has not stopped.
         printed = str(stop.raw.get("stderr") or stop.raw.get("module_stderr") or stop.reason).strip().rstrip(".")
         text += f" The stop command failed: {printed}. It runs with become, unless drill_become is false."
     if stop and (not start or start.failed or start.unreachable):
-        # With ansible-core 2.16 the role goes on without the host, and the cause is then the check afterwards.
+        # The cause may be the loss of another host.
         if start.unreachable and (why := start.msg.strip()) not in text:
             text += f" {why}"
         text += (
             f" The master {run.expected_master} may still be stopped: run {run.start_command} on {run.host_to_stop}."
         )
     new = run.watch.new_master
+    if stop and not stop.failed and not new and not run.watch.error:
+        text += " The watch gave no result, so Sentinel may have moved the master. Check the status."
     if new and run.give_back and not run.back:
         text += f" The master is on {new} and was not moved back. Fix the error, then run the failback command."
     return text
@@ -194,6 +206,7 @@ def flow(results: Result) -> dict[str, Any]:
         "refusal": refusal(run),
         "host": run.host_to_stop,
         "plan": plan_lines(run),
+        "step_failure": step_failure(run),
         "result": result,
         "new_master": result["new_master"] or "",
         "window": window(run, result),

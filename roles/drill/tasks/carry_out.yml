@@ -19,6 +19,8 @@
   register: __drill_folder
 
 - name: Stop the master, and watch the failover
+  # The master must be started again even if a host is lost. Under run_once, ansible-core 2.16 would then end the play unless the task ignores errors, too.
+  ignore_unreachable: true
   block:
     - name: Start watching the Sentinels
       redis_ha.sentinel.watch_failover:
@@ -32,10 +34,10 @@
       vars:
         # Ansible evaluates this with the variables of the delegate.
         ansible_async_dir: "{{ hostvars[inventory_hostname].__drill_folder.path }}"
-      ignore_unreachable: true
       async: "{{ (__drill_options.stop_timeout + __drill_options.timeout + 120) | int }}"
       poll: 0
       register: __drill_job
+      ignore_errors: true
 
     - name: Wait until the Sentinels are being watched
       ansible.builtin.wait_for:
@@ -44,11 +46,12 @@
         search_regex: (watching|over)
         timeout: 60
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      ignore_unreachable: true
       become: false
       vars:
         ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
       register: __drill_ready
+      ignore_errors: true
+      when: __drill_job.ansible_job_id is defined
 
     - name: Stop {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
       ansible.builtin.command:
@@ -56,10 +59,9 @@
       delegate_to: "{{ __drill_flow.host }}"
       become: "{{ __drill_options.become }}"
       changed_when: true
-      # Even if the host is lost with its master, the tasks that undo everything must run.
-      ignore_unreachable: true
       register: __drill_stop
-      when: __drill_ready.match_groups[0] == 'watching'
+      ignore_errors: true
+      when: "'watching' in __drill_ready.match_groups | default([])"
 
     - name: Wait until Sentinel has moved the master, and every replica follows
       ansible.builtin.wait_for:
@@ -67,55 +69,59 @@
         search_regex: over
         timeout: "{{ (__drill_options.stop_timeout + __drill_options.timeout + 30) | int }}"
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      # If this host is lost, the master must be started again all the same.
-      ignore_unreachable: true
       become: false
       vars:
         ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
+      register: __drill_over
+      ignore_errors: true
+      when: __drill_stop.rc | default(1) == 0
   always:
-    # The role runs once for all hosts. So Ansible ends the block if the host cannot be reached, although the task has ignore_unreachable.
-    - name: Start the master again
-      block:
-        - name: Restart {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
-          ansible.builtin.command:
-            cmd: "{{ __drill_options.start_command }}"
-          delegate_to: "{{ __drill_flow.host }}"
-          become: "{{ __drill_options.become }}"
-          changed_when: true
-          ignore_unreachable: true
-          vars:
-            # Ansible does not repeat a task whose host cannot be reached.
-            ansible_ssh_retries: 5
-          register: __drill_start
-          until: __drill_start is succeeded
-          retries: 5
-          delay: 5
-          when: __drill_stop is not skipped
-      always:
-        - name: End the watch
-          block:
-            - name: Collect the timing of the failover
-              ansible.builtin.async_status:
-                jid: "{{ __drill_job.ansible_job_id }}"
-              delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-              become: false
-              vars:
-                ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
-                ansible_async_dir: "{{ hostvars[inventory_hostname].__drill_folder.path }}"
-              register: __drill_watch
-              until: __drill_watch is finished
-              retries: 30
-              delay: 1
-              when: __drill_job.ansible_job_id is defined
-          always:
-            - name: Remove the temporary directory
-              ansible.builtin.file:
-                path: "{{ __drill_folder.path }}"
-                state: absent
-              delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-              become: false
-              vars:
-                ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
+    - name: Restart {{ __drill_options.expected_master | default('') | redis_ha.sentinel.printable }}
+      ansible.builtin.command:
+        cmd: "{{ __drill_options.start_command }}"
+      delegate_to: "{{ __drill_flow.host }}"
+      become: "{{ __drill_options.become }}"
+      changed_when: true
+      vars:
+        # Ansible does not repeat a task whose host cannot be reached.
+        ansible_ssh_retries: 5
+      register: __drill_start
+      ignore_errors: true
+      until: __drill_start is succeeded
+      retries: 5
+      delay: 5
+      when: __drill_stop is not skipped
+
+    - name: Collect the timing of the failover
+      ansible.builtin.async_status:
+        jid: "{{ __drill_job.ansible_job_id }}"
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      vars:
+        ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
+        ansible_async_dir: "{{ hostvars[inventory_hostname].__drill_folder.path }}"
+      register: __drill_watch
+      ignore_errors: true
+      until: __drill_watch is finished
+      retries: 30
+      delay: 1
+      when: __drill_job.ansible_job_id is defined
+
+    - name: Remove the temporary directory
+      ansible.builtin.file:
+        path: "{{ __drill_folder.path }}"
+        state: absent
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      vars:
+        ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
+      register: __drill_cleanup
+      ignore_errors: true
+
+- name: Fail if a step has failed, or a host was lost
+  ansible.builtin.fail:
+    msg: "{{ __drill_flow.step_failure }}"
+  when: __drill_flow.step_failure | length > 0
 
 - name: Wait for the replicas
   ansible.builtin.import_role:

@@ -16,6 +16,10 @@
 - name: Reset the results
   ansible.builtin.set_fact:
     drill_result: {}
+    __drill_job: {}
+    __drill_ready: {}
+    __drill_over: {}
+    __drill_cleanup: {}
     __drill_stop: {}
     __drill_start: {}
     __drill_watch: {}

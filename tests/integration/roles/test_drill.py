@@ -28,7 +28,7 @@ def inventory(workspace: Workspace) -> str:
 
 
 def drill(
-    workspace: Workspace, deployment: Deployment, master: Process, connection: str = "", **more: Any
+    workspace: Workspace, deployment: Deployment, master: Process, connection: str = "", others: str = "", **more: Any
 ) -> PlaybookRun:
     given = {
         "sentinels": deployment.sentinel_addresses[0],
@@ -42,7 +42,7 @@ def drill(
         **more,
     }
     host = inventory(workspace).replace("ansible_connection=local", connection or "ansible_connection=local")
-    return workspace.run("drill.yml", given, project=PLAYBOOKS, inventory=host)
+    return workspace.run("drill.yml", given, project=PLAYBOOKS, inventory=host + others)
 
 
 def drill_as_typed(workspace: Workspace, deployment: Deployment, master: Process, folder: Path) -> PlaybookRun:
@@ -178,3 +178,42 @@ def test_where_the_host_is_lost_with_its_master_both_commands_are_told_that_are_
     status, output = workspace.type(run.artifacts["redis_ha_drill"]["way_back"])
     assert status == 0, output
     assert deployment.master() is old
+
+
+SSH_THAT_BREAKS_ONCE = """\
+#!/bin/sh
+for command; do :; done
+sh -c "$command" || exit
+! rm {lost} 2>/dev/null || exit 255
+"""
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("what", ["delegate", "connection of the stop command"])
+def test_the_master_is_started_again_and_the_run_reports_whatever_is_lost(what, workspace, tmp_path):
+    lost, started, ssh = tmp_path / "lost", tmp_path / "started", tmp_path / "ssh"
+    ssh.write_text((SSH if what == "delegate" else SSH_THAT_BREAKS_ONCE).format(lost=lost))
+    ssh.chmod(0o755)
+    connection = f"ansible_connection=ssh ansible_ssh_executable={ssh}"
+    delegate = f"jump ansible_host=127.0.0.9 {connection} ansible_python_interpreter={workspace.python}\n"
+    site = {"others": delegate, "redis_ha_delegate_to": "jump"} if what == "delegate" else {"connection": connection}
+    with Deployment(down_after_ms=2000) as deployment:
+        old = deployment.master()
+        try:
+            run = drill(
+                workspace,
+                deployment,
+                old,
+                drill_stop_command=f"sh -c 'kill -STOP {old.pid}; touch {lost}'",
+                drill_start_command=f"sh -c 'kill -CONT {old.pid}; touch {started}'",
+                drill_stop_timeout=20,
+                drill_timeout=20,
+                **site,
+            )
+        finally:
+            old.resume()
+    assert started.exists(), run.stdout
+    assert "Data could not be sent to remote host" in run.message
+    assert "may still be stopped" not in run.message
+    assert run.artifacts["redis_ha_drill"]["proven"] is False
+    assert "DEPRECATION" not in run.stdout

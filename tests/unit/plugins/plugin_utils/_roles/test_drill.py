@@ -140,20 +140,39 @@ def test_a_master_that_may_still_be_stopped_is_said_to_be(start: dict[str, Any],
     assert (result["proven"], result["error"]) == (False, "drill_failed")
 
 
-def test_a_host_that_could_not_be_reached_is_the_cause() -> None:
-    """Ansible gives the tasks of a rescue no cause then."""
-    lost = {"unreachable": True, "msg": "no route to host"}
-    assert (
-        conclude(parse(DrillRun, seen(failed=True, stop=lost, start={"rc": 0, "msg": ""})))["msg"] == "no route to host"
-    )
-    assert conclude(parse(DrillRun, seen(failed=True, stop={"rc": 0}, start=lost)))["msg"].startswith(
-        "no route to host"
-    )
+@pytest.mark.parametrize(
+    ("stop", "watch", "in_doubt"),
+    [
+        ({"rc": 0}, {"unreachable": True}, True),
+        ({"unreachable": True}, {"failed": True, "finished": 0}, True),
+        ({"rc": 0}, watched(), False),
+        ({"rc": 0}, {"failed": True, "error": "not_stopped"}, False),
+        ({"skipped": True}, {"unreachable": True}, False),
+    ],
+)
+def test_a_master_that_was_stopped_and_not_watched_may_have_moved(stop, watch, in_doubt):
+    run = seen(failed=True, cause={"msg": "no route to host."}, stop=stop, start={"rc": 0}, watch=watch)
+    assert ("may have moved" in conclude(parse(DrillRun, run))["msg"]) is in_doubt
+
+
+@pytest.mark.parametrize(
+    ("steps", "cause"),
+    [
+        ({"stop": {"rc": 0}, "watch": watched(), "other_steps": [{"failed": 0}, {"skipped": True}]}, ""),
+        ({"stop": {"unreachable": True, "msg": "no route"}, "watch": {"failed": True, "msg": "no stop"}}, "no route"),
+        ({"start": {"unreachable": True, "msg": "no route"}, "watch": watched()}, "no route"),
+        ({"watch": {"failed": True, "msg": "no vote"}, "other_steps": [{"failed": True, "msg": "timeout"}]}, "no vote"),
+        ({"watch": {"failed": 1, "msg": "crashed"}}, "crashed"),
+        ({"watch": {"failed": True}, "other_steps": [{"failed": True, "msg": "timeout"}]}, "timeout"),
+    ],
+)
+def test_a_lost_host_is_the_cause_and_else_what_the_watch_has_seen(steps, cause):
+    assert flow(seen(**steps))["step_failure"] == cause
 
 
 def test_a_host_that_could_not_be_reached_is_told_once_beside_any_other_cause() -> None:
     lost = {"unreachable": True, "msg": "no route to host"}
-    for cause in ({}, {"msg": "the check failed."}):
+    for cause in (lost, {"msg": "the check failed."}):
         assert (
             conclude(parse(DrillRun, seen(failed=True, cause=cause, stop={"rc": 0}, start=lost)))["msg"].count(
                 "no route to host"
