@@ -337,6 +337,12 @@ def links_were_down_too_long(deployment: Deployment) -> Broken:
     )
     for sentinel in deployment.sentinels:
         sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", DOWN_AFTER_MS)
+    # A Sentinel that has lost the vote stays in its election for ten seconds.
+    deployment.wait_for(
+        lambda: not any("failover_in_progress" in entry(it)["flags"] for it in deployment.sentinels),
+        60,
+        "every election to end",
+    )
     return Broken(c, keys)
 
 
