@@ -30,8 +30,8 @@ Ansible warns about a template in ``args``, and ``module_defaults`` of a role wo
 
 _OPTIONS_MAKING_MOVE_IDEMPOTENT = ("target", "avoid", "expected_master")
 _PER_HOST_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
-_SENTINELS_NOT_IDENTIFIED = (
-    "This host moved nothing: it could not read the run ids of the Sentinels, so it cannot tell whether another host of the task moves the same master."
+_SERVERS_NOT_IDENTIFIED = (
+    "This host moved nothing: it could not read the run id of any server, so it cannot tell whether another host of the task moves the same master."
     " Set expected_master, or run the task on one host."
 )
 _TOPOLOGY_INFO_OPTION_NAMES = {
@@ -67,7 +67,7 @@ class MoveOnceAction(MoveAction):
             if plan.get("failed"):
                 return {**plan, "changed": False}
             if not (paths := self._lock_file_paths(task_vars)):
-                return {"failed": True, "changed": False, "msg": _SENTINELS_NOT_IDENTIFIED}
+                return {"failed": True, "changed": False, "msg": _SERVERS_NOT_IDENTIFIED}
         host = task_vars["inventory_hostname"]
         others = [other for other in task_vars["ansible_play_batch"] if other != host]
         with _lock_all(paths) as claims:
@@ -93,14 +93,15 @@ class MoveOnceAction(MoveAction):
         return not (is_guarded or is_alone or self._task.check_mode)
 
     def _lock_file_paths(self, task_vars: dict[str, Any]) -> list[Path]:
-        """One lock file for each Sentinel of the master. They are keyed by run id, because 127.0.0.1 is a different Sentinel on every host."""
+        """One lock file for each Sentinel and node of the master. They are keyed by run id, because 127.0.0.1 is a different server on every host."""
         options = {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_INFO_OPTION_NAMES}
         masters = self._run_with_options(options, "redis_ha.sentinel.topology_info", task_vars).get("masters", {})
         keys = {
-            json.dumps([self._task._uuid, master_name, sentinel["run_id"]])
+            json.dumps([self._task._uuid, master_name, server["run_id"]])
             for master_name, master in masters.items()
-            for sentinel in master["sentinels"]
-            if sentinel["run_id"]
+            # A Sentinel of Redis 6.0 does not report its id.
+            for server in (*master["sentinels"], *(node for node in master["nodes"] if not node["foreign"]))
+            if server["run_id"]
         }
         # Ansible removes this folder when the command ends.
         return [

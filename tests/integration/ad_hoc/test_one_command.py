@@ -13,6 +13,7 @@ import pytest
 from lab import Deployment
 from lab.adhoc import read_results
 from lab.modules import RunningModule
+from lab.servers import known_specs
 
 
 def test_the_hosts_of_two_deployments_move_each_master_once(workspace):
@@ -51,8 +52,9 @@ def move_on_two_hosts(workspace, folder, options, *, failing_queries):
     return read_results(output)
 
 
-def test_a_host_whose_first_query_fails_does_not_move_the_master_again(workspace, tmp_path):
-    with Deployment(down_after_ms=10_000) as deployment:
+@pytest.mark.parametrize("spec", known_specs())
+def test_a_host_whose_first_query_fails_does_not_move_the_master_again(spec, workspace, tmp_path):
+    with Deployment(spec, down_after_ms=10_000) as deployment:
         sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
         one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=1)
         assert (one["changed"], two["changed"]) == (True, False)
@@ -60,7 +62,7 @@ def test_a_host_whose_first_query_fails_does_not_move_the_master_again(workspace
 
 
 @pytest.mark.exhaustive
-def test_a_host_that_cannot_identify_the_sentinels_refuses_and_its_remedy_works(workspace, tmp_path):
+def test_a_host_that_cannot_identify_the_servers_refuses_and_its_remedy_works(workspace, tmp_path):
     with Deployment(down_after_ms=10_000) as deployment:
         sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
         one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=100)
