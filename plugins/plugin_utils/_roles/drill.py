@@ -145,7 +145,8 @@ def conclude(run: DrillRun) -> dict[str, Any]:
 
 def _failure_message(run: DrillRun) -> str:
     cause, stop, start = run.cause, run.stop, run.start
-    text = cause.msg.strip()
+    # Ansible may give a rescue no cause, and an empty message would count as success.
+    text = (cause.msg or step_failure(run) or cause.reason).strip()
     if stop.failed:
         # The watch fails later, and knows only that the master has not stopped.
         printed = str(stop.raw.get("stderr") or stop.raw.get("module_stderr") or stop.reason).strip().rstrip(".")

@@ -170,9 +170,20 @@ def test_a_lost_host_is_the_cause_and_else_what_the_watch_has_seen(steps, cause)
     assert flow(seen(**steps))["step_failure"] == cause
 
 
+def test_a_drill_that_failed_without_a_cause_still_has_a_message():
+    lost = {"unreachable": True, "msg": "no route to host"}
+
+    def failure(**steps):
+        return conclude(parse(DrillRun, seen(failed=True, **steps)))["msg"]
+
+    assert failure(stop=lost, start={"rc": 0, "msg": ""}, watch=watched()) == "no route to host"
+    assert failure(stop={"rc": 0}, start=lost).startswith("no route to host")
+    assert flow(seen(failed=True))["window"]["failure"]
+
+
 def test_a_host_that_could_not_be_reached_is_told_once_beside_any_other_cause() -> None:
     lost = {"unreachable": True, "msg": "no route to host"}
-    for cause in (lost, {"msg": "the check failed."}):
+    for cause in ({}, lost, {"msg": "the check failed."}):
         assert (
             conclude(parse(DrillRun, seen(failed=True, cause=cause, stop={"rc": 0}, start=lost)))["msg"].count(
                 "no route to host"
