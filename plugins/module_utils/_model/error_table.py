@@ -77,6 +77,7 @@ SECTIONS = (
                 "No host of `--limit` belongs to the deployment.", "Give the hosts their own `redis_ha_sentinels`."
             ),
             "delegate_unavailable": Row("No host of `redis_ha_delegate_to` answers.", "Name others, or a group."),
+            "servers_unidentified": Row("One of a task's hosts cannot read any run id.", "Set `expected_master`."),
         },
     ),
     Section(

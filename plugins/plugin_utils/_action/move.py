@@ -30,10 +30,14 @@ Ansible warns about a template in ``args``, and ``module_defaults`` of a role wo
 
 _OPTIONS_MAKING_MOVE_IDEMPOTENT = ("target", "avoid", "expected_master")
 _PER_HOST_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
-_SERVERS_NOT_IDENTIFIED = (
-    "This host moved nothing: it could not read the run id of any server, so it cannot tell whether another host of the task moves the same master."
-    " Set expected_master, or run the task on one host."
-)
+_SERVERS_UNIDENTIFIED = {
+    "changed": False,
+    "failed": True,
+    "outcome": "refused",
+    "error": "servers_unidentified",
+    "msg": "This host moved nothing: it could not read the run id of any server, so it cannot tell whether another host of the task moves the same master.",
+    "remedy": "Set expected_master, or run the task on one host.",
+}
 _TOPOLOGY_INFO_OPTION_NAMES = {
     "master_name",
     *CONNECTION,
@@ -67,7 +71,7 @@ class MoveOnceAction(MoveAction):
             if plan.get("failed"):
                 return {**plan, "changed": False}
             if not (paths := self._lock_file_paths(task_vars)):
-                return {"failed": True, "changed": False, "msg": _SERVERS_NOT_IDENTIFIED}
+                return dict(_SERVERS_UNIDENTIFIED)
         host = task_vars["inventory_hostname"]
         others = [other for other in task_vars["ansible_play_batch"] if other != host]
         with _lock_all(paths) as claims:

@@ -58,6 +58,7 @@ def test_a_host_whose_first_query_fails_does_not_move_the_master_again(spec, wor
         sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
         one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=1)
         assert (one["changed"], two["changed"]) == (True, False)
+        assert two["outcome"] == "unchanged"
         assert deployment.master().port == one["new_master"]["port"]
 
 
@@ -67,7 +68,8 @@ def test_a_host_that_cannot_identify_the_servers_refuses_and_its_remedy_works(wo
         sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
         one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=100)
         assert (one["changed"], two["changed"]) == (True, False)
-        assert "Set expected_master" in two["msg"]
+        assert (two["outcome"], two["error"]) == ("refused", "servers_unidentified")
+        assert "Set expected_master" in two["remedy"]
         guarded = f"{sentinels} expected_master={deployment.master().address}"
         one, two = move_on_two_hosts(workspace, tmp_path, guarded, failing_queries=100)
         assert (one["changed"], two["changed"]) == (True, False)

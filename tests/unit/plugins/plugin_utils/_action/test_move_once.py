@@ -16,15 +16,17 @@ MOVED = {"changed": True, "outcome": "switched", "new_master": {"host": "192.0.2
 
 @pytest.fixture
 def run():
-    """Runs one task on a host, and returns its result and the options of each call of the module failover."""
+    """Runs one task on a host, and returns its result and the options of each call of failover outside check mode."""
     task_id = uuid.uuid4().hex
 
-    def on(host, batch="ab", run_ids="12", result=MOVED):
+    def on(host, batch="ab", run_ids="12", nodes=(), result=MOVED):
         calls = []
 
         def module(task):
             if started.modules[-1].endswith("topology_info"):
-                return {"masters": {"shop": {"sentinels": [{"run_id": run_id} for run_id in run_ids]}}}
+                return {"masters": {"shop": {"sentinels": [{"run_id": run_id} for run_id in run_ids], "nodes": nodes}}}
+            if task.check_mode:
+                return {"changed": True, "outcome": "planned"}
             calls.append(dict(task.args))
             return dict(result)
 
@@ -51,3 +53,17 @@ def test_after_a_failure_no_other_host_tries(run):
     run("a", result={**MOVED, "failed": True, "error": "timeout"})
     result, calls = run("b", batch="b")
     assert (calls, result["failed"], result["changed"], result["error"]) == ([], True, False, "timeout")
+
+
+@pytest.mark.parametrize("foreign", [False, True])
+def test_without_ids_of_sentinels_a_shared_node_identifies_the_deployment_unless_it_is_foreign(run, foreign):
+    shared = {"run_id": "5", "foreign": foreign}
+    run("a", run_ids=[None], nodes=[shared, {"run_id": "6", "foreign": False}])
+    _result, [options] = run("b", run_ids=[None], nodes=[shared, {"run_id": "7", "foreign": False}])
+    assert options.get("expected_master") == (None if foreign else "192.0.2.22:6379")
+
+
+def test_a_host_that_reads_no_run_id_refuses(run):
+    result, calls = run("a", run_ids=[None])
+    assert (calls, result["failed"], result["changed"]) == ([], True, False)
+    assert (result["outcome"], result["error"]) == ("refused", "servers_unidentified")
