@@ -8,20 +8,21 @@
     planned: [{old_master: "{{ precheck_result.snapshot.master }}"}]
   when: __drill_options.history_file | length > 0
 
-- name: Create a temporary directory
-  ansible.builtin.tempfile:
-    state: directory
-    prefix: redis_ha_drill_
-  delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-  become: false
-  vars:
-    ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
-  register: __drill_folder
-
 - name: Stop the master, and watch the failover
   # The master must be started again even if a host is lost. Under run_once, ansible-core 2.16 would then end the play unless the task ignores errors, too.
   ignore_unreachable: true
   block:
+    - name: Create a temporary directory
+      ansible.builtin.tempfile:
+        state: directory
+        prefix: redis_ha_drill_
+      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+      become: false
+      vars:
+        ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
+      register: __drill_folder
+      ignore_errors: true
+
     - name: Start watching the Sentinels
       redis_ha.sentinel.watch_failover:
         master_name: "{{ __drill_options.master_name }}"
@@ -38,6 +39,7 @@
       poll: 0
       register: __drill_job
       ignore_errors: true
+      when: __drill_folder.path is defined
 
     - name: Wait until the Sentinels are being watched
       ansible.builtin.wait_for:
@@ -117,6 +119,7 @@
         ansible_python_interpreter: "{{ lookup('redis_ha.sentinel.delegate', 'python') }}"
       register: __drill_cleanup
       ignore_errors: true
+      when: __drill_folder.path is defined
 
 - name: Fail if a step has failed, or a host was lost
   ansible.builtin.fail:

@@ -16,6 +16,7 @@
 - name: Reset the results
   ansible.builtin.set_fact:
     drill_result: {}
+    __drill_folder: {}
     __drill_job: {}
     __drill_ready: {}
     __drill_over: {}

@@ -22,7 +22,7 @@ __drill_seen:
   stop: "{{ __drill_stop }}"
   start: "{{ __drill_start }}"
   watch: "{{ __drill_watch }}"
-  other_steps: "{{ [__drill_job, __drill_ready, __drill_over, __drill_cleanup] }}"
+  other_steps: "{{ [__drill_folder, __drill_job, __drill_ready, __drill_over, __drill_cleanup] }}"
   back: "{{ __drill_back }}"
   give_back: "{{ __drill_options.give_back }}"
   history: "{{ lookup('ansible.builtin.file', __drill_history, errors='ignore') if __drill_options.history_file else '' }}"

@@ -217,3 +217,28 @@ def test_the_master_is_started_again_and_the_run_reports_whatever_is_lost(what, 
     assert "may still be stopped" not in run.message
     assert run.artifacts["redis_ha_drill"]["proven"] is False
     assert "DEPRECATION" not in run.stdout
+
+
+@pytest.mark.exhaustive
+def test_a_delegate_lost_after_the_precheck_stops_nothing_and_the_run_reports(deployment, workspace, tmp_path):
+    history, touched, ssh = tmp_path / "history", tmp_path / "touched", tmp_path / "ssh"
+    # The role writes the history's pending file between the pre-check and the drill's first step.
+    ssh.write_text(SSH.format(lost=f"{tmp_path}/.*.pending"))
+    ssh.chmod(0o755)
+    old = deployment.master()
+    run = drill(
+        workspace,
+        deployment,
+        old,
+        others=f"jump ansible_host=127.0.0.9 ansible_connection=ssh ansible_ssh_executable={ssh} ansible_python_interpreter={workspace.python}\n",
+        redis_ha_delegate_to="jump",
+        drill_history_file=str(history),
+        drill_stop_command=f"touch {touched}",
+        drill_start_command=f"touch {touched}",
+    )
+    assert (run.status, touched.exists(), deployment.master()) == ("failed", False, old), run.stdout
+    result = run.artifacts["redis_ha_drill"]
+    assert (result["changed"], result["proven"]) == (False, False)
+    assert "Data could not be sent to remote host" in run.message
+    assert "may still be stopped" not in run.message
+    assert not list(tmp_path.glob("*pending*"))
