@@ -21,7 +21,7 @@ container_networks:
 # A host that is 198.18.x.y outside is 198.19.x.y inside, and the other way round. The inner network cannot be in the block of the run, because the
 # network that the scenarios share fills it. Runs take the blocks of 198.18.0.0/16 first. If so many run at once that the block of one holds the inner
 # network of another, the engine refuses to make the second of the two networks. So two runs never share one.
-inner_network: "{{ run }}-inner"
+inner_network: "{{ run }}-inner-{{ scenario_number }}"
 inner_address: "{{ address | regex_replace('^198[.]1[89][.]', inner_prefix) }}"
 inner_prefix: 198.{{ 37 - network_prefix.split('.')[1] | int }}.
 # File systems in memory, as docker run --tmpfs takes them.
