@@ -79,7 +79,7 @@ class LightWriters:
     ) -> None:
         if self._process.poll() is None:
             self._process.kill()
-            self._process.wait()
+            self._process.communicate()
 
     def end(self, timeout_s: float = 60.0) -> dict[str, Written]:
         """Let each writer write once more, and end them. Return what became of the writes, by the name of the master."""

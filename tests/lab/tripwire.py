@@ -59,7 +59,11 @@ class Tripwire(Distance, Tap):
         if self._instead:
             self._instead()
             return True
-        os.kill(_sender(link), signal.SIGKILL)
+        # On a busy machine the module may have given up this link, or /proc/net/tcp may skip its row.
+        pid = _sender([link]) or _sender(self._links)
+        if pid is None:
+            raise LabError("the module has closed its connections before it could be killed")
+        os.kill(pid, signal.SIGKILL)
         if self._delivered:
             link.to_server.sink.sendall(data)
         # This thread carries all traffic, so nothing that the module has sent since then reaches a server.
@@ -67,17 +71,20 @@ class Tripwire(Distance, Tap):
         return False
 
 
-def _sender(link: Link) -> int:
-    """The id of the process at the client's end of a link."""
-    near = link.to_client.sink
-    ports = [f"{near.getpeername()[1]:04X}", f"{near.getsockname()[1]:04X}"]
+def _sender(links: Iterable[Link]) -> int | None:
+    """The id of a process at the client's end of one of the links."""
+    ports = []
+    for near in (link.to_client.sink for link in links):
+        # A link that was closed or reset has no peer.
+        with contextlib.suppress(OSError):
+            ports.append([f"{near.getpeername()[1]:04X}", f"{near.getsockname()[1]:04X}"])
     rows = (line.split() for line in Path("/proc/net/tcp").read_text().splitlines()[1:])
-    names = {f"socket:[{row[9]}]" for row in rows if [end[-4:] for end in row[1:3]] == ports}
+    names = {f"socket:[{row[9]}]" for row in rows if [end[-4:] for end in row[1:3]] in ports}
     # The module is one of the youngest processes.
     for pid in sorted((int(name) for name in os.listdir("/proc") if name.isdecimal()), reverse=True):
         if names & _open_files(pid):
             return pid
-    raise LabError("the module has closed its connection before it could be killed")
+    return None
 
 
 def _open_files(pid: int) -> set[str]:
