@@ -9,10 +9,10 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ..module_utils._model.abridged import abridged
 from ..plugin_utils._action.installed import ModuleAction
 from ..plugin_utils._action.terminal import Terminal
 from ..plugin_utils._common.display import quiet
-from ..plugin_utils._common.text import abridged
 from ..plugin_utils._guard.selection import SELECTION
 from ..plugin_utils._terminal.status import status_lines
 

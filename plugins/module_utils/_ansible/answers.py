@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Callable, NamedTuple
 
+from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.notes import warnings_of
 
@@ -58,11 +59,6 @@ def _at(node: Result | None) -> str:
 
 def _counted(number: int, noun: str) -> str:
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
-
-
-def _some(texts: list[str]) -> str:
-    more = len(texts) - MOST_NAMED
-    return ", ".join(texts[:MOST_NAMED]) + (f" and {more} more" if more > 0 else "")
 
 
 def _pause(result: Result) -> str:
@@ -119,7 +115,9 @@ def _health(result: Result, params: Result) -> str:
         status: list(dict.fromkeys(check["name"] for check in result["checks"] if check["status"] == status))
         for status in ("critical", "warning", "ok")
     }
-    found = "; ".join(f"{status}: {_some(names[status])}" for status in ("critical", "warning") if names[status])
+    found = "; ".join(
+        f"{status}: {abridged(names[status], MOST_NAMED)}" for status in ("critical", "warning") if names[status]
+    )
     first = f"{result['state']['detail']}. " if result["state"]["detail"] else ""
     if found and not first:
         # The name of a check says neither where nor why.
@@ -145,7 +143,11 @@ def _brief_status(result: Result) -> dict[str, Any]:
 def _topology(result: Result, _params: Result) -> str:
     masters = result["masters"]
     places = [f"{name} on {it['master']}" if it["master"] else f"{name} not agreed on" for name, it in masters.items()]
-    return f"{_counted(len(masters), 'master')}: {_some(places)}" if masters else "The Sentinels monitor no master"
+    return (
+        f"{_counted(len(masters), 'master')}: {abridged(places, MOST_NAMED)}"
+        if masters
+        else "The Sentinels monitor no master"
+    )
 
 
 def _brief_topology(result: Result) -> dict[str, Any]:
@@ -173,7 +175,7 @@ def _replicas(result: Result, params: Result) -> str:
     if not result["settled"]:
         if first := next((it for it in result["unsettled"] if it["name"] == "master_settled"), None):
             return f"{first['detail']}. {name} has not settled"
-        return f"{name} has not settled: {_some([check['detail'] for check in result['unsettled']])}"
+        return f"{name} has not settled: {abridged([check['detail'] for check in result['unsettled']], MOST_NAMED)}"
     return f"{name} has settled: every required replica is in sync, and the Sentinels agree"
 
 
@@ -182,7 +184,7 @@ def _servers(result: Result, _params: Result) -> str:
         return "Every server is up, in sync, and seen by every Sentinel"
     first = next((f"{it['detail']}. " for it in result["missing"] if it["master_name"] and not it["server"]), "")
     servers = list(dict.fromkeys(f"{it['server']} {it['detail']}" for it in result["missing"] if it["server"]))
-    return f"{first}Not every server is back" + (f": {_some(servers)}" if servers else "")
+    return f"{first}Not every server is back" + (f": {abridged(servers, MOST_NAMED)}" if servers else "")
 
 
 def _watched(result: Result, params: Result) -> str:

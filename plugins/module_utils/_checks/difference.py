@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from enum import IntEnum
 from typing import NamedTuple
 
+from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.profile import Profile
 from .._model.snapshot import NodeView
@@ -82,8 +83,7 @@ def shown(text: str) -> str:
 
 def described(differences: Sequence[Difference]) -> str:
     """The first differences, as part of a sentence."""
-    more = len(differences) - MOST_NAMED
-    return "; ".join([*map(str, differences[:MOST_NAMED]), *([f"and {more} more"] if more > 0 else [])])
+    return abridged(differences, MOST_NAMED, "; ")
 
 
 def as_check(replica: Address, differences: Sequence[Difference], status: Status, override: str = "") -> Check:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from difflib import SequenceMatcher
 
+from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.errors import ErrorKind
 from .._model.identity import equal_ids, is_name
@@ -162,8 +163,7 @@ def _names_to_use(snapshot: Snapshot) -> str:
     if not names:
         return "Use a name that `redis_ha.sentinel.topology_info` lists"
     names.sort(key=lambda name: -SequenceMatcher(None, name.lower(), snapshot.master_name.lower()).ratio())
-    more = f", and {len(names) - MOST_NAMES_SHOWN} more" if names[MOST_NAMES_SHOWN:] else ""
-    return f"Use a name that exists ({', '.join(map(repr, names[:MOST_NAMES_SHOWN]))}{more})"
+    return f"Use a name that exists ({abridged(map(repr, names), MOST_NAMES_SHOWN)})"
 
 
 def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:

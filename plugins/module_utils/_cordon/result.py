@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._checks.markers import is_cordon, plain_priority
+from .._model.abridged import abridged
 from .._model.errors import failure
 from .plan import CordonPlan, CordonRequest, NodeChange
 
@@ -46,8 +47,7 @@ def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str]
     left = [f"{it.address}: {it.problem}" for it in done.changes if it.problem]
     if not left:
         return result
-    more = [f"and {len(left) - MOST_NAMED} more"] if left[MOST_NAMED:] else []
-    error = failure("cordon_incomplete", f"{result['msg']} Not done: {'; '.join([*left[:MOST_NAMED], *more])}")
+    error = failure("cordon_incomplete", f"{result['msg']} Not done: {abridged(left, MOST_NAMED, '; ')}")
     return {**result, "failed": True, "msg": error.sentence, "error": error.code, "remedy": error.remedy}
 
 

@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from .._model.abridged import abridged
 from .._model.libraries import ACTIVE_S, Closed, Library, library_name, library_of, parse_library_rules
 from .._model.notes import warning
 from .._model.refusals import may_write
@@ -191,4 +192,4 @@ def _stream_listener_hosts(rows: Sequence[ClientRow], has_run: Collection[str]) 
 
 
 def _truncated_host_list(hosts: Collection[str]) -> str:
-    return ", ".join(sorted(hosts)[:3]) + (f" and {len(hosts) - 3} more" if len(hosts) > 3 else "")
+    return abridged(sorted(hosts), 3)

@@ -19,6 +19,7 @@ from .._checks.node_state import SILENT as SILENT_NODE
 from .._checks.node_state import node_state
 from .._checks.sentinel_links import locked_out, login_remedy
 from .._checks.sentinels import CALLED_DOWN
+from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind, LinkError
@@ -223,8 +224,7 @@ def short(rows: Iterable[Mapping[str, Any]]) -> str:
     texts = [
         Missing(row["master_name"] or "", row["server"] or "", row["detail"], "").sentence for row in causes_first(rows)
     ]
-    more = f"; and {len(texts) - SHOWN} more" if len(texts) > SHOWN else ""
-    return "; ".join(texts[:SHOWN]) + more
+    return abridged(texts, SHOWN, "; ")
 
 
 def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any, Callable
 
 from ...module_utils._ansible.connection_options import OPTIONS
-from .._common.text import abridged
+from ...module_utils._model.abridged import abridged
 
 _OPTION_NAME_BY_ERROR_CODE = {
     "sentinel_unreachable": "sentinels",

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Sequence
 from typing import Any
 
 from ...module_utils._input.lists import names
@@ -67,9 +66,3 @@ def _visible(character: str) -> str:
     if category in {"Cc", "Zl", "Zp", "Zs"}:
         return " "
     return "" if category in {"Cf", "Cs", "Co", "Cn"} else character
-
-
-def abridged(names: Sequence[str], most: int = 8) -> str:
-    """The first names of a list, and how many more there are."""
-    more = f" and {len(names) - most} more" if len(names) > most else ""
-    return ", ".join(names[:most]) + more

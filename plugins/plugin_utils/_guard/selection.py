@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .._common.text import abridged
+from ...module_utils._model.abridged import abridged
 
 OFFLINE_PLAYBOOKS = ("history", "fleet_report")
 """The playbooks that only read files, and contact no server."""

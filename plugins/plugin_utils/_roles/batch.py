@@ -13,9 +13,9 @@ from dataclasses import dataclass
 from itertools import chain
 from typing import Any
 
+from ...module_utils._model.abridged import abridged
 from .._common.host_match import host_part
 from .._common.results import Result, server_ids
-from .._common.text import abridged
 from .._common.variables import CHECK_ROLES, JOINED_OPTIONS, ROLE_RESULTS
 from .window import failure_of
 

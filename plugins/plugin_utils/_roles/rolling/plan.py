@@ -14,8 +14,8 @@ from typing import Any
 
 from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
+from ....module_utils._model.abridged import abridged
 from ..._common.results import Result
-from ..._common.text import abridged
 from ..._records.health import Health, MasterView
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
