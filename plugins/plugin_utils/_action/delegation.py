@@ -71,7 +71,8 @@ class DelegatingAction(ActionBase):
         if "hostvars" not in task_vars:
             return run()
         if self._is_delegate_chosen:
-            return self._rewrite_printed_commands(run(), task_vars)
+            result = run()
+            return _reworded(result.get("msg"), self._rewrite_printed_commands(result, task_vars))
         self._is_delegate_chosen = True
         try:
             is_own = self._is_collection_task()
@@ -80,7 +81,10 @@ class DelegatingAction(ActionBase):
             )
         finally:
             self._is_delegate_chosen = False
-        result = self._add_connection_hints(self._rewrite_printed_commands(result, task_vars), task_vars)
+        said = result.get("msg")
+        result = _reworded(
+            said, self._add_connection_hints(self._rewrite_printed_commands(result, task_vars), task_vars)
+        )
         # The role recover ends with the remedy of each master.
         if _role_name(task_vars) != "recover":
             self._show_remedy(result)
@@ -247,6 +251,14 @@ def interpreter_of(host: str, templar: Any, task_vars: Mapping[str, Any]) -> Any
     if host == CONTROLLER:
         return task_vars["ansible_playbook_python"]
     return task_vars["hostvars"][host].get(_PYTHON_INTERPRETER_VARIABLE) if host in task_vars["hostvars"] else None
+
+
+def _reworded(said: object, result: dict[str, Any]) -> dict[str, Any]:
+    """The result, without the module's own error if the message is no longer what the module has ``said``.
+
+    ansible-core 2.19 prints ``exception`` as the line [ERROR]. That would show commands that were not written for this run.
+    """
+    return result if result.get("msg") == said else {key: value for key, value in result.items() if key != "exception"}
 
 
 def _role_name(task_vars: Mapping[str, Any]) -> str:

@@ -178,3 +178,13 @@ def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
     paste(workspace, chosen[0])
     assert staging.master().address == target
     assert broken.keys_of(staging.master()) >= state.keys
+
+
+def test_an_ad_hoc_refusal_prints_its_commands_in_one_form_only(staging, workspace):
+    """Ansible prints the message twice. Neither may hold a command for localhost, which lacks the inventory and the password."""
+    sickness.let_sentinels_repoint(staging, False)
+    broken.two_masters_were_written_to(staging)
+    options = "sentinels={{ redis_ha_sentinels }} master_name=mymaster redis_password={{ redis_ha_redis_password }}"
+    status, output = workspace.type(f"ansible stg2 {SITE} -m redis_ha.sentinel.recover -a '{options} brief=true'")
+    assert status == 2, output
+    assert set(re.findall(r"\bansible (\S+) [^']*-m redis_ha", output)) == {"stg2"}, output
