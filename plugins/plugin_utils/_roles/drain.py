@@ -70,7 +70,7 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
         reason = moved.reason.strip().partition("\n")[0].rstrip(".")
         return f"The drain ended without a result ({reason}). Run it again: the run finishes what was begun, and moves the rest."
     if last.has_failed:
-        return f"{last.msg or 'The module ended without a result.'} {last.remedy}".strip()
+        return f"{_without_remedies(last) or 'The module ended without a result.'} {last.remedy}".strip()
     left_hosts = {host_part(move.old_master) for move in moved.masters if move.outcome == "switched"}
     left = [
         move.name
@@ -83,6 +83,14 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
     if after and after.has_failed and after.error != "masters_left":
         return f"The post-check failed: {after.msg or 'no result'}"
     return ""
+
+
+def _without_remedies(result: Drain) -> str:
+    """The message without the remedy of each master, which the role has just shown with its commands on lines of their own."""
+    text = result.msg
+    for move in result.masters:
+        text = text.replace(move.msg, move.problem)
+    return text
 
 
 def must_stop(plan: Drain, stop_on_failure: bool) -> bool:

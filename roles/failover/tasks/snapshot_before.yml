@@ -10,3 +10,10 @@
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   register: __failover_snapshot_before
+  failed_when: false # The end of the run says why.
+
+- name: Fail if the snapshot could not be taken
+  redis_ha.sentinel.say:
+    failure: "{{ __failover_snapshot_before.msg | default('no message was returned', true) }}"
+    is_said_later: true
+  when: __failover_snapshot_before.checks is not defined

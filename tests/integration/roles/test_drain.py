@@ -67,6 +67,8 @@ def test_a_master_that_is_left_fails_the_play(two_hosts: Deployment, workspace: 
     run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": f"{A},{B}"})
     assert run.status == "failed"
     assert "refused" in run.message
+    assert "is on a host to avoid" in run.message
+    assert run.stdout.count("Drain fewer hosts") == 2 * len(NAMES), "once in the plan, and once in the result"
     assert run.artifacts["redis_ha_drain"]["left"] == list(NAMES)
 
 

@@ -429,8 +429,9 @@ def test_a_failed_precheck_ends_it_and_is_reported(deployment: Deployment, works
 
 
 @pytest.mark.exhaustive
-def test_a_misspelt_name_fails_once_with_the_names_that_exist(deployment: Deployment, workspace: Workspace) -> None:
-    run = workspace.run("failover.yml", {**answers(deployment), "master_name": "mymastr"})
+@pytest.mark.parametrize("precheck", [True, False])
+def test_a_misspelt_name_fails_once_with_the_names_that_exist(deployment, workspace, precheck):
+    run = workspace.run("failover.yml", answers(deployment, failover_precheck=precheck) | {"master_name": "mymastr"})
     assert (run.status, summary(run)["error"], "'mymaster'" in run.message) == ("failed", "master_unknown", True)
     assert run.stdout.count("Use a name that exists") <= 2
 

@@ -205,3 +205,8 @@ def test_each_move_has_its_line_as_soon_as_it_has_ended() -> None:
 def test_a_drain_that_is_not_approved_exports_the_error():
     found = flow({"masters": []}, cause="Not the plan.", error="expected_master_mismatch")
     assert (found["failure"], found["summary"]["error"]) == ("Not the plan.", "expected_master_mismatch")
+
+
+def test_the_failure_gives_each_cause_without_the_remedy_that_stands_above_it() -> None:
+    left = result(master("a", "switched"), REFUSED, msg="1 refused. b: It lags. Wait.", error="masters_left")
+    assert flow(PLANNED, {**left, "remedy": "Run again."})["failure"] == "1 refused. b: It lags. Run again."
