@@ -57,5 +57,7 @@ def test_a_rolling_maintenance_passes_them_on_both_ways(
     assert run.succeeded, run.stdout
     assert deployment.master() is master
     (back,) = (moved for task in run.results("Move the masters") for moved in task.get("results", ()))
-    for moved in (run.result("Move every master away")["seen"]["drain"], back):
+    # If a node's file has to be copied first, a later task moves the master.
+    away = next(task["seen"]["drain"] for task in run.results("") if "drain" in task.get("seen", {}))
+    for moved in (away, back):
         assert moved["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()
