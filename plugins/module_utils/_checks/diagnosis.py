@@ -23,12 +23,12 @@ from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .deployment_state import DeploymentState, Situation, deployment_state
 from .eligibility import assess_replicas
-from .lost_master import may_still_take_writes, why_replicas_may_be_older
+from .lost_master import may_still_take_writes, replicas_to_be_overwritten, why_replicas_may_be_older
 from .master import has_restarted_as_replica
 from .next_commands import failover_command, recover_command
 from .node_remedies import FIX_THE_DISK, has_own_writes, hold_before_demotion, hold_remedy, node_remedy
-from .node_state import NodeState, is_loading, node_state, why_cannot_save
-from .result import CRITICAL, OK, Check, joined
+from .node_state import NodeState, is_loading, key_count, node_state, why_cannot_save
+from .result import CRITICAL, OK, Check, counted, joined
 from .sentinel_links import has_never_answered, locked_out, login_of_master, never_answered
 from .sentinel_votes import prevents_failover, refused_votes
 from .stuck_leader import stuck_leader_in
@@ -99,10 +99,26 @@ def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | 
     if state.situation in (Situation.FAILING_OVER, Situation.UNKNOWN):
         return None
     if state.situation == Situation.WORKING:
-        found = _if_locked_out(snapshot, state.masters[0])
+        found = _if_restarted(snapshot, state.masters[0]) or _if_locked_out(snapshot, state.masters[0])
     else:
         found = _if_not_working(snapshot, state, request or Request(snapshot.master_name))
     return _if_never_answered(snapshot, found) if has_never_answered(snapshot) else found
+
+
+def _if_restarted(snapshot: Snapshot, address: Address) -> Diagnosis | None:
+    master = snapshot.node(address)
+    if master is None or not (replicas := replicas_to_be_overwritten(snapshot, master)):
+        return None
+    fullest = max(replicas, key=key_count)
+    return Diagnosis(
+        f"The master {address} has restarted, and may lack writes: it has {counted(key_count(master), 'key')},"
+        f" and its replica {fullest.address} has {key_count(fullest)}",
+        Remedy(
+            "This is urgent: the replicas are about to copy it. To keep their data, run at once:",
+            recover_command(snapshot),
+        ),
+        frozenset(_OF_NODES),
+    )
 
 
 def _if_locked_out(snapshot: Snapshot, master: Address) -> Diagnosis | None:

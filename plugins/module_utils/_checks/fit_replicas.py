@@ -19,7 +19,7 @@ from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
 from .access import node_check
 from .context import CheckContext, once_per_context
 from .eligibility import Eligibility, assess_replicas, evicts_less, last_info, reason_remedy, skipped_writes
-from .node_state import node_state
+from .node_state import WITHOUT_LINK, node_state
 from .replicas import check_replicas_exist, replica_entries
 from .result import CRITICAL, WARNING, Check, Status, counted, critical, finding, joined, ok
 from .spec import CheckSpec
@@ -129,8 +129,9 @@ class ReplicaHealth:
                 self.reservations,
             )
         lag = "lag not known" if self.eligibility.lag_bytes < 0 else f"{self.eligibility.lag_bytes} bytes behind"
+        link = "link down" if state.condition in WITHOUT_LINK else "link up"
         facts = (
-            f"link up, {lag}, priority {self.eligibility.priority}, seen by Sentinel {self.info_age_ms} ms ago or less"
+            f"{link}, {lag}, priority {self.eligibility.priority}, seen by Sentinel {self.info_age_ms} ms ago or less"
         )
         return ok(f"replica {self.address} is eligible: {facts}")
 

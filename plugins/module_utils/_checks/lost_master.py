@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Detects when failing over an unreachable or loading master would lose more writes than waiting for it.
+"""Detects when a master that has died or restarted may cost more writes than ordinary replication lag.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -10,11 +10,12 @@ from __future__ import annotations
 
 from .._model.address import Address
 from .._model.errors import ErrorKind
-from .._model.identity import own_nodes
+from .._model.hold import is_held
+from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
 from .eligibility import assess_replicas
-from .node_state import is_loading, is_unlinked_since_start
+from .node_state import CLOCK_SLACK_S, is_loading, is_unlinked_since_start, key_count, link_down_s
 from .result import joined
 
 
@@ -47,6 +48,32 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
         return ""
     others = [node.address for node in own_nodes(snapshot) if node not in candidates]
     return f"{joined(node.address for node in candidates)} has had no link to the master since it started, so newer data may be on {joined(others)}"
+
+
+def replicas_to_be_overwritten(snapshot: Snapshot, master: NodeView) -> list[NodeView]:
+    """The replicas that wait to copy a master which has restarted, and that may have writes which it lacks.
+
+    An append-only file has those writes, unless the master has under half the keys. Replicas that have restarted, too, count only then.
+    """
+    own = master.replication
+    if own is None:
+        return []
+    has_served = any(replica.state == "online" for replica in own.attached)
+
+    def is_in_danger(node: NodeView) -> bool:
+        theirs = node.replication
+        if theirs is None or theirs.link_up or not snapshot.same(theirs.master, master.address):
+            return False
+        if theirs.replid == own.replid or own.continues(theirs.position):
+            return False
+        is_emptied = 2 * key_count(master) < key_count(node)
+        if is_unlinked_since_start(node):
+            return is_emptied and not has_served and own.second_offset <= 0
+        has_restarted = master.uptime_s is not None and master.uptime_s <= link_down_s(node) + CLOCK_SLACK_S
+        return has_restarted and (is_emptied or master.config.get("appendonly") == "no")
+
+    nodes = (node for node in own_nodes(snapshot) if holds_data(node) and not (is_held(node) or is_loading(node)))
+    return list(filter(is_in_danger, nodes))
 
 
 def _promotion_candidates(snapshot: Snapshot, request: Request) -> list[NodeView]:

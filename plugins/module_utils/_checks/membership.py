@@ -11,8 +11,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from .._model.address import Address
+from .._model.command_line import Remedy
 from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, other_names
-from .._model.snapshot import Snapshot
+from .._model.snapshot import NodeView, Snapshot
+from .next_commands import recover_command
 from .result import Check, joined, ok, refusal
 from .spec import CheckSpec, Required
 
@@ -108,30 +110,51 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     foreign = foreign_nodes(snapshot)
     if not foreign:
         return [ok("every reachable node belongs to this deployment")]
-    details = []
-    for node in foreign:
-        replication = node.replication
-        if replication is None:
-            details.append(
-                f"{node.address} cannot be queried ({node.error}), and follows a master of another deployment"
-            )
-            continue
-        part = f"follows {replication.master}" if replication.master else "is an independent master"
-        details.append(f"{node.address} {part}, with a different replication history ({replication.replid[:8]}...)")
+    # An old master that starts from an append-only file or an old snapshot has a history that no other node knows.
+    if all(node.is_master and node.was_never_followed for node in foreign):
+        return [_may_have_returned(snapshot, foreign)]
     master = snapshot.node(snapshot.master_address)
     ours = f", {master.replication.replid[:8]}..." if master is not None and master.replication is not None else ""
     return [
         refusal(
             "foreign_node",
             f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that seem to belong to another deployment: "
-            f"{'; '.join(details)}",
+            f"{'; '.join(map(_describe_foreign, foreign))}",
             "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties it: a master 10 to 20 s after it was listed, "
-            f"a replica after failover-timeout. Run redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. It resets one "
-            "Sentinel at a time, which is too slow for a master: then, while no failover is going on and every replica of ours is up and attached, send "
-            f"SENTINEL RESET {snapshot.master_name} to every Sentinel at once. If "
+            f"a replica after failover-timeout. Run {_how_to_forget(snapshot)} If "
             "the node belongs to this deployment and was away too long to be recognised, save what only it has, empty it, and start it as a replica.",
         )
     ]
+
+
+def _describe_foreign(node: NodeView) -> str:
+    replication = node.replication
+    if replication is None:
+        return f"{node.address} cannot be queried ({node.error}), and follows a master of another deployment"
+    part = f"follows {replication.master}" if replication.master else "is an independent master"
+    return f"{node.address} {part}, with a different replication history ({replication.replid[:8]}...)"
+
+
+def _how_to_forget(snapshot: Snapshot) -> str:
+    return (
+        f"redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. It resets one "
+        "Sentinel at a time, which is too slow for a master: then, while no failover is going on and every replica of ours is up and attached, send "
+        f"SENTINEL RESET {snapshot.master_name} to every Sentinel at once."
+    )
+
+
+def _may_have_returned(snapshot: Snapshot, masters: Iterable[NodeView]) -> Check:
+    return refusal(
+        "foreign_node",
+        f"{joined(node.address for node in masters)} takes writes beside the master {snapshot.master_address}: it has restarted from its own files,"
+        " or belongs to another deployment",
+        Remedy(
+            "Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If it is a node of"
+            f" {snapshot.master_name}, run at once:",
+            recover_command(snapshot),
+            f"Only if it belongs to another deployment, run {_how_to_forget(snapshot)}",
+        ),
+    )
 
 
 @CheckSpec(

@@ -15,6 +15,7 @@ from .._model.condition import Condition
 from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import is_foreign, written_apart
+from .._model.profile import keys_by_database
 from .._model.replies import AttachedReplica, Replication
 from .._model.snapshot import NodeView, Snapshot, lag_bytes, once_per_snapshot
 from .._model.versions import can_copy
@@ -22,6 +23,8 @@ from .._model.versions import can_copy
 DEFAULT_MAX_LAG_BYTES = 10 * 1024 * 1024
 DEAD_AFTER_MS = 3_000
 """A Sentinel pings each second. After three pings without an answer it no longer counts as hearing a node."""
+CLOCK_SLACK_S = 2
+"""By how much two nodes' counts of whole seconds may differ."""
 REPLICATION_PING_S = 10
 """An idle master sends its replicas a ping this often (``repl-ping-replica-period``)."""
 
@@ -105,6 +108,17 @@ def is_unlinked_since_start(node: NodeView) -> bool:
     has_new_backlog = not own.backlog_active or own.backlog_first_offset == own.second_offset
     has_had_link = own.link_up or 0 <= own.link_down_s <= (node.uptime_s or 0)
     return node.was_never_followed and has_new_backlog and not has_had_link
+
+
+def key_count(node: NodeView) -> int:
+    """How many keys a node has in all its databases."""
+    return sum(keys_by_database(node.info).values())
+
+
+def link_down_s(replica: NodeView) -> int:
+    """For how long a replica has had no link, at least. Redis 6.0 reports the Unix time for a link that was never up."""
+    down_s, uptime_s = replica.replication.link_down_s if replica.replication else -1, replica.uptime_s or 0
+    return min(down_s, uptime_s) if down_s >= 0 else uptime_s
 
 
 def why_cannot_save(node: NodeView) -> str:

@@ -14,7 +14,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from .._checks.markers import own_priority
-from .._checks.node_state import is_loading, silence_ms
+from .._checks.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s, silence_ms
 from .._checks.result import counted, joined
 from .._model.address import Address
 from .._model.command_line import Remedy, Shell
@@ -25,10 +25,10 @@ from .._model.request import command
 from .._model.snapshot import NodeView
 from .choice import Choice, RecoverRequest, is_barred_from_promotion
 from .evidence import Evidence
-from .history import has_had_no_link, key_count, link_down_s, replication_of
+from .history import has_had_no_link, replication_of
 from .members import Members, is_agreed_master, is_reported
 from .plan import is_recovery_needed
-from .rules import CLOCK_SLACK_S, is_contested_by_evidence, targets_to_offer
+from .rules import is_contested_by_evidence, targets_to_offer
 from .settings import MIN_REPLICAS, current_or_new_hold, original_priority, replicas_needed
 
 _OPTION_BY_REDIS_CLI_FLAG = {"--user": "redis_username"}

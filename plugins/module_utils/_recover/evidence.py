@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from .._checks.node_state import is_loading
+from .._checks.node_state import is_loading, key_count, link_down_s
 from .._checks.result import counted
 from .._model.address import Address
 from .._model.hold import is_held, is_held_as_diverged
@@ -27,8 +27,6 @@ from .history import (
     WRITING_COMMANDS,
     Histories,
     has_run,
-    key_count,
-    link_down_s,
     removed_key_count,
     replication_of,
     was_promoted,

@@ -15,7 +15,6 @@ from collections.abc import Iterable
 
 from .._checks.node_state import is_unlinked_since_start
 from .._model.identity import holds_data
-from .._model.profile import keys_by_database
 from .._model.replies import Position, Replication
 from .._model.snapshot import NodeView
 
@@ -46,11 +45,6 @@ def replication_of(node: NodeView) -> Replication:
     if node.replication is None:
         raise ValueError(f"{node.address} has not answered")
     return node.replication
-
-
-def key_count(node: NodeView) -> int:
-    """How many keys a node has in all its databases."""
-    return sum(keys_by_database(node.info).values())
 
 
 def has_run(node: NodeView, commands: frozenset[str]) -> bool:
@@ -84,12 +78,6 @@ def has_taken_writes(node: NodeView) -> bool:
 
 def may_have_removed_keys(node: NodeView) -> bool:
     return has_run(node, DELETING_COMMANDS) or node.info.get("evicted_keys", "0") != "0"
-
-
-def link_down_s(replica: NodeView) -> int:
-    """For how long a replica has had no link, at least. Redis 6.0 reports the Unix time for a link that was never up."""
-    down_s, uptime_s = replication_of(replica).link_down_s, replica.uptime_s or 0
-    return min(down_s, uptime_s) if down_s >= 0 else uptime_s
 
 
 def removed_key_count(master: NodeView) -> int:

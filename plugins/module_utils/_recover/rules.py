@@ -14,7 +14,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.markers import own_priority
-from .._checks.node_state import is_loading
+from .._checks.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s
 from .._model.address import Address
 from .._model.hold import is_held_as_diverged
 from .._model.snapshot import NodeView
@@ -25,17 +25,12 @@ from .history import (
     has_had_no_link,
     has_run,
     has_taken_writes,
-    key_count,
-    link_down_s,
     may_have_removed_keys,
     replication_of,
     was_promoted,
 )
 from .members import is_downstream_of, is_reported
 from .plan import why_failing_over
-
-CLOCK_SLACK_S = 2
-"""By how much two nodes' counts of whole seconds may differ."""
 
 
 def healing(evidence: Evidence) -> dict[Address, str]:

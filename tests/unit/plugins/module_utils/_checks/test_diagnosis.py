@@ -159,3 +159,38 @@ def test_every_further_master_with_writes_of_its_own_is_named_in_the_remedy():
 def test_a_finding_that_begins_with_the_cause_does_not_repeat_it():
     found = Diagnosis("No node takes writes: A is a replica")
     assert found.before("A is a replica. It has restarted") == "No node takes writes: A is a replica. It has restarted"
+
+
+def restarted(keys, master=None, appendonly="no", uptime_s=5, replica_uptime_s=900, **link):
+    """A master with a new history, and a replica of 100 keys whose link has been down for 6 s."""
+    new = master_node(
+        link={"replid": "b" * 40, **(master or {})},
+        info={"uptime_in_seconds": str(uptime_s), "db0": f"keys={keys},expires=0"},
+        config={"appendonly": appendonly},
+    )
+    info = {"uptime_in_seconds": str(replica_uptime_s), "db0": "keys=100,expires=0"}
+    return snapshot_with(new, replica_node(R, link={"link_up": False, "link_down_s": 6, **link}, info=info))
+
+
+NEVER_LINKED = {"link_down_s": -1, "backlog_active": False, "replica_uptime_s": 1}
+RESTARTS = {
+    "empty": (restarted(0), True),
+    "from a snapshot": (restarted(90), True),
+    "from an older snapshot of this history": (restarted(90, {"replid2": "a" * 40, "second_offset": 900}), True),
+    "from a snapshot with every write": (restarted(100, {"replid2": "a" * 40, "second_offset": 1001}), False),
+    "from an append-only file": (restarted(90, appendonly="yes"), False),
+    "from an append-only file that was lost": (restarted(3, appendonly="yes"), True),
+    "not at all": (restarted(3, uptime_s=900), False),
+    "before the replica's last link": (restarted(3, replid="b" * 40), False),
+    "empty, with the replica": (restarted(0, **NEVER_LINKED), True),
+    "from a snapshot, with the replica": (restarted(90, **NEVER_LINKED), False),
+}
+
+
+@pytest.mark.parametrize("name", RESTARTS)
+def test_a_master_that_has_restarted_with_fewer_writes_leads_to_recover(name):
+    seen, is_urgent = RESTARTS[name]
+    found = diagnose(seen)
+    assert bool(found) is is_urgent
+    if found:
+        assert (f"its replica {R} has 100" in found.headline, RECOVER in found.remedy) == (True, True)

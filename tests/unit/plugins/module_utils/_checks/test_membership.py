@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
-from unit.builders import R, S, master_entry, replica_entry, replica_node
+from unit.builders import R, S, master_entry, master_node, replica_entry, replica_node
 from unit.situations import (
     GONE,
     Case,
@@ -38,6 +38,15 @@ CASES = [
         (
             "the Sentinels list nodes under mymaster (master 10.0.0.1:6379, aaaaaaaa...) that seem to belong to another deployment: 10.0.0.9:6379 follows "
             "10.0.9.9:6379, with a different replication history (ffffffff...)",
+        ),
+    ),
+    Case(
+        "an old master with a history that nobody knows",
+        "foreign_nodes",
+        before(nodes=nodes(master_node(S, link={"replid": "f" * 40}, info={"db0": "keys=1"}))),
+        "critical",
+        (
+            f"{S} takes writes beside the master 10.0.0.1:6379: it has restarted from its own files, or belongs to another deployment",
         ),
     ),
     Case(

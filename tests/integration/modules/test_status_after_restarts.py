@@ -1,0 +1,82 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""After a restart that puts writes at risk, status prints the command that saves them. After a harmless one it prints none."""
+
+from __future__ import annotations
+
+from lab.broken import configure, delete_snapshot, keys_of, write
+from lab.modules import run_module
+from lab.outages import (
+    APPEND_ONLY,
+    SLOW_SYNC,
+    acting,
+    arguments,
+    assert_whole,
+    follow,
+    on_every_version,
+    set_all,
+    wait_for_files,
+)
+from lab.sickness import let_sentinels_repoint
+
+
+def status(deployment):
+    return run_module("status_info", **arguments(deployment))["masters"]["mymaster"]
+
+
+def turn_on_append_only_files(deployment, node):
+    set_all(node, APPEND_ONLY)
+    configure(node, add=APPEND_ONLY)
+    wait_for_files(deployment)
+
+
+@on_every_version
+def test_a_master_that_has_restarted_empty(spec):
+    with acting(spec) as deployment:
+        master, *replicas = deployment.nodes()
+        keys = write(deployment, master, "key", replicas, count=200)
+        master.kill()
+        delete_snapshot(master)
+        configure(master, add=SLOW_SYNC)
+        master.start()
+        found = status(deployment)
+        first = found["findings"][0]
+        assert (found["status"], first["remedy"]) == ("critical", found["state"]["remedy"])
+        assert first["detail"].startswith(
+            f"The master {master.address} has restarted, and may lack writes: it has 0 keys"
+        )
+        recovered = follow(first["remedy"])
+        assert not recovered.get("failed"), recovered["msg"]
+        assert deployment.master() in replicas
+        assert_whole(deployment, deployment.master(), keys)
+
+
+@on_every_version
+def test_a_master_that_has_restarted_from_its_append_only_file_needs_no_recovery(spec):
+    with acting(spec) as deployment:
+        master, *replicas = deployment.nodes()
+        turn_on_append_only_files(deployment, master)
+        write(deployment, master, "key", replicas, count=200)
+        master.stop()
+        configure(master, add=SLOW_SYNC)
+        master.start()
+        found = status(deployment)
+        assert (found["replicas_in_sync"], found["state"]) == (0, {"name": "working", "detail": "", "remedy": ""})
+
+
+@on_every_version
+def test_an_old_master_that_returns_from_its_append_only_file_and_takes_writes(spec):
+    with acting(spec) as deployment:
+        old, *replicas = deployment.nodes()
+        turn_on_append_only_files(deployment, old)
+        write(deployment, old, "key", replicas)
+        old.stop()
+        assert not run_module("recover", **arguments(deployment)).get("failed")
+        let_sentinels_repoint(deployment, False)
+        old.start()
+        own = write(deployment, old, "late", count=5)
+        first = status(deployment)["findings"][0]
+        assert first["detail"].startswith(f"{old.address} takes writes beside the master")
+        assert follow(first["remedy"])["held"] == [old.address]
+        assert keys_of(old) >= own
