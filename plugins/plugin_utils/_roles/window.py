@@ -173,8 +173,6 @@ def _hosts(window: Window) -> str:
         return ""
     if set(window.hosts) <= set(window.done):
         return f"Every host is done: {', '.join(window.done)}."
-    if window.check_mode and not window.failure:
-        return f"A real run would maintain {len(set(window.hosts) - set(window.done))} of {len(window.hosts)} hosts."
     return f"{len(window.done)} of {len(window.hosts)} hosts are done."
 
 

@@ -53,6 +53,7 @@
     __window: "{{ __rolling_run | combine(__rolling_window) }}"
     __rolling_window:
       state: "{{ rolling_plan.state | default({}) if __rolling_guard.check_mode else __rolling_ended }}"
+      summary: "{{ rolling_plan.summary | default('') if __rolling_guard.check_mode else '' }}"
       stores_state: true
       failure: "{{ __rolling_failure }}"
       artifact: "{{ false if __rolling_guard.check_mode else rolling_result }}"

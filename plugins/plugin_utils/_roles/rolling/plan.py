@@ -117,6 +117,7 @@ def plan(results: Result) -> dict[str, Any]:
         "batches": order,
         "order": [host for batch in order for host in batch],
         "serial": [len(batch) for batch in order] or [1],
+        "summary": _summary(groups, [host for batch in order for host in batch]),
         "lines": [*description, *_plan_lines(groups, order, record), *edit_lines],
         "state": record.as_result(),
         "sentinels": sentinels,
@@ -247,6 +248,13 @@ def failed_checks(health: Health, waivers: Sequence[str]) -> list[str]:
     if "checks" not in health.raw:
         return [health.reason]
     return [f"{check.name}: {check.detail}" for check in health.unwaived(waivers)]
+
+
+def _summary(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> str:
+    """The plan as the headline of a dry run, from which somebody approves it. Empty if no host is left."""
+    masters = sorted(group.name for group in groups if group.master_on(hosts))
+    moves = f" It would move {abridged(masters)}." if masters else ""
+    return f"A real run would maintain these hosts in turn: {abridged(hosts)}.{moves}" if hosts else ""
 
 
 def _plan_lines(groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], record: Record) -> list[str]:

@@ -103,6 +103,9 @@ def test_hosts_without_a_master_come_first_then_those_with_the_fewest() -> None:
     assert found["serial"] == [1, 1, 1, 1, 1]
     assert found["lines"][0].strip() == "1. redis-3: has no master now"
     assert found["lines"][-1].strip() == "5. redis-1: leaves cart, shop"
+    assert found["summary"] == (
+        "A real run would maintain these hosts in turn: redis-3, redis-4, redis-5, redis-2, redis-1. It would move cart, shop, user."
+    )
 
 
 def test_every_sentinel_is_handed_on_since_the_named_one_may_stand_on_the_host_that_is_away() -> None:

@@ -58,12 +58,6 @@ PAUSE = "The longest write pause was 9.5 ms."
             "refused",
             "1 of 2 hosts are done. b has no replica.",
         ),
-        (
-            [],
-            {"state": {"hosts": ["a", "b", "c"], "done": ["a"]}, "check_mode": True},
-            "planned",
-            "A real run would maintain 2 of 3 hosts. No master was moved.",
-        ),
     ],
 )
 def test_the_verdict(moves, seen, outcome, headline):
