@@ -382,6 +382,10 @@ releases:
           names ``SENTINEL SET``.
         - failover, drain, replica - a run that has rewritten a file reports ``changed``,
           also if it fails or is rolled back.
+        - failover role - the failback after the strategy ``plain`` no longer switches
+          the checks off.
+        - modules - on ansible-core 2.19 and later, the line ``[ERROR]`` has the same
+          commands and hints as ``msg``.
         - playbooks - a hook can call the modules although the Python of ``localhost``
           lacks redis-py, and can read ``failover_python_interpreter``.
         - playbooks - a site's own variable ``client_libraries`` no longer stops a
@@ -414,6 +418,8 @@ releases:
           says that the loss grows.
         - recover role - the command that a refused AWX workflow prints now recovers,
           and the job names the answers for the next launch.
+        - recover role - after ``keep_diverged``, the terminal and the report show
+          the commands that make the deployment whole.
         - roles - ``-e avoid``, ``expected_master`` and ``not_after`` are refused
           in a play of your own, where they were ignored.
         - roles - ``ignore_errors`` and ``ignore_unreachable`` of a play no longer
@@ -427,6 +433,10 @@ releases:
           A move used to erase them before the restart that was to apply them. The
           plan now connects to the hosts with ``become``, also in check mode, and
           names those whose files it cannot reach.
+        - status, health_check - print the command of ``recover`` for a master that
+          has restarted with fewer writes than its replicas, and for an old master
+          that has returned from its own files. They used to blame a password, or
+          another deployment.
         - status, failover - an overdue failover of a dead master leads to ``recover``,
           and a master that never answered to ``SENTINEL REMOVE``.
         - status, health_check, failover - advise to wait for a master that is cut
@@ -436,6 +446,8 @@ releases:
           others have.
         - AWX - every job template and workflow says when to launch it, and a Limit
           is enough to launch one whose variables are in the inventory.
+        - AWX - in an outage, the jobs of ``status`` and ``recover`` name the workflow
+          to launch.
         - Printed ad-hoc commands have ``brief=true``.
         - The manual has a page on changing a setting, a password and a certificate,
           and working steps to roll back an upgraded replica.
@@ -467,6 +479,7 @@ releases:
         - roles - every host of a batch has its own options. The hosts of one deployment
           act once, the hosts that they want to leave are joined, and each gets the
           result and the failure. The page "In your own play" describes each keyword.
+        - rolling role - the headline of a dry run names the hosts and the masters.
         - rolling role - a refusal by the pre-check shows the remedies.
         - topology_info - each node has a ``process_id``.
       release_summary: 'The roles are safe in a play of your own, recover leaves alone

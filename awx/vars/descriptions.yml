@@ -9,9 +9,9 @@ awx_setup_descriptions:
   Sentinel failover: Launch it to move one healthy master now, without an approval. The job type Check only shows the plan.
   Sentinel history: Launch it to see the earlier moves that a history file has recorded.
   Sentinel drain: Launch it before you take a host down. It moves every master off that host.
-  Sentinel move back: Launch it after a maintenance to return the masters to their hosts. In a workflow, it undoes an earlier Sentinel failover.
+  Sentinel move back: Launch it with Targets or a State file to return masters to their hosts. In a workflow, it undoes an earlier Sentinel failover.
   Sentinel replace host: Launch it when the servers of a new host are running, to let them take over from those of an old host.
-  Sentinel recover: Launch it when Sentinel status advises recover, and nobody has to approve. Otherwise launch the workflow Sentinel recovery.
+  Sentinel recover: Launch it when the master is dead or has lost data, or two nodes take writes. The workflow Sentinel recovery adds an approval.
   Sentinel hold and plan: Do not launch it by itself. It is the first step of the workflow Sentinel recovery.
   Sentinel cordon: Launch it to keep masters off some hosts for a while, and again to allow them there.
   Sentinel forget: Launch it when a server is gone for good. It removes that server from the Sentinels.

@@ -30,7 +30,7 @@ awx_setup_workflows:
 
   # Check mode would hold no node, and Sentinel could overwrite the newest data while the approval waits.
   - name: Sentinel recovery
-    description: Launch it when Sentinel status advises recover. It shows the new master and the loss, and waits for an approval.
+    description: Launch it when the master is dead or has lost data, or two nodes take writes. It shows its plan, and waits for an approval.
     # A site's own list of job templates may lack these two.
     inventory: "{{ awx_setup_name if ['Sentinel hold and plan', 'Sentinel recover'] is subset(awx_setup_job_templates | map(attribute='name')) else '' }}"
     survey: recover

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -14,7 +15,19 @@ from ..plugin_utils._action.installed import ModuleAction
 from ..plugin_utils._action.terminal import Terminal
 from ..plugin_utils._common.display import quiet
 from ..plugin_utils._guard.selection import SELECTION
+from ..plugin_utils._roles.commands import workflow_advice
 from ..plugin_utils._terminal.status import status_lines
+
+
+def _workflow_lines(masters: Mapping[str, Any]) -> list[str]:
+    """For each master with an outage, what to launch in place of the printed command."""
+    advice = {
+        name: workflow_advice(
+            list(dict.fromkeys(line for check in row["findings"] for line in check.get("remedy_commands", ())))
+        )
+        for name, row in masters.items()
+    }
+    return [f"{name}: {text}" for name, text in advice.items() if text]
 
 
 class ActionModule(ModuleAction):
@@ -28,8 +41,9 @@ class ActionModule(ModuleAction):
         if "masters" in result and not self._is_brief():
             selection = (task_vars or {}).get(SELECTION) or {}
             title = [f"The deployment of {abridged(selection['hosts'])}:"] if selection.get("rivals") else []
+            in_awx = _workflow_lines(result["masters"]) if "awx_job_id" in (task_vars or {}) else []
             Terminal(self._display, self._task, self._templar, task_vars or {}).show(
-                "\n".join([*title, *status_lines(result["masters"])])
+                "\n".join([*title, *status_lines(result["masters"]), *in_awx])
             )
         return quiet(result, self._display.verbosity)
 

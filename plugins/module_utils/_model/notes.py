@@ -18,6 +18,9 @@ _WARNING = "warning: "
 ROLE_NOT_SAVED = "could not save its role"
 """Marks the warning of a run that moves nothing. The role that has made the move itself fails on it."""
 
+KEPT = "Held with their own data:"
+"""Begins the last part of the message of a recovery that has kept nodes. That part has the commands which make the deployment whole."""
+
 UNWRITABLE_REMEDY = (
     "Let these nodes write to their configuration files and folders, and send them CONFIG REWRITE. If the files are read-only on purpose or managed"
     " elsewhere, put the new roles there, and set rewrite_config to false."

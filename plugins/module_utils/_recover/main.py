@@ -20,7 +20,7 @@ from .._client.views import NO_SUCH_MASTER
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.errors import FailoverError, ServerError, failure
-from .._model.notes import warning
+from .._model.notes import KEPT, warning
 from .._model.outcome import Outcome
 from .._model.snapshot import NodeView, Snapshot
 from .advice import Advice
@@ -78,7 +78,9 @@ class _RecoverRun:
             self._flag_overwritten_replicas_in_result()
             self._result["held"] = _address_strings(sorted(triage.holds.held))
             if triage.holds.held:
-                self._job.note("if the Sentinels' files are written anew, status misses a held node: name it in nodes")
+                self._job.note(
+                    "Sentinels whose files are replaced forget a held node. If you replace them, give recover its address in nodes"
+                )
 
     def _record_old_master(self) -> None:
         reported = self._triage.evidence.snapshot.master_address
@@ -299,15 +301,13 @@ class _RecoverRun:
             return ""
         self._job.note(
             warning(
-                f"held beside the master, and no replica of it: {joined(kept)}. Clients that read there get other data"
+                f"these held nodes do not copy the master, so clients that read there get other data: {joined(kept)}"
             )
         )
         for node in self._triage.evidence.nodes:
             if node.address in kept and node.setting("replica-serve-stale-data") == "no":
                 self._job.note(f"{node.address} can be read only after CONFIG SET replica-serve-stale-data yes")
-        return Remedy(
-            f"Held with their own data: {joined(kept)}.", self._triage.advice.diverged_nodes_remedy(master, kept)
-        )
+        return Remedy(f"{KEPT} {joined(kept)}.", self._triage.advice.diverged_nodes_remedy(master, kept))
 
     def _overwritten_replicas_message(self) -> str:
         """The message that names the replicas which resynced before this run could hold them. Empty if none did."""

@@ -97,7 +97,7 @@ def _missing_option_hint(option: str, context: ModuleContext) -> str:
     variable, exported = f"redis_ha_{option}", OPTIONS[option].environment
     if exported in context.exported:
         if not context.is_remote and not context.becomes:
-            return ""
+            return f"The password came from the environment variable {exported}." * option.endswith("password")
         where = f"on {context.host}" if context.is_remote else "under become"
         return (
             f"{exported} is set on the controller, but does not reach a module that runs {where}. "

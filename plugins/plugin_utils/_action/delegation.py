@@ -28,7 +28,7 @@ from .._guard.delegates import ON_THE_CONTROLLER, in_order, note_failure, settin
 from .._guard.inventory import CONTROLLER, Inventory
 from .._guard.resolver import resolver_of
 from .._guard.variables import Variables, evaluate
-from .._roles.commands import rewrite
+from .._roles.commands import advice_of, rewrite
 from .._terminal.checks import remedy_lines
 from .connection_hints import ModuleContext, hints, with_hints
 from .invocation import InvocationReader, render_or_warn
@@ -124,7 +124,7 @@ class DelegatingAction(ActionBase):
         Results with ``checks`` or ``masters`` are skipped: their remedies are printed with each check or master.
         """
         if result.get("remedy_commands") and not result.keys() & {"checks", "masters"} and not self._task.no_log:
-            show(self._display, "\n".join(remedy_lines(result["remedy"], result["remedy_commands"])))
+            show(self._display, "\n".join(remedy_lines(advice_of(result), result["remedy_commands"])))
 
     def warn_if_no_fallback_delegate(self, task_vars: dict[str, Any]) -> None:
         """Warn if several delegates are named, and only the one in use can run a module."""

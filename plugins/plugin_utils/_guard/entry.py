@@ -69,7 +69,11 @@ class Entry:
             return {}
         needs_name = catalog.own_specs(self._role).get("master_name", {}).get("required")
         if needs_name and not admitted.roles["options"]["master_name"]:
-            raise GuardError("option_invalid", f"No server was contacted: {catalog.NO_MASTER_NAME}.")
+            groups = [name for name in Inventory(self._variables).owners(("redis_ha_master_name",)) if name != "all"]
+            limit = (
+                f" Or select a group that sets it, as with --limit {groups[0]}." if groups and resolver.playbook else ""
+            )
+            raise GuardError("option_invalid", f"No server was contacted: {catalog.NO_MASTER_NAME}.{limit}")
         if self._is_free and self._role not in CHECK_ROLES:
             raise GuardError(
                 "option_unsupported",

@@ -77,7 +77,7 @@ def visits(rows: Sequence[Mapping[str, Any]]) -> list[Visit]:
 def _left(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
     """What is left to do, each with its remedy. The message of the failure comes first, unless it only repeats those of the masters."""
     if not failure:
-        return []
+        return [(f"{move.name}:", move.remedy) for move in masters if move.remedy and not move.needs_attention]
     # A rolling maintenance that was resumed may have a later row for the same master.
     left = [master for master in {move.name: move for move in masters}.values() if master.needs_attention]
     rows = [(f"{move.name}: {move.msg.removesuffix(move.remedy)}", move.remedy) for move in left]

@@ -42,7 +42,8 @@ def precheck(result: Result, options: Result, before_a_move: bool = False) -> di
         result["checks"], waivers, f"{options['master_name']} is not ready for a switchover", before_a_move
     )
     clients = [] if verdict["failure"] else client_lines(health.clients)
-    return {**verdict, "lines": [*verdict["lines"], *clients], "artifacts": precheck_artifacts(health, options)}
+    ready = [] if verdict["failure"] or before_a_move else [f"{options['master_name']} is ready for a switchover."]
+    return {**verdict, "lines": [*verdict["lines"], *clients, *ready], "artifacts": precheck_artifacts(health, options)}
 
 
 def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:

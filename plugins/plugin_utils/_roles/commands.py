@@ -11,8 +11,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Callable
 
 from ...module_utils._model.command_line import (
@@ -25,6 +26,7 @@ from ...module_utils._model.command_line import (
 )
 from ...module_utils._model.move_options import FAILBACK_OPTIONS, MOVE_OPTIONS
 from ...module_utils._model.no_log import is_masked
+from ...module_utils._model.notes import KEPT
 from .._common.results import Result
 from .._common.variables import REQUIRED_VARIABLES
 from .._records.move import Move
@@ -46,6 +48,7 @@ NOT_INHERITED = frozenset(
     }
 )
 """Options that apply only to the current run, and are not copied into a printed failback or remedy command."""
+_CHECKS = ("precheck", "postcheck")
 
 
 @dataclass(frozen=True)
@@ -128,7 +131,7 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
 
     def rewritten(value: Any, key: str = "") -> Any:
         if isinstance(value, Mapping):
-            lines = [line for old, (line, _missing) in steps.items() if old in str(value.get("remedy"))]
+            lines = [line for old, (line, _missing) in steps.items() if old in advice_of(value)]
             return {
                 **{name: rewritten(part, name) for name, part in value.items()},
                 **({"remedy_commands": lines} if lines else {}),
@@ -144,6 +147,21 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
     return dict(rewritten(result))
 
 
+def advice_of(result: Result) -> str:
+    """What is left for the operator to do: the remedy or, after a recovery that has kept nodes, the last part of the message."""
+    return str(result.get("remedy") or "".join(str(result.get("msg")).partition(KEPT)[1:]))
+
+
+def workflow_advice(commands: Sequence[str], is_again: bool = False) -> str:
+    """How to follow commands for an outage in AWX, where none can be pasted. Empty if none of them recovers or replaces a dead master."""
+    recoveries = [line for line in commands if f"{COLLECTION}.recover " in line]
+    if not recoveries and not any("strategy=plain" in line for line in commands):
+        return ""
+    options = r"\b(?:recover_)?((?:target|keep_diverged|accept_loss|min_sentinels)=[^\s']+)"
+    answers = ", or with ".join(" ".join(found) for line in recoveries if (found := re.findall(options, line)))
+    return f"In AWX, launch the workflow Sentinel recovery{' again' * is_again}{answers and f' with {answers}'}."
+
+
 def _render_command(command: Result, run: Invocation) -> tuple[str, Sequence[str]]:
     """The command line to print, and the names of the possibly secret values that were left out of it."""
     if "module" not in command or is_masked(command["line"]):
@@ -155,7 +173,7 @@ def _render_command(command: Result, run: Invocation) -> tuple[str, Sequence[str
         line = module_command(module, {**options, **secrets, "brief": "true"}, run.ad_hoc_host, arguments)
         return line, list(dict.fromkeys([*(name for name in command["secrets"] if name not in secrets), *run.withheld]))
     # A remedy moves the master of a deployment that is not healthy. The module makes the checks that a move needs.
-    unchecked = {"precheck": False, "postcheck": False} if module == "failover" and not command["is_failback"] else {}
+    unchecked = dict.fromkeys(_CHECKS, False) if module == "failover" and not command["is_failback"] else {}
     return _render_playbook_command(module, {**options, **unchecked}, run), run.withheld
 
 
@@ -185,6 +203,12 @@ def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> st
             "move_back", {"targets": {name: was for name, (was, _now) in places.items()}}, run
         )
     ((name, (was, now)),) = places.items()
+    if any(move.strategy == "plain" for move in moves):
+        # The command that replaces a dead master has no checks. The way back to that node needs them all the more.
+        names = run.names_of("failover")
+        run = replace(
+            run, inline={key: value for key, value in run.inline.items() if names.option_of(key) not in _CHECKS}
+        )
     return _render_playbook_command("failover", {"master_name": name, "target": was, "expected_master": now}, run)
 
 

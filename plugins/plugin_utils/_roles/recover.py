@@ -8,13 +8,13 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from typing import Any
 
 from .._common.results import Result
 from .._common.text import address
 from .._records.move import read_move
+from .commands import advice_of, workflow_advice
 from .window import failure_of, labelled
 
 _ANSIBLE_RESULT_KEYS = ("item", "ansible_loop_var", "invocation", "diff")
@@ -25,7 +25,7 @@ def flow(seen: Result) -> dict[str, Any]:
 
     Args:
         seen: The role's ``options``; the ``status`` of all masters, unless one is named; the results of the loops ``plans`` and ``runs``;
-            the ``failure`` of a task; ``check_mode``.
+            the ``failure`` of a task; ``check_mode``; ``is_job``, which is true in AWX.
     """
     options, masters = seen["options"], (seen.get("status") or {}).get("masters") or {}
     # The module looks closer. A warning is enough for that, because replicas that an interrupted run has left behind cause no more.
@@ -54,7 +54,10 @@ def flow(seen: Result) -> dict[str, Any]:
         or "The plan has ended a hold or a fence, and no node is held." * any(row.get("changed") for row in rows),
         "result": {row["name"]: row for row in rows},
         "window": {
-            "results": [{**row, "notes": _notes_with_unreachable_nodes(row)} for row in rows],
+            "results": [
+                {**row, **_way_on(row, bool(seen.get("is_job"))), "notes": _notes_with_unreachable_nodes(row)}
+                for row in rows
+            ],
             "failure": refusal or _failure_message(seen, rows),
             "planned_loss": " ".join(losses),
             "postscript": _held_nodes_message(rows),
@@ -84,16 +87,10 @@ def _write_counts(plan: Result) -> dict[str, int]:
     return {row["address"]: row["write_count"] for row in plan.get("nodes", ()) if row["address"] in plan["discarded"]}
 
 
-def _workflow_answers(row: Result) -> str:
-    """How to follow a refusal in AWX, where no command can be pasted. Empty if it offers no target."""
-    answers = [
-        " ".join(found)
-        for command in row.get("remedy_commands") or ()
-        if (
-            found := re.findall(r"\b(?:recover_)?((?:target|keep_diverged|accept_loss|min_sentinels)=[^\s']+)", command)
-        )
-    ]
-    return f"In AWX, launch the workflow Sentinel recovery again with {', or with '.join(answers)}." if answers else ""
+def _way_on(row: Result, is_job: bool) -> dict[str, Any]:
+    """The remedy of a row. A recovery that has kept nodes has succeeded, and has one all the same."""
+    in_awx = workflow_advice(row.get("remedy_commands") or ()) if is_job and not row.get("error") else ""
+    return {"remedy": f"{advice_of(row)} {in_awx}".strip() or None}
 
 
 def _masters_to_plan(options: Result, masters: list[str], unhealthy: list[str]) -> list[str]:
@@ -145,7 +142,11 @@ def _held_nodes_message(rows: Sequence[Result]) -> str:
 def _failure_message(seen: Result, rows: Sequence[Result]) -> str:
     """The role's error message: the error of each master without its remedy, and that of any other failed task; empty on success."""
     failures = [f"{row['name']}: {read_move(row).problem}" for row in rows if row.get("error") or "outcome" not in row]
-    failures += [_workflow_answers(row) for row in rows if row.get("error") and seen["options"].get("plan_only")]
+    is_in_workflow = bool(seen["options"].get("plan_only"))
+    if is_in_workflow or seen.get("is_job"):
+        failures += [
+            workflow_advice(row.get("remedy_commands") or (), is_in_workflow) for row in rows if row.get("error")
+        ]
     cause = seen.get("failure") or {}
     if not (failures and "results" in cause):
         failures.append(failure_of(cause))

@@ -96,19 +96,21 @@ def _drain_headline(result: Drain) -> str:
 
 
 def master_lines(master: Move, action: str = "") -> list[str]:
-    """The terminal lines for one master: the outcome of its move, and the remedy if it failed.
+    """The terminal lines for one master: the outcome of its move, and the remedy if something is left.
 
     Args:
         master: Its row in the result.
         action: What the plan says is to be done with it.
     """
-    way = f"{master.name}  {master.old_master} -> {master.new_master}"
+    stays = master.old_master == master.new_master
+    way = f"{master.name}  " + (
+        f"stays on {master.new_master}" if stays else f"{master.old_master} -> {master.new_master}"
+    )
     if master.outcome == "planned":
         other = "wait for the failover in progress" if action == "join" else "restore leftover settings"
         return [f"{master.name}  {master.old_master} -> {master.planned_master or other}"]
-    if master.outcome == "switched":
-        return [f"{way}  {_write_pause_and_loss_text(master)}"]
-    lines = [f"{master.name}  {master.outcome.upper()}  {master.problem}"]
+    moved = master.outcome == "switched" and f"{way}  {_write_pause_and_loss_text(master)}"
+    lines = [moved or f"{master.name}  {master.outcome.upper()}  {master.problem}"]
     parts = steps_of(f"What to do: {master.remedy}", master.remedy_commands) if master.remedy else []
     return lines + [f"{'    ' if is_command else '  '}{part}" for part, is_command in parts]
 

@@ -57,7 +57,15 @@ def _topology_and_check_lines(name: str, details: Mapping[str, Any]) -> list[str
     # The checks below show their remedies.
     for check in details["checks"]:
         refusal = refusal.removesuffix(f" {check['remedy']}")
-    description = [*candidate_lines(plan, refusal, details["checks"]), *check_lines(details["checks"])]
+    checks = details["checks"]
+    if any(check["status"] == "critical" for check in checks):
+        # In an outage, the row of the master and the remedy must fit on one screen.
+        description = [
+            *candidate_lines(plan, refusal, checks if plan.action == "move" else ()),
+            *check_lines(checks, is_brief=True),
+        ]
+    else:
+        description = [*candidate_lines(plan, refusal, checks), *check_lines(checks)]
     return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in description)]
 
 

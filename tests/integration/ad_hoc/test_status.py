@@ -163,9 +163,21 @@ def test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on() -> None:
     with Workspace() as workspace, Deployment(replicas=1, sentinels=1, down_after_ms=600000) as small:
         master = small.master()
         master.kill()
-        run = workspace.run("status.yml", {"sentinels": small.sentinel_addresses, "fail_on": "critical"})
+        small.wait_for(
+            lambda: (
+                run_module("status_info", sentinels=small.sentinel_addresses)["masters"]["mymaster"]["state"]["name"]
+                == "master_dead"
+            ),
+            60,
+            "the master to count as dead",
+        )
+        run = workspace.run(
+            "status.yml", {"sentinels": small.sentinel_addresses, "fail_on": "critical", "awx_job_id": 7}
+        )
     assert run.status == "failed"
     assert f"{master.address}  cannot be queried" in run.stdout
+    assert "mymaster: In AWX, launch the workflow Sentinel recovery." in run.stdout
+    assert "link up" not in run.stdout
     assert run.artifacts["redis_ha_status"] == {
         "masters": {"mymaster": master.address},
         "healthy": [],

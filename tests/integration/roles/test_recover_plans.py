@@ -196,6 +196,9 @@ def test_a_refused_workflow_names_its_answers_and_its_command_recovers(
     assert f"Sentinel recovery again with target={second.address} keep_diverged=true" in refused.stdout
     status, output = workspace.type(result_of(refused)["remedy_commands"][0])
     assert (status, deployment.master(), keys_of(second)) == (0, second, keys), output
+    (last,) = re.findall(r"^ +(ansible-playbook .*accept_loss=true.*?)\r?$", output, re.MULTILINE)
+    status, output = workspace.type(last)
+    assert (status, any(map(is_held, deployment.nodes()))) == (0, False), output
 
 
 def shows_the_comparison(output: str) -> bool:

@@ -121,4 +121,5 @@ def test_a_missing_password_is_explained(task_vars, monkeypatch):
     assert "redis_ha_redis_password" in ad_hoc.run(**task_vars(redis_ha_redis_password="x"))["msg"]
     monkeypatch.setenv("REDIS_PASSWORD", "x")
     assert "REDIS_PASSWORD" in RoleTask("failover", stg1=refused).run(**task_vars())["msg"]
-    assert RoleTask("failover", localhost=refused).run(**task_vars(""))["msg"] == "NOAUTH", "it arrived, and is wrong"
+    arrived = RoleTask("failover", localhost=refused).run(**task_vars(""))["msg"]
+    assert arrived == "NOAUTH. The password came from the environment variable REDIS_PASSWORD."

@@ -11,6 +11,8 @@ from ansible.parsing.splitter import parse_kv
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.command_line import playbook_command
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request, failback
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import commands
 
 
 @pytest.mark.parametrize(
@@ -46,3 +48,30 @@ def test_the_failback_of_the_module_has_what_the_move_needed_and_accepts_no_loss
     assert shlex.split(text)[-1] == (
         "sentinels=s:1 master_name=shop target=a:1 expected_master=b:1 min_sentinels=2 waivers=clocks,modules tls=true"
     )
+
+
+@pytest.mark.parametrize(("strategy", "is_unchecked"), [("fenced", True), ("plain", False)])
+def test_the_way_back_to_a_dead_master_has_its_checks_again(strategy, is_unchecked):
+    spellings = {name: (name,) for name in ("master_name", "target", "expected_master")} | {
+        "precheck": ("failover_precheck",)
+    }
+    names = commands.PlaybookVariables(spellings, ["failover_precheck"])
+    run = commands.Invocation(lambda _playbook: names, inline={"failover_precheck": "false"})
+    move = Move("shop", "switched", True, "a:1", "b:1", strategy=strategy, way_back="there is one")
+    line = commands.failback([move], run, has_one_master=True)
+    assert ("target=a:1" in line, "failover_precheck=false" in line) == (True, is_unchecked)
+
+
+@pytest.mark.parametrize(
+    ("command", "advice"),
+    [
+        ("redis_ha.sentinel.failover -e target=a:1", ""),
+        (
+            "redis_ha.sentinel.failover -e target=a:1 -e failover_strategy=plain",
+            "In AWX, launch the workflow Sentinel recovery.",
+        ),
+        ("redis_ha.sentinel.recover -e master_name=shop", "In AWX, launch the workflow Sentinel recovery."),
+    ],
+)
+def test_a_command_for_an_outage_has_a_workflow(command, advice):
+    assert commands.workflow_advice([f"ansible-playbook {command}"]) == advice

@@ -112,3 +112,23 @@ def test_a_plan_that_has_ended_a_hold_does_not_say_that_nothing_was_changed():
         False,
         True,
     ]
+
+
+@pytest.mark.parametrize("is_job", [False, True])
+def test_a_recovery_that_has_kept_a_node_shows_the_way_on(is_job):
+    command = "ansible-playbook redis_ha.sentinel.recover -e target=b:1 -e accept_loss=true"
+    msg = f"b:1 is the only master. Held with their own data: a:1. Then this overwrites them: {command}"
+    kept = {
+        **PLANNED,
+        "outcome": "switched",
+        "old_master": PLANNED["new_master"],
+        "msg": msg,
+        "remedy_commands": [command],
+    }
+    found = of(plans=loop(shop=PLANNED), runs=loop(shop=kept), is_job=is_job)
+    verdict = judge(read_window({"role": "recover", **found["window"]}))
+    lines = verdict_lines(verdict)
+    assert (lines[0].startswith("shop  stays on b:1"), lines[2].strip()) == (True, command)
+    assert ("  In AWX, launch the workflow Sentinel recovery with target=b:1 accept_loss=true." in lines) is is_job
+    assert command in moves_report(verdict)["markdown"].replace("\\", "")
+    assert "remedy" not in found["result"]["shop"]

@@ -34,7 +34,10 @@ LINES = [
 def test_plan_and_precheck_show_the_table() -> None:
     planned = failover_lines(parse(Switchover, {"outcome": "planned", "clients": [group()]}), "m")
     assert planned[1:] == [f"clients   {line}" for line in LINES]
-    assert precheck({"checks": [], "clients": [group()]}, {"waivers": [], "master_name": "m"})["lines"] == LINES
+    assert precheck({"checks": [], "clients": [group()]}, {"waivers": [], "master_name": "m"})["lines"] == [
+        *LINES,
+        "m is ready for a switchover.",
+    ]
 
 
 def test_after_a_move_one_line_says_who_has_arrived() -> None:
