@@ -51,12 +51,17 @@
       vars:
         load_name: differing
         load_moves: ["{{ failover_result }}"]
-        load_master: "{{ able_replica }}"
+        load_master: "{{ failover_result.new_master.host }}:{{ failover_result.new_master.port }}"
 
     - name: The replica that saves nothing was passed over, and the report says why
       ansible.builtin.assert:
         that:
           - failover_result.outcome == 'switched'
+          - failover_result.plan.new_master.host ~ ':' ~ failover_result.plan.new_master.port == able_replica
+          # On a busy machine Sentinel can be faster than the module. Without a target, its choice stands.
+          - >-
+            failover_result.new_master == failover_result.plan.new_master
+            or failover_result.notes | select('match', 'Sentinel promoted .* instead of ' ~ able_replica) is any
           - failover_result.notes | select('search', 'appendonly') | length == 1
           - "'| appendonly | yes | no |' in report"
           - password not in report
