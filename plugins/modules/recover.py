@@ -322,7 +322,7 @@ remedy:
   description:
     - How to fix the error. Null on success.
     - If it has commands, the controller lists them in the key C(remedy_commands), ready to paste. After a run that has kept nodes, that
-      key has the commands of RV(msg) which make the deployment whole.
+      key has the commands of C(msg) which make the deployment whole.
   returned: always
   type: str
   sample: Fix it, and rerun.

@@ -58,7 +58,8 @@ def replicas_to_be_overwritten(snapshot: Snapshot, master: NodeView) -> list[Nod
     own = master.replication
     if own is None:
         return []
-    has_served = any(replica.state == "online" for replica in own.attached)
+    # A synchronization is counted when a replica asks for it.
+    has_served = sum(master.sync_counters) > sum(replica.state != "online" for replica in own.attached)
 
     def is_in_danger(node: NodeView) -> bool:
         theirs = node.replication

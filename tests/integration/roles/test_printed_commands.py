@@ -149,8 +149,9 @@ def test_the_recovery_that_a_playbook_advises_can_be_pasted(staging, workspace, 
 def test_the_move_of_a_dead_master_that_status_advises_can_be_pasted(staging, workspace):
     replicas = staging.replicas()
     kill_master(staging)
-    paste(workspace, offers(succeed(workspace, playbook("status")), "failover")[0])
+    output = paste(workspace, offers(succeed(workspace, playbook("status")), "failover")[0])
     assert staging.master() in replicas
+    assert "check=false" not in failback_in(output)
 
 
 @pytest.mark.exhaustive

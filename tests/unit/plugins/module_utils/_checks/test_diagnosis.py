@@ -161,11 +161,11 @@ def test_a_finding_that_begins_with_the_cause_does_not_repeat_it():
     assert found.before("A is a replica. It has restarted") == "No node takes writes: A is a replica. It has restarted"
 
 
-def restarted(keys, master=None, appendonly="no", uptime_s=5, replica_uptime_s=900, **link):
+def restarted(keys, master=None, appendonly="no", uptime_s=5, replica_uptime_s=900, syncs=0, **link):
     """A master with a new history, and a replica of 100 keys whose link has been down for 6 s."""
     new = master_node(
         link={"replid": "b" * 40, **(master or {})},
-        info={"uptime_in_seconds": str(uptime_s), "db0": f"keys={keys},expires=0"},
+        info={"uptime_in_seconds": str(uptime_s), "db0": f"keys={keys},expires=0", "sync_full": str(syncs)},
         config={"appendonly": appendonly},
     )
     info = {"uptime_in_seconds": str(replica_uptime_s), "db0": "keys=100,expires=0"}
@@ -183,6 +183,7 @@ RESTARTS = {
     "not at all": (restarted(3, uptime_s=900), False),
     "before the replica's last link": (restarted(3, replid="b" * 40), False),
     "empty, with the replica": (restarted(0, **NEVER_LINKED), True),
+    "not at all, and has deleted keys while the replica was down": (restarted(3, syncs=1, **NEVER_LINKED), False),
     "from a snapshot, with the replica": (restarted(90, **NEVER_LINKED), False),
 }
 
