@@ -206,9 +206,9 @@ def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> st
     if any(move.strategy == "plain" for move in moves):
         # The command that replaces a dead master has no checks. The way back to that node needs them all the more.
         names = run.names_of("failover")
-        run = replace(
-            run, inline={key: value for key, value in run.inline.items() if names.option_of(key) not in _CHECKS}
-        )
+        inline = {key: value for key, value in run.inline.items() if names.option_of(key) not in _CHECKS}
+        inherited = {option: value for option, value in run.inherited.items() if option not in _CHECKS}
+        run = replace(run, inline=inline, inherited=inherited)
     return _render_playbook_command("failover", {"master_name": name, "target": was, "expected_master": now}, run)
 
 

@@ -56,7 +56,9 @@ def test_the_way_back_to_a_dead_master_has_its_checks_again(strategy, is_uncheck
         "precheck": ("failover_precheck",)
     }
     names = commands.PlaybookVariables(spellings, ["failover_precheck"])
-    run = commands.Invocation(lambda _playbook: names, inline={"failover_precheck": "false"})
+    run = commands.Invocation(
+        lambda _playbook: names, inline={"failover_precheck": "false"}, inherited={"precheck": False}
+    )
     move = Move("shop", "switched", True, "a:1", "b:1", strategy=strategy, way_back="there is one")
     line = commands.failback([move], run, has_one_master=True)
     assert ("target=a:1" in line, "failover_precheck=false" in line) == (True, is_unchecked)
