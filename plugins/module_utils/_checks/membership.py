@@ -8,13 +8,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, other_names
 from .._model.snapshot import NodeView, Snapshot
-from .next_commands import recover_command
+from .node_remedies import hold_before_demotion
 from .result import Check, joined, ok, refusal
 from .spec import CheckSpec, Required
 
@@ -112,7 +112,7 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
         return [ok("every reachable node belongs to this deployment")]
     # An old master that starts from an append-only file or an old snapshot has a history that no other node knows.
     if all(node.is_master and node.was_never_followed for node in foreign):
-        return [_may_have_returned(snapshot, foreign)]
+        return [_may_have_returned(snapshot, [node.address for node in foreign])]
     master = snapshot.node(snapshot.master_address)
     ours = f", {master.replication.replid[:8]}..." if master is not None and master.replication is not None else ""
     return [
@@ -143,15 +143,13 @@ def _how_to_forget(snapshot: Snapshot) -> str:
     )
 
 
-def _may_have_returned(snapshot: Snapshot, masters: Iterable[NodeView]) -> Check:
+def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
     return refusal(
         "foreign_node",
-        f"{joined(node.address for node in masters)} takes writes beside the master {snapshot.master_address}: it has restarted from its own files,"
+        f"{joined(masters)} takes writes beside the master {snapshot.master_address}: it has restarted from its own files,"
         " or belongs to another deployment",
         Remedy(
-            "Sentinel makes it a replica within about 20 s, and then the writes that only it has are lost. If it is a node of"
-            f" {snapshot.master_name}, run at once:",
-            recover_command(snapshot),
+            hold_before_demotion(snapshot, masters, may_be_foreign=True),
             f"Only if it belongs to another deployment, run {_how_to_forget(snapshot)}",
         ),
     )

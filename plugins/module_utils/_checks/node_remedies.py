@@ -77,12 +77,16 @@ def hold_remedy(snapshot: Snapshot) -> str:
     )
 
 
-def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address]) -> str:
-    """What to do about further masters that have writes of their own."""
+def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address], may_be_foreign: bool = False) -> str:
+    """What to do about further masters that have writes of their own. A master of another deployment must not be held."""
     which = f"each of {joined(masters)}" if masters[1:] else masters[0]
+    when = (
+        f"If it is a node of {snapshot.master_name}"
+        if may_be_foreign
+        else "To hold them, and to see what each node has"
+    )
     return Remedy(
-        f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. To hold them, and to see what"
-        " each node has, run at once:",
+        f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. {when}, run at once:",
         recover_command(snapshot),
     )
 

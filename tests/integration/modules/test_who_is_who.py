@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
+import redis
 
 from lab import Deployment, Process
 from lab.modules import run_module
@@ -209,9 +211,9 @@ def test_a_sentinel_that_we_cannot_ask_has_another_name_for_it(deployment: Deplo
 
 
 @contextlib.contextmanager
-def stranger(deployment: Deployment, role: str, *config: str) -> Iterator[Process]:
+def stranger(deployment: Deployment, role: str, *config: str, replicas: int = 1) -> Iterator[Process]:
     """A node of another deployment, with data, that the Sentinels list as a replica. Nothing may have changed on it afterwards."""
-    with Deployment(deployment.server, replicas=1, sentinels=0, node_config=config) as foreign:
+    with Deployment(deployment.server, replicas=replicas, sentinels=0, node_config=config) as foreign:
         foreign.master().command("SET", "theirs", "1")
         node = foreign.master() if role == "master" else foreign.replicas()[0]
         foreign.wait_for(lambda: node.command("GET", "theirs") == "1", 10, "their data")
@@ -221,6 +223,9 @@ def stranger(deployment: Deployment, role: str, *config: str) -> Iterator[Proces
                 file.write(f"sentinel known-replica mymaster {node.host} {node.port}\n")
         for sentinel in deployment.sentinels:
             sentinel.start()
+            # At its second INFO, after 10 s, it would make a listed master a replica. A busy machine needs longer for a test.
+            with contextlib.suppress(redis.ResponseError):
+                sentinel.command("SENTINEL", "DEBUG", "info-period", "600000")
         deployment.wait_for(
             lambda: (
                 all("OK" in sentinel.command("SENTINEL", "CKQUORUM", "mymaster") for sentinel in deployment.sentinels)
@@ -270,6 +275,20 @@ def test_a_master_of_another_deployment_stands_in_the_table(own: Deployment) -> 
         assert node.address in result["msg"]
         assert "demote" not in result["remedy"], "a demotion would empty the node"
         assert node.address in check(own, "foreign_nodes")["detail"]
+
+
+def test_a_lone_master_of_another_deployment_is_forgotten_as_the_remedy_says(own: Deployment) -> None:
+    """It looks like an old master that has restarted, so the remedy must serve both."""
+    with stranger(own, "master", replicas=0) as node:
+        remedy = refused(own)["remedy"]
+        assert "If it is a node of mymaster, run at once:" in remedy
+        (command,) = re.findall(r"Only if it belongs to another deployment, .* send (.*) to every Sentinel", remedy)
+        for sentinel in own.sentinels:
+            sentinel.command(*command.split())
+        own.ask_every_second()
+        own.wait_ready()
+        assert all(node.address not in addresses for addresses in listed(own))
+        assert module("failover", own)["outcome"] == "switched"
 
 
 def test_our_own_old_master_that_came_back_is_no_stranger(deployment: Deployment) -> None:
