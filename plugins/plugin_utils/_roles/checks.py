@@ -42,8 +42,15 @@ def precheck(result: Result, options: Result, before_a_move: bool = False) -> di
         result["checks"], waivers, f"{options['master_name']} is not ready for a switchover", before_a_move
     )
     clients = [] if verdict["failure"] else client_lines(health.clients)
-    ready = [] if verdict["failure"] or before_a_move else [f"{options['master_name']} is ready for a switchover."]
-    return {**verdict, "lines": [*verdict["lines"], *clients, *ready], "artifacts": precheck_artifacts(health, options)}
+    artifacts = precheck_artifacts(health, options)
+    ready = [] if verdict["failure"] or before_a_move else [_ready_line(artifacts["redis_ha_precheck"])]
+    return {**verdict, "lines": [*verdict["lines"], *clients, *ready], "artifacts": artifacts}
+
+
+def _ready_line(found: Result) -> str:
+    waived = found["waived"]
+    caveat = f", apart from the waived check{'s' * (len(waived) > 1)} {', '.join(waived)}" if waived else ""
+    return f"{found['master_name']} is ready for a switchover{caveat}."
 
 
 def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:

@@ -1,0 +1,21 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The last line of a pre-check that has passed."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import precheck
+
+
+@pytest.mark.parametrize(
+    ("status", "line"),
+    [
+        ("critical", "m is ready for a switchover, apart from the waived check quorum."),
+        ("ok", "m is ready for a switchover."),
+    ],
+)
+def test_it_names_a_waiver_only_if_the_check_has_failed(status, line):
+    checks = [{"name": "quorum", "status": status, "detail": "2 of 3 answer", "remedy": ""}]
+    assert precheck({"checks": checks}, {"waivers": ["quorum"], "master_name": "m"})["lines"][-1] == line
