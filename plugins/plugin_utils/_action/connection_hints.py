@@ -32,7 +32,7 @@ class ModuleContext:
         given: The options of the module.
         exported: The controller's environment variables.
         variables: The variables of the task.
-        owners: Returns the groups that set one of some variables.
+        owners: Returns the groups, except ``all``, that set one of some variables.
     """
 
     host: str
@@ -109,7 +109,7 @@ def _missing_option_hint(option: str, context: ModuleContext) -> str:
             name
             and f"{name} is set, but a module reads no variables. Pass it as a template in the option {option}, or use a playbook."
         )
-    groups = [group for group in context.owners((variable, option)) if group != "all"]
+    groups = context.owners((variable, option))
     return (
         f"{variable} is set for the hosts of {abridged(groups)}, but not for this run. Select them, as with --limit {groups[0]}."
         if groups

@@ -69,7 +69,7 @@ class Entry:
             return {}
         needs_name = catalog.own_specs(self._role).get("master_name", {}).get("required")
         if needs_name and not admitted.roles["options"]["master_name"]:
-            groups = [name for name in Inventory(self._variables).owners(("redis_ha_master_name",)) if name != "all"]
+            groups = Inventory(self._variables).owners(("redis_ha_master_name",))
             limit = (
                 f" Or select a group that sets it, as with --limit {groups[0]}." if groups and resolver.playbook else ""
             )

@@ -69,11 +69,11 @@ class Inventory:
         return self._variable_names_of(self._find_or_create_host(host))
 
     def owners(self, names: Collection[str]) -> list[str]:
-        """The groups that set one of these variables."""
+        """The groups that set one of these variables, and that ``--limit`` could select."""
         return [
             str(name)
             for name, group in self._variable_manager._inventory.groups.items()
-            if self._variable_names_of(group) & set(names)
+            if name != "all" and self._variable_names_of(group) & set(names)
         ]
 
     def addresses(self, host: str, templar: Any, on_error: Callable[[str], Any] = str) -> list[str]:

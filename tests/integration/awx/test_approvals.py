@@ -161,8 +161,9 @@ def test_a_limit_is_enough_to_launch_a_job_and_one_without_it_says_what_it_lacks
     deployment: Deployment, workspace: Workspace
 ) -> None:
     group = f"[shop]\nredis-1\n[shop:vars]\nredis_ha_sentinels={deployment.sentinel_addresses[0]}\nredis_ha_master_name=mymaster\n"
+    refusal = workspace.run("precheck.yml", launched("precheck"), inventory=group).message
+    assert ("set redis_ha_master_name" in refusal, "as with --limit shop." in refusal) == (True, True), refusal
     assert workspace.run("precheck.yml", launched("precheck"), inventory=group, options="--limit shop").succeeded
-    assert "set redis_ha_master_name" in workspace.run("precheck.yml", launched("precheck"), inventory=group).message
 
 
 @pytest.mark.exhaustive
