@@ -161,6 +161,19 @@ def test_the_copy_of_a_killed_run_counts_unless_the_file_was_templated_since(
     assert restarted(master) == (megabytes, replica.port)
 
 
+def test_a_slow_move_of_a_killed_run_is_not_taken_for_an_edit(pair: tuple[Process, Process]) -> None:
+    master, replica = pair
+    for node in pair:
+        node.command("CONFIG", "REWRITE")
+        assert (call("copy", node), call("look", node)) == ("", "copied FILE")
+    swap(master, replica)
+    for node in pair:
+        os.utime(node.config_path, (time.time() + 60,) * 2)
+        call("copy", node)
+        call("put_back", node)
+    assert (restarted(master), restarted(replica)) == ((100, replica.port), (100, None))
+
+
 def test_a_later_edit_and_the_copy_of_a_killed_run_are_both_kept(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     edit(master)
