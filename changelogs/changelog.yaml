@@ -373,6 +373,9 @@ releases:
       bugfixes:
         - drill role - a password in the stop or start command is masked.
         - failover - a task behind an include moves the master once under ``strategy=free``.
+        - failover, drain - a second move to the target waits until the Sentinels
+          have reconnected to the old master. Sentinel could choose that node instead,
+          without proof that it had every write.
         - failover, drain - a run that moves nothing no longer undoes pending edits
           of the nodes' files with ``CONFIG REWRITE``. It rewrites a file only on
           a sign that a role was not saved.

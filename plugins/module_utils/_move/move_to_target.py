@@ -27,7 +27,7 @@ from .faults.later_failover import moved_on_since
 from .record import Record
 from .result import result_of_both_moves
 from .single_move import failback_of, result_of_error, result_of_move, target_is_avoided
-from .steps.discover import ask_everybody
+from .steps.discover import ask_everybody, snapshot_when_reconnected
 from .strategies.preparation import prepare
 
 SECOND_MOVE_WAIT_S = 15.0
@@ -126,7 +126,7 @@ def _decided_anew(run: Run) -> Plan:
 
 def _refusal(run: Run) -> FailoverError | None:
     """What speaks against a move now. If nothing does, return ``None``, and keep the snapshot for the plan."""
-    snapshot = ask_everybody(run)
+    snapshot = snapshot_when_reconnected(run, ask_everybody(run))
     try:
         plan = decide(snapshot, run.request, run.unsubscribed or ())
     except RefusedError as refused:

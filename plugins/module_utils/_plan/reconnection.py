@@ -4,7 +4,10 @@
 """Finds out whether a move should wait a moment, because Sentinels are reconnecting to a healthy replica.
 
 Every move closes the Sentinels' connections to the old master, and Sentinel reconnects at most once a second (``sentinelReconnectInstance``). Until
-then it would not promote that node, so a failback in the next task would be refused. Pure. This module is private to the collection redis_ha.sentinel.
+then it would not promote that node, so a failback in the next task would be refused. A move to another replica would not reckon with that node,
+and Sentinel could choose it a moment later.
+
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -19,12 +22,11 @@ RECONNECT_POLL_S = 0.2
 
 
 def awaits_reconnection(snapshot: Snapshot, request: Request) -> bool:
-    """Whether a switchover is to begin, and a Sentinel is reconnecting to its target, or without a target to any replica."""
-    target = request.target
+    """Whether a switchover is to begin, and a Sentinel is reconnecting to a replica."""
     return _begins_switchover(snapshot, request) and any(
         _is_reconnecting(entry)
         for node in snapshot.nodes
-        if node.reachable and not node.is_master and (target is None or snapshot.same(target, node.address))
+        if node.reachable and not node.is_master
         for _view, entry in snapshot.rows(node.address)
     )
 
@@ -32,7 +34,7 @@ def awaits_reconnection(snapshot: Snapshot, request: Request) -> bool:
 def _begins_switchover(snapshot: Snapshot, request: Request) -> bool:
     """Whether a healthy master is to move. Nothing may delay a run that finds no master, or a move under way."""
     master = snapshot.node(snapshot.master_address)
-    if master is None or not master.is_master:
+    if master is None or not master.is_master or snapshot.same(request.target, master.address):
         return False
     if any(view.master and view.master.failover_in_progress for view in snapshot.sentinels):
         return False

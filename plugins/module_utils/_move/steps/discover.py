@@ -27,7 +27,7 @@ HELLO_POLL_S = 0.25
 def discover(run: Run, listen: bool) -> None:
     """Give the run its snapshot. With ``listen``, also subscribe to the events of the Sentinels."""
     with run.step(DISCOVER):
-        run.snapshot = _snapshot_when_reconnected(run, _snapshot_when_all_know(run))
+        run.snapshot = snapshot_when_reconnected(run, _snapshot_when_all_know(run))
         run.record.discovered(run.snapshot)
         if listen and run.unsubscribed is None:
             run.unsubscribed = _listen(run)
@@ -46,7 +46,7 @@ def _snapshot_when_all_know(run: Run) -> Snapshot:
     return snapshot
 
 
-def _snapshot_when_reconnected(run: Run, snapshot: Snapshot) -> Snapshot:
+def snapshot_when_reconnected(run: Run, snapshot: Snapshot) -> Snapshot:
     """This snapshot, or a later one if Sentinels are reconnecting to a replica. A drain has waited for that in its shared snapshot."""
     for wait in run.polling_loop(RECONNECT_POLL_S, RECONNECT_WAIT_S):
         snapshot = ask_everybody(run) if wait.is_retry else snapshot

@@ -19,6 +19,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main impor
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.move_to_target import SECOND_MOVE_WAIT_S
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Plan
+from unit.answers import SentinelAnswers
 from unit.builders import L0, L1, NAME, OM, S2, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, text
@@ -195,6 +196,28 @@ def run_told(
     finally:
         world.listeners.clear()
         pool.close()
+
+
+def test_it_plans_when_the_sentinels_have_reconnected_to_the_old_master(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Until then it seems that Sentinel could not choose that node, so the move would neither wait for it nor raise its priority."""
+    world, back_at_s = World(1), [0.0]
+    late(world)
+    row_of = SentinelAnswers._replica_row
+
+    def shown(answers: SentinelAnswers, address: Address) -> list[str]:
+        fields = row_of(answers, address)
+        if address == OM and world.now_s < back_at_s[0]:
+            fields[fields.index("flags") + 1] = "slave,disconnected"
+        return fields
+
+    def disconnect(entry: TimelineEntry) -> None:
+        if entry.kind == "goes_on":
+            back_at_s[0] = world.now_s + 0.9
+
+    monkeypatch.setattr(SentinelAnswers, "_replica_row", shown)
+    result = run_told(world, disconnect, target=R)
+    assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", R.as_result(), True)
+    assert [entry["subject"] for entry in result["timeline"] if entry["kind"] == "priority_raised"] == [str(OM)]
 
 
 def test_what_a_move_on_that_came_to_nothing_has_left_is_told() -> None:

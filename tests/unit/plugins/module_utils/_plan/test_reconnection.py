@@ -40,7 +40,7 @@ def test_it_waits_only_for_what_passes_in_a_moment(of_r, waits):
     ("options", "waits"),
     [
         ({"target": R}, True),
-        ({"target": S}, False),
+        ({"target": S}, True),
         ({"target": OM}, False),
         ({"expected_master": OM}, True),
         ({"expected_master": S}, False),
@@ -48,7 +48,7 @@ def test_it_waits_only_for_what_passes_in_a_moment(of_r, waits):
         ({"avoid": (S.host,)}, False),
     ],
 )
-def test_it_waits_only_if_the_master_may_move_to_that_replica(options, waits):
+def test_it_waits_only_if_the_master_is_to_move(options, waits):
     assert awaits_reconnection(seen(flags=DISCONNECTED), Request(NAME, **options)) is waits
 
 
