@@ -161,21 +161,13 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
         for name, row in rows.items()
         if row.moves and row.request.target is None
     }
-    others = _without(load, snapshots, (name for name, row in rows.items() if row.moves))
-    fixed = [
-        _host(snapshots[name], row.plan.new_master)
-        for name, row in rows.items()
-        if row.plan and row.plan.new_master and row.moves and name not in free
-    ]
-    chosen = _spread(snapshots, free, Counter(others) + Counter(fixed))
+    going = _destinations(snapshots, rows)
+    others = _without(load, snapshots, going)
+    chosen = _spread(snapshots, free, others + Counter(host for name, host in going.items() if name not in free))
     for name, order in chosen.items():
         rows[name] = _first_that_may(snapshots[name], rows[name], order)
     after = Counter(others)
-    after.update(
-        _host(snapshots[name], row.plan.new_master)
-        for name, row in rows.items()
-        if row.plan and row.plan.new_master and row.moves
-    )
+    after.update(_destinations(snapshots, rows).values())
     return DrainPlan(tuple(rows.values()), load, after, _spelled(snapshots), unknown)
 
 
@@ -272,6 +264,15 @@ def _load(snapshots: Mapping[str, Snapshot]) -> Counter[str]:
         for node in snapshot.nodes:
             load.setdefault(_host(snapshot, node.address), 0)
     return load
+
+
+def _destinations(snapshots: Mapping[str, Snapshot], rows: Mapping[str, Row]) -> dict[str, str]:
+    """The host that each master goes to, by its name. That of an interrupted move counts, too: the drain finishes it."""
+    return {
+        name: _host(snapshots[name], row.plan.new_master)
+        for name, row in rows.items()
+        if row.plan and row.plan.new_master and row.plan.action in (Action.MOVE, Action.FINISH)
+    }
 
 
 def _without(load: Counter[str], snapshots: Mapping[str, Snapshot], leaving: Iterable[str]) -> Counter[str]:

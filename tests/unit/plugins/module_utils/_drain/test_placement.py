@@ -227,6 +227,15 @@ def test_what_an_interrupted_run_left_is_put_back_though_the_master_is_elsewhere
     assert (row.action, row.moves, row.is_to_do) == ("nothing", False, True)
 
 
+def test_an_interrupted_move_counts_on_the_host_that_it_goes_to() -> None:
+    for begun, free in ((H2, H3), (H3, H2)):
+        whole = deployment("m-0", H1, H2, H3)
+        demoted = _replica(Address(H1, 7000), Address(begun, 7000), {})
+        plan = planned([replace(whole, nodes=(demoted, *whole.nodes[1:])), deployment("m-1", H1, H2, H3)], H1)
+        assert [(row.action, row.plan.new_master.host) for row in plan.rows] == [("finish", begun), ("move", free)]
+        assert [(it["host"], it["masters_planned"]) for it in plan.hosts_as_result()] == [(H1, 0), (H2, 1), (H3, 1)]
+
+
 def test_what_is_on_none_of_the_hosts_is_left_alone_whatever_is_the_matter_with_it() -> None:
     left = {"config": {"replica-priority": str(100 + OVERRIDE_PRIORITY)}}
     (row, _other) = planned([deployment("m-0", H2, H3, on_3=left), deployment("m-1", H1, H4)], H1).rows
