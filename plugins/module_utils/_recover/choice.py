@@ -110,6 +110,11 @@ class Choice:
     def certainty(self) -> str:
         return "proved" if not self.contested else "likely" if self.likely else "unknown"
 
+    @property
+    def reported_certainty(self) -> str:
+        """The certainty for the result. It is no proof if nodes are ``unproved``, although they hold up no decision."""
+        return "unknown" if self.unproved and not self.contested else self.certainty
+
 
 def given_up(evidence: Evidence, has_target: bool = False) -> frozenset[Address]:
     """The nodes whose data are ignored when the master is chosen.

@@ -231,10 +231,8 @@ class _RecoverRun:
         if choice is not None and not self._triage.unrelated_nodes():
             is_suggested = choice.certainty == "likely" and advice.request.target is None
             suggested = str(choice.master.address) if is_suggested else None
-            is_partial = not choice.contested and (
-                choice.lacking or choice.unproved or advice.why_silent_may_be_newer(choice.master)
-            )
-            result.update(certainty="unknown" if is_partial else choice.certainty, suggested_target=suggested)
+            is_partial = not choice.contested and (choice.lacking or advice.why_silent_may_be_newer(choice.master))
+            result.update(certainty="unknown" if is_partial else choice.reported_certainty, suggested_target=suggested)
 
     def _flag_overwritten_replicas_in_result(self) -> None:
         """Correct the result rows of replicas that lost their data in a full sync during this run.

@@ -79,8 +79,9 @@ def _node_row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str
 def _check_master_has_writes_of(evidence: Evidence, choice: Choice, node: NodeView) -> tuple[bool, str]:
     """Whether the chosen master has every write of ``node``, and the explanation for the table of nodes."""
     if node is choice.master:
-        certainty = "unknown" if choice.unproved and not choice.contested else choice.certainty
-        return True, _CHOSEN_MASTER_TEXT_BY_CERTAINTY[certainty] + (choice.likely and f": {choice.likely}")
+        return True, _CHOSEN_MASTER_TEXT_BY_CERTAINTY[choice.reported_certainty] + (
+            choice.likely and f": {choice.likely}"
+        )
     if node.address in choice.lacking:
         return False, choice.lacking[node.address]
     if node.address in choice.unproved:
