@@ -456,7 +456,9 @@ releases:
           it is whole.
         - cordon - a run with ``rewrite_config`` saves the priority that an earlier
           run has set without it. The cordon was gone after a restart.
-        - drill, failover and rolling roles - a drill or an interrupted move offers
+        - drain - a rerun counts an interrupted move on the host that it goes to, so
+          the other masters are spread evenly, and ``masters_planned`` is right.
+        - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``
           stays out of the result and the report.

@@ -37,9 +37,9 @@ class ActionModule(WindowAction):
         planned = [read_move(row, name) for row in self._task.args.get("planned") or ()]
         newer_than = parse(Health, self.description.get("before")).snapshot.newer_than
         intents = tuple(
-            intent(move.name, move.old_master, now, move.planned_master, newer_than(move.old_master)).with_run_id(
-                self.run_id
-            )
+            intent(
+                move.name, move.old_master, now, move.planned_master, move.newer_nodes or newer_than(move.old_master)
+            ).with_run_id(self.run_id)
             for move in planned
             if move.old_master and move.outcome not in ("unchanged", "refused")
         )

@@ -152,6 +152,11 @@ masters:
     planned_master:
       description: The master that was planned, as C(host:port). Null where none was.
       type: str
+    newer_nodes:
+      description: If a move was planned, the nodes that run a newer version than the old master. A failback from them could lose writes.
+      type: list
+      elements: str
+      version_added: 1.2.0
     lossless:
       description: Whether no acknowledged write was lost. Null if it was not moved.
       type: bool

@@ -19,7 +19,7 @@ from .._checks.result import refusal, refuse
 from .._model.address import Address
 from .._model.errors import RefusedError
 from .._model.request import Request
-from .._model.snapshot import Host, Snapshot
+from .._model.snapshot import Host, Snapshot, runs_older_version
 from .._plan.decide import decide
 from .._plan.plan import Action, Plan
 from .._plan.ranking import equally_suited
@@ -73,12 +73,14 @@ class Row:
         request: The request for its single move.
         plan: What that move would do; ``None`` if it is refused.
         refused: Why the move is refused.
+        newer_nodes: The nodes with a newer version than the master, from which a failback could lose writes.
     """
 
     name: str
     request: Request
     plan: Plan | None = None
     refused: RefusedError | None = None
+    newer_nodes: tuple[Address, ...] = ()
 
     @property
     def action(self) -> str:
@@ -168,7 +170,13 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
         rows[name] = _first_that_may(snapshots[name], rows[name], order)
     after = Counter(others)
     after.update(_destinations(snapshots, rows).values())
-    return DrainPlan(tuple(rows.values()), load, after, _spelled(snapshots), unknown)
+    whole = tuple(replace(row, newer_nodes=_newer_nodes(snapshots[name], row)) for name, row in rows.items())
+    return DrainPlan(whole, load, after, _spelled(snapshots), unknown)
+
+
+def _newer_nodes(snapshot: Snapshot, row: Row) -> tuple[Address, ...]:
+    master = row.plan.old_master if row.plan and row.is_to_do else None
+    return tuple(node.address for node in snapshot.nodes if runs_older_version(snapshot, master, node.address))
 
 
 def _request_of(snapshot: Snapshot, request: DrainRequest) -> Request:

@@ -131,7 +131,7 @@ def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dict[str, Any]:
     """What became of one master."""
     planned = row.plan.new_master if row.plan and row.is_to_do else None
-    planned_master = str(planned) if planned else None
+    foreseen = {"planned_master": text_or_none(planned), "newer_nodes": list(map(str, row.newer_nodes))}
     if result is not None:
         # A run that is refused before it has a plan names no new master.
         stayed = result["outcome"] == Outcome.ABORTED or (
@@ -143,7 +143,7 @@ def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dic
             **{name: result[name] for name in COPIED_KEYS if name in result},
             "old_master": _text(result["old_master"]),
             "new_master": _text(result["old_master" if stayed else "new_master"]),
-            "planned_master": planned_master,
+            **foreseen,
         }
     nothing: dict[str, Any] = {
         **dict.fromkeys(COPIED_KEYS),
@@ -153,7 +153,7 @@ def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dic
         "clients": [],
     }
     old_master = str(row.plan.old_master) if row.plan else None
-    named = {"name": row.name, "old_master": old_master, "new_master": old_master, "planned_master": planned_master}
+    named = {"name": row.name, "old_master": old_master, "new_master": old_master, **foreseen}
     return {**nothing, **named, **_without_a_move(row, row.plan, check_mode)}
 
 

@@ -262,3 +262,11 @@ def test_a_pending_move_remembers_that_the_old_master_is_older(version, is_offer
     ended = drain(moved(old=B, outcome="unchanged", changed=False), run=2)
     assert history()[0] == ("shop", "switched", B, False)
     assert bool(ended["artifact"]["way_back"]) == is_offered
+
+
+@pytest.mark.parametrize(("newer_nodes", "is_offered"), [([], True), ([B], False)])
+def test_an_interrupted_drain_offers_no_failback_to_an_older_version(newer_nodes, is_offered):
+    act(RecordMoves, planned=[{"name": "shop", "outcome": "planned", "old_master": A, "newer_nodes": newer_nodes}])
+    ended = drain(moved(old=B, outcome="unchanged", changed=False), run=2)
+    assert history()[0] == ("shop", "switched", B, False)
+    assert bool(ended["artifact"]["way_back"]) == is_offered
