@@ -458,6 +458,9 @@ releases:
           run has set without it. The cordon was gone after a restart.
         - drain - a rerun counts an interrupted move on the host that it goes to, so
           the other masters are spread evenly, and ``masters_planned`` is right.
+        - drill role - with a shared history file, it compares with no switchover of
+          another deployment.
+        - health_check - ``min_replicas`` says ``not known`` if it cannot read the setting.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

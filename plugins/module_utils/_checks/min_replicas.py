@@ -18,7 +18,7 @@ from .context import AFTER, CheckContext
 from .eligibility import assess_replicas
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from .node_state import node_state
-from .result import WARNING, Check, counted, finding, joined, ok, refusal
+from .result import WARNING, Check, counted, finding, joined, not_known, ok, refusal
 from .spec import CheckSpec
 
 
@@ -34,12 +34,19 @@ from .spec import CheckSpec
 def check_min_replicas(context: CheckContext) -> list[Check]:
     checks = _check_writes_now(context.master)
     if context.phase == AFTER:
-        return [] if context.master is None else checks or [ok("min-replicas-to-write is met")]
+        return [] if context.master is None else checks or [_met([context.master], "min-replicas-to-write is met")]
     candidates = [it for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if it.electable]
     if short := [text for replica in candidates if (text := too_few_after(context.snapshot, replica.address))]:
         unmet = would_refuse_writes(short)
         checks.append(unmet if len(short) == len(candidates) else replace(unmet, status=WARNING))
-    return checks or [ok("min-replicas-to-write is met, and can be met after a move")]
+    nodes = [context.master, *(context.snapshot.node(replica.address) for replica in candidates)]
+    return checks or [_met(nodes, "min-replicas-to-write is met, and can be met after a move")]
+
+
+def _met(nodes: Iterable[NodeView | None], detail: str) -> Check:
+    """The finding if no node falls short. That proves nothing of a node whose setting could not be read."""
+    unread = [str(node.address) for node in nodes if node and node.number("min-replicas-to-write") is None]
+    return not_known(f"min-replicas-to-write could not be read on {joined(unread)}") if unread else ok(detail)
 
 
 def check_writes_after(snapshot: Snapshot, target: Address) -> list[Check]:

@@ -28,6 +28,13 @@ CASES = [
         "",
     ),
     Case(
+        "the setting cannot be read",
+        "min_replicas",
+        before(nodes=nodes(replica_node(R, config={}))),
+        "ok",
+        ("not known: min-replicas-to-write could not be read on 10.0.0.2:6379",),
+    ),
+    Case(
         "switched off by max-lag",
         "min_replicas",
         before(nodes=nodes(replica_node(R, config=settings(min_replicas_to_write="9", min_replicas_max_lag="0")))),

@@ -111,7 +111,8 @@ def test_the_figures_stand_beside_those_of_the_move_back() -> None:
 def test_without_a_move_back_the_newest_move_of_the_history_stands_beside_it() -> None:
     moves = [
         {"master_name": "shop", "outcome": "switched", "write_gap_ms": 9, "ended_at": "Monday"},
-        {"master_name": "shop", "outcome": "switched", "write_gap_ms": 11, "ended_at": "Tuesday"},
+        {"master_name": "shop", "outcome": "switched", "write_gap_ms": 11, "ended_at": "Tuesday", "new_master": OLD},
+        {"master_name": "shop", "outcome": "switched", "write_gap_ms": 12, "new_master": "198.51.100.1:6379"},
         {"master_name": "shop", "outcome": "refused", "ended_at": "Wednesday"},
         {"master_name": "cart", "outcome": "switched", "write_gap_ms": 13, "ended_at": "Thursday"},
     ]
