@@ -461,6 +461,10 @@ releases:
         - drill role - with a shared history file, it compares with no switchover of
           another deployment.
         - health_check - ``min_replicas`` says ``not known`` if it cannot read the setting.
+        - recover - the remedy of ``another_run`` names the node that has the lock. It
+          sent ``CLIENT KILL ID`` to the master, where that id may be another client's.
+        - failover, drain - a Sentinel that falls silent as a ``coordinated`` move begins
+          gives ``sentinel_unreachable``, not ``sentinel_not_permitted``.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

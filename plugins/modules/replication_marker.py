@@ -179,7 +179,11 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         pool.node(master).execute_once("SET", key, token, "EX", params["ttl"], "NX")
     except ServerError as error:
         sent = isinstance(error, LinkError) and error.sent
-        remedy = "The master refuses the write: check its error, and the permissions of the collection's user."
+        remedy = (
+            "The master does not answer: check that it runs, and the network."
+            if isinstance(error, LinkError)
+            else "The master refuses the write: check its error, and the permissions of the collection's user."
+        )
         return {**found, "changed": sent, **_failed("marker_not_written", str(error), remedy)}
     rows = _arrivals(pool, replicas, key, token, params["timeout"])
     result = {**found, "changed": True, "key": key, "replicas": rows, "error": None, "remedy": None}

@@ -109,9 +109,8 @@ def _lock(job: Job, master_name: str, master: Address) -> None:
     except ServerError as error:
         raise refusal_of("node", master, error) from error
     if holder is not None:
-        raise failure(
-            "another_run", f"another run, from {holder.address}, is changing {master_name}", connection=holder.id
-        )
+        text = f"another run, from {holder.address}, is changing {master_name}"
+        raise failure("another_run", text, connection=holder.id, node=master)
 
 
 def carry_out(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], list[ResetPlan]]) -> None:

@@ -313,9 +313,9 @@ SECTIONS = (
             "another_run": Row(
                 "Another run holds the lock, a connection to the master.",
                 "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`; `remedy` ends it at once.",
-                "Wait until that run has ended, and check with topology_info before you run again. If the host of that run is gone, the master closes the"
+                "Wait until that run has ended, and check with topology_info before you run again. If the host of that run is gone, the node closes the"
                 " connection by itself after twice tcp-keepalive (600 s unless it is set; never if it is 0)."
-                " To close it at once, send CLIENT KILL ID {connection} to the master.",
+                " To close it at once, send CLIENT KILL ID {connection} to {node}.",
             ),
             "repair_failed": Row("An interrupted run's setting could not be restored.", _SET_BY_HAND),
             "steering_failed": Row("A `replica-priority` could not be raised.", _LOOK_AT_NODE),

@@ -54,7 +54,7 @@ def lock(job: Job, nodes: Iterable[NodeView]) -> None:
                 text = (
                     f"another run holds the lock on {address}: it comes from {other.address} and is {other.age_s} s old"
                 )
-                raise failure("another_run", text, connection=other.id)
+                raise failure("another_run", text, connection=other.id, node=address)
 
 
 class Holds:

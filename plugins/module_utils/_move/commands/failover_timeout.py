@@ -33,7 +33,8 @@ def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_
     except ServerError as error:
         if isinstance(error, LinkError) and error.sent:
             _restore(run, sentinel, usual_ms)
-        raise failure("sentinel_not_permitted", f"failover-timeout cannot be set: {error}") from error
+        code = "sentinel_unreachable" if isinstance(error, LinkError) else "sentinel_not_permitted"
+        raise failure(code, f"failover-timeout cannot be set: {error}") from error
     try:
         yield
     finally:

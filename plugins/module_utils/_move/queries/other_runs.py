@@ -31,5 +31,6 @@ def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
             f"another run of the module is moving {run.request.master_name}: its connection to {client.address}"
             f" comes from {other.address} and is {other.age_s} s old",
             connection=other.id,
+            node=client.address,
         )
     return rows

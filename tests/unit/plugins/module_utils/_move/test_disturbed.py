@@ -117,13 +117,16 @@ def test_a_sentinel_that_sends_no_events_is_named_and_does_not_stop_the_run(
     assert_never_split(world)
 
 
-def test_a_failover_timeout_that_may_not_be_lowered_ends_it_before_anything_is_moved() -> None:
+@pytest.mark.parametrize(
+    ("kind", "code"), [("refuse", "sentinel_not_permitted"), ("lose_before", "sentinel_unreachable")]
+)
+def test_a_failover_timeout_that_may_not_be_lowered_ends_it_before_anything_is_moved(kind, code) -> None:
     world = World(1)
     for sentinel in world.sentinels.values():
         sentinel.coordinated = True
-    world.faults.append(Fault("refuse", "failover-timeout 10001", error="NOPERM no permission"))
+    world.faults.append(Fault(kind, "failover-timeout 10001", error="NOPERM no permission"))
     result = run(world, strategy="coordinated")
-    assert (result["outcome"], result["error"]) == ("refused", "sentinel_not_permitted")
+    assert (result["outcome"], result["error"]) == ("refused", code)
     assert not world.sent(TRIGGER)
     assert [sentinel.failover_timeout_ms for sentinel in world.sentinels.values()] == [60_000] * 3
 

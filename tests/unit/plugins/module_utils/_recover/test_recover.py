@@ -423,7 +423,9 @@ def test_a_node_that_falls_silent_is_left_to_do_unless_it_was_told_to_follow(wor
 def test_a_run_that_holds_the_lock_keeps_a_second_one_away():
     model = dead_master()
     model.node(2).clients = "id=1 addr=10.9.9.9:1 name=redis_ha.sentinel:failover age=3"
-    assert ending(model.recover()) == ("refused", "another_run", False)
+    result = model.recover()
+    assert ending(result) == ("refused", "another_run", False)
+    assert f"CLIENT KILL ID 1 to {C}." in result["remedy"], "on another node that id is somebody else's"
 
 
 def split_brain():
