@@ -57,7 +57,7 @@ def _failover_permission(views: Sequence[SentinelView]) -> Check:
 
 @CheckSpec(
     "node_permissions",
-    "The collection's user may send what a move needs. Critical on the master. Up to Redis 7.2, a master above `maxmemory` with"
+    "The collection's user may fence and demote the master (critical), and configure replicas. Up to Redis 7.2, a master above `maxmemory` with"
     " `noeviction` refuses every transaction.",
     before=330,
     codes=("node_not_permitted", "command_unavailable", "node_out_of_memory"),

@@ -75,7 +75,7 @@ def check_master_moved(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "history_kept",
-    "The new master took over at or after the old one's offset in the baseline. Otherwise writes are lost.",
+    "The new master took over at or after the old one's offset in the baseline. Otherwise writes may be lost.",
     after=190,
     statuses=(CRITICAL,),
 )

@@ -47,7 +47,7 @@ class Aspect(NamedTuple):
 ASPECTS = {
     DATA: Aspect(
         compare_data,
-        "Each replica has [the master's data](#the-comparison-with-the-master), and no keys of its own. A warning for loaded scripts that only the master has.",
+        "Each replica has [the master's data](#the-comparison-with-the-master), and no keys of its own. A warning if the master has more loaded scripts.",
         "no difference was found between the data of the replicas and the master",
     ),
     USERS: Aspect(
@@ -64,7 +64,7 @@ ASPECTS = {
     ),
     MODULES: Aspect(
         compare_modules,
-        "Each replica has the master's modules. Critical for one in use.",
+        "Each replica has the master's modules. Critical for one seen in use.",
         "the replicas have the same modules as the master",
         ("modules", "MODULE LIST"),
     ),

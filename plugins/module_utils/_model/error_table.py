@@ -287,7 +287,7 @@ SECTIONS = (
             "takeover_settings": Row("A setting of the replica cannot bear the master's load.", _EQUALISE),
             "loss_not_accepted": Row(
                 "`strategy: plain`, `recover`, or replacing a dead master would lose writes.",
-                "If the master runs, use `strategy: fenced`. Otherwise follow `remedy`.",
+                "Follow `remedy`.",
             ),
             "master_not_down": Row(
                 "With `strategy: plain`, the master may be alive.",
@@ -311,7 +311,7 @@ SECTIONS = (
             "contact_lost": Row("A server stopped answering.", _LOOK),
             "program_failed": Row("The module has a bug.", _REPORT, _REPORT_IN_FULL),
             "another_run": Row(
-                "Another run holds the lock, a connection to the master.",
+                "Another run holds the lock, a connection to a node.",
                 "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`; `remedy` ends it at once.",
                 "Wait until that run has ended, and check with topology_info before you run again. If the host of that run is gone, the node closes the"
                 " connection by itself after twice tcp-keepalive (600 s unless it is set; never if it is 0)."
@@ -618,7 +618,7 @@ SECTIONS = (
             "watch_timeout": Row(
                 "A drill's replicas do not all follow a new master within `timeout`.", "Read the Sentinels' logs."
             ),
-            "marker_not_written": Row("The master is unknown, or took no key.", "Check the user's permissions."),
+            "marker_not_written": Row("The master is unknown, or took no key.", "Fix what `msg` names."),
             "marker_not_arrived": Row("The key was not seen on every replica in time.", "Follow `remedy`."),
         },
     ),
@@ -626,7 +626,7 @@ SECTIONS = (
         "Roles",
         "",
         {
-            "precheck_failed": Row("A [check](checks.md) prevented the move.", "Fix it, or add it to `waivers`."),
+            "precheck_failed": Row("A [check](checks.md) prevented the move.", "Fix it. `waivers` helps with some checks."),
             "not_confirmed": Row("The plan was not confirmed.", "Run again, or leave out `confirm`."),
             "plan_changed": Row("The run differs from the approved plan.", "Start again, and approve the new plan."),
             "vetoed": Row("`failover_before_tasks` failed. Nothing was moved.", "Read their messages."),
