@@ -465,6 +465,8 @@ releases:
           sent ``CLIENT KILL ID`` to the master, where that id may be another client's.
         - failover, drain - a Sentinel that falls silent as a ``coordinated`` move begins
           gives ``sentinel_unreachable``, not ``sentinel_not_permitted``.
+        - failover, status_info - if all replicas of a dead master are cordoned, the
+          remedy no longer says that Sentinel cannot replace it.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

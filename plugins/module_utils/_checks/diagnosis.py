@@ -22,7 +22,7 @@ from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .deployment_state import DeploymentState, Situation, deployment_state
-from .eligibility import assess_replicas
+from .eligibility import CORDONED, assess_replicas
 from .lost_master import (
     OVERDUE_MS,
     can_sentinels_elect,
@@ -276,7 +276,9 @@ def _if_dead(snapshot: Snapshot, request: Request) -> str:
             recover_command(snapshot),
         )
     can_fail_over = can_sentinels_elect(snapshot)
-    if snapshot.master_address is None or not can_fail_over or not _has_eligible_replica(snapshot, request):
+    # Sentinel promotes a cordoned replica if it has no other.
+    has_successor = _has_eligible_replica(snapshot, request, despite=CORDONED)
+    if snapshot.master_address is None or not can_fail_over or not has_successor:
         return Remedy(
             f"{DO_NOT_START} Sentinel cannot replace it. To promote the node with the newest data, run:",
             recover_command(snapshot),
@@ -285,9 +287,14 @@ def _if_dead(snapshot: Snapshot, request: Request) -> str:
         return Remedy(
             f"{DO_NOT_START} {why}. To promote the node with the newest data, run:", recover_command(snapshot)
         )
-    return Remedy(
+    wait = (
         f"{DO_NOT_START} Sentinel replaces it after {snapshot.down_after_ms // 1000} s of silence. This waits for that, and promotes a"
-        " replica if Sentinel does not:",
+        " replica if Sentinel does not:"
+    )
+    if not _has_eligible_replica(snapshot, request):
+        return Remedy(wait, recover_command(snapshot))
+    return Remedy(
+        wait,
         recover_command(snapshot),
         "Only if the master will stay down, this promotes one at once. Its unreplicated writes are lost, and so are those that it"
         " takes if it returns:",
@@ -309,9 +316,12 @@ def _why_not_replaced(snapshot: Snapshot) -> str:
     )
 
 
-def _has_eligible_replica(snapshot: Snapshot, request: Request) -> bool:
+def _has_eligible_replica(snapshot: Snapshot, request: Request, despite: str = "") -> bool:
+    """Whether a replica may be promoted. ``despite`` is the code of a reason against it that does not count."""
     return any(
-        it.eligible and node_state(snapshot, it.address).condition != Condition.DEAD
+        not it.hidden
+        and all(code == despite for code, _text in it.reasons)
+        and node_state(snapshot, it.address).condition != Condition.DEAD
         for it in assess_replicas(snapshot, request.max_lag_bytes)
     )
 

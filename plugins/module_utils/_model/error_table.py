@@ -626,7 +626,9 @@ SECTIONS = (
         "Roles",
         "",
         {
-            "precheck_failed": Row("A [check](checks.md) prevented the move.", "Fix it. `waivers` helps with some checks."),
+            "precheck_failed": Row(
+                "A [check](checks.md) prevented the move.", "Fix it. `waivers` helps with some checks."
+            ),
             "not_confirmed": Row("The plan was not confirmed.", "Run again, or leave out `confirm`."),
             "plan_changed": Row("The run differs from the approved plan.", "Start again, and approve the new plan."),
             "vetoed": Row("`failover_before_tasks` failed. Nothing was moved.", "Read their messages."),

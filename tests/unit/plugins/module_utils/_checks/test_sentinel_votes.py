@@ -10,9 +10,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import state_result
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import CORDON_PRIORITY
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.votes import refused_voter
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ReplyError
-from unit.builders import OM, snapshot
+from unit.builders import OM, R, S, replica_node, snapshot
 from unit.plugins.module_utils._checks.test_deployment_state import SILENT
 from unit.situations import Case, before, nodes, unreachable, views, with_view
 
@@ -64,6 +65,17 @@ def test_nobody_is_told_to_wait_for_a_failover_that_will_not_come(
     remedy = state_result(snapshot(seen, nodes(unreachable(OM))))["remedy"]
     assert said in remedy
     assert f"redis_ha.sentinel.{module} " in remedy
+
+
+def test_sentinel_replaces_a_dead_master_by_a_cordoned_replica() -> None:
+    priority = CORDON_PRIORITY + 100
+    cordoned = [
+        replica_node(it, link={"priority": priority}, config={"replica-priority": str(priority)}) for it in (R, S)
+    ]
+    seen = views(master=replace(SILENT, down_for_ms=9_000))
+    remedy = state_result(snapshot(seen, nodes(unreachable(OM), *cordoned)))["remedy"]
+    assert "Sentinel replaces it" in remedy
+    assert "redis_ha.sentinel.failover " not in remedy, "it would refuse a cordoned replica"
 
 
 DENIED = ReplyError("10.0.0.1:26379", "NOPERM", "no permissions")
