@@ -467,6 +467,9 @@ releases:
           gives ``sentinel_unreachable``, not ``sentinel_not_permitted``.
         - failover, status_info - if all replicas of a dead master are cordoned, the
           remedy no longer says that Sentinel cannot replace it.
+        - failover, drain - if the master is dead, the replica with the highest offset
+          wins among those of one priority, as in Sentinel. With ``avoid``, and in
+          a drain, the run could promote one that lacked writes which another had.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

@@ -49,8 +49,9 @@ options:
       - If the host that runs the module is too slow, Sentinel may promote another replica. No write is lost, and the run then moves the master to the target.
       - If omitted, a replica with a known loss, or with a difference from the master that is shown to hurt, is skipped. The others are ranked by
         differences that may hurt, then by O(prefer), then by lowest C(replica-priority), then by version (the master's, then newer, then older), then by
-        the fewest other differences from the master, then by the master's C(availability-zone) on Valkey, and last by Sentinel's own order. A replica that
-        would refuse writes as master because of C(min-replicas-to-write) is skipped while the master answers.
+        the fewest other differences from the master, then by the master's C(availability-zone) on Valkey, and last by run id. A replica that
+        would refuse writes as master because of C(min-replicas-to-write) is skipped while the master answers. If the master is dead, the highest offset
+        counts in place of the version.
     type: str
   avoid:
     description:

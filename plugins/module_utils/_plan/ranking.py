@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from .._checks.deployment_state import Situation, deployment_state
 from .._checks.difference import Weight, described, shown
 from .._checks.eligibility import Eligibility, assess_replicas, skipped_writes
 from .._checks.min_replicas import too_few_after
@@ -100,11 +101,29 @@ def _suited_by_data(
     complete = [it for it in sound if not skipped_writes(snapshot.node(it.address))]
     harmless = _least_harmful(complete or sound, compared)
     suited, notes = _suited_by_version(snapshot, on_preferred_hosts(snapshot, request, harmless) or harmless)
+    suited = _most_advanced(snapshot, suited)
     passed_over = sound[0]
     if complete and passed_over not in complete:
         why = skipped_writes(snapshot.node(passed_over.address))
         notes = (f"{suited[0].address} is preferred to {passed_over.address}, which may lack writes: {why}", *notes)
     return suited, notes
+
+
+def _most_advanced(snapshot: Snapshot, replicas: list[Eligibility]) -> list[Eligibility]:
+    """The replicas with the highest offset if the master is gone, as Sentinel ranks them. With a master, the others catch up."""
+    is_gone = deployment_state(snapshot).situation in (Situation.MASTER_DEAD, Situation.MASTER_LOADING)
+    if not is_gone and not snapshot.master_is_down:
+        return replicas
+    offsets = {it: _offset(snapshot, it.address) for it in replicas}
+    return [it for it in replicas if offsets[it] == max(offsets.values())]
+
+
+def _offset(snapshot: Snapshot, replica: Address) -> int:
+    """What a replica has applied. If it cannot be asked, the Sentinels' last reading counts."""
+    node = snapshot.node(replica)
+    if node is not None and node.replication is not None:
+        return node.replication.applied_offset
+    return max((entry.offset for _view, entry in snapshot.rows(replica)), default=-1)
 
 
 def _suited_by_version(snapshot: Snapshot, eligible: list[Eligibility]) -> tuple[list[Eligibility], tuple[str, ...]]:

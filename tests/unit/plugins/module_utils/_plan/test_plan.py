@@ -308,6 +308,17 @@ def heard(ms: int, node: NodeView | None = None) -> Snapshot:
     return replace(seen, nodes=(node or gone(OM), replica_node(R), replica_node(S)))
 
 
+@pytest.mark.parametrize(("ahead", "behind"), [(R, S), (S, R)])
+def test_a_dead_master_is_replaced_by_the_replica_with_the_most_writes(ahead: Address, behind: Address) -> None:
+    replicas = [
+        replica_node(address, link={"link_up": False, "link_down_s": 9, "applied_offset": offset})
+        for address, offset in ((ahead, 1000), (behind, 400))
+    ]
+    seen = replace(heard(9000), nodes=(gone(OM), *replicas))
+    it = plan(seen, strategy="plain", expected_master=OM, avoid=(OM.host,))
+    assert (it.new_master, [override.address for override in it.priority_overrides]) == (ahead, [behind])
+
+
 def test_a_master_that_is_up_is_moved_plainly_only_where_loss_is_accepted() -> None:
     error = refusal(snapshot(), strategy="plain", expected_master=OM)
     assert error.code == "loss_not_accepted"
