@@ -470,6 +470,12 @@ releases:
         - failover, drain - if the master is dead, the replica with the highest offset
           wins among those of one priority, as in Sentinel. With ``avoid``, and in
           a drain, the run could promote one that lacked writes which another had.
+        - failover - it warns if ``target`` is the master already, and is on a host of
+          ``avoid``.
+        - recover - an old master that returns while the replicas still synchronize is
+          held at once. Sentinel could overwrite it first.
+        - recover - a master that has started empty is recognised even if clients have
+          deleted or expired keys on it since.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

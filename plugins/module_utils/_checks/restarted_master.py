@@ -43,8 +43,17 @@ def is_emptied(master: NodeView, node: NodeView) -> bool:
     has_kept_running = own.second_offset <= 0 and own.replid in (theirs.replid, theirs.replid2)
     if is_loading(master) or (has_kept_running and holds_data(master)) or has_run(master, FLUSHING_COMMANDS):
         return False
-    has_under_half = 2 * (key_count(master) + removed_key_count(master)) < key_count(node) + is_loading(node)
+    # A master cannot have removed keys that it never had.
+    never_had_them = has_loaded_nothing(master) and _lost_link_before_start(node, master)
+    removed = 0 if never_had_them else removed_key_count(master)
+    has_under_half = 2 * (key_count(master) + removed) < key_count(node) + is_loading(node)
     return has_under_half and key_counts_speak_against(master, node)
+
+
+def _lost_link_before_start(node: NodeView, master: NodeView) -> bool:
+    """Whether a replica had a link, and has had none since the master's process started."""
+    had_link = not (node.is_master or replication_of(node).link_up or is_unlinked_since_start(node))
+    return had_link and master.uptime_s is not None and link_down_s(node) >= master.uptime_s
 
 
 def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
@@ -65,10 +74,7 @@ def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
         for view in snapshot.monitoring_sentinels
         if view.master and snapshot.same(view.master.address, master.address)
     )
-    was_followed = any(
-        not (replication_of(node).link_up or is_unlinked_since_start(node)) and link_down_s(node) >= age_s
-        for node in older
-    )
+    was_followed = any(_lost_link_before_start(node, master) for node in older)
     return age_s if older and (was_watched or was_followed) else None
 
 

@@ -38,6 +38,7 @@ from .._checks.spec import Required
 from .._model.address import Address
 from .._model.errors import RefusedError, failure
 from .._model.notes import warning
+from .._model.notes import warning
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
@@ -178,7 +179,10 @@ def _plan_to_stay(
         RefusedError: The master is not the one that the caller expects, or no server is on a host to avoid.
     """
     if request.target is not None and snapshot.same(request.target, old_master):
-        return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, f"{old_master} is already the master"))
+        note = f"{old_master} is already the master"
+        if snapshot.on_host(old_master, request.avoid):
+            note = warning(f"{note} and is the target, so it stays on a host to avoid")
+        return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, note))
     if request.expected_master is not None and not snapshot.same(request.expected_master, old_master):
         raise refuse([expected_mismatch(f"the master is {old_master}", request.expected_master)])
     _require_known_hosts(snapshot, request)

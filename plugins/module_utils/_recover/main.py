@@ -70,6 +70,7 @@ class _RecoverRun:
         self._triage, self._job, self._result = triage, triage.job, result
         self._name = triage.request.master_name
         self._detached: set[Address] = set()
+        self._returned: set[Address] = set()
         self._silent_at_first = silent_master(triage.evidence.snapshot, triage.members)
 
     def run(self) -> str:
@@ -92,7 +93,8 @@ class _RecoverRun:
             self._job.note_faults(triage.evidence.snapshot)
             self._flag_overwritten_replicas_in_result()
             self._result["held"] = _address_strings(sorted(triage.holds.held))
-            for address in sorted(triage.holds.made - {node.address for node in triage.evidence.nodes}):
+            answering = self._returned | {node.address for node in triage.evidence.nodes}
+            for address in sorted(triage.holds.made - answering):
                 self._job.note(warning(f"{address} does not answer, and may still be held: rerun when it is back"))
             if triage.holds.held:
                 self._job.note(
@@ -355,6 +357,7 @@ class _RecoverRun:
         finally:
             choice, evidence = recovery.choice, recovery.advice.evidence
             members = self._triage.members = recovery.advice.members
+            self._returned = {it.address for it in silent} - {it.address for it in members.silent}
             has_new_doubts = (choice.lacking, choice.unproved) != (first.lacking, first.unproved)
             has_new_choice = has_new_doubts or choice.master.address != first.master.address
             if has_new_choice:

@@ -61,6 +61,8 @@ MAX_DEMOTION_ROUNDS = 3
 
 The choice changes only if a write gets past a fence.
 """
+LOOK_FOR_RETURNED_S = 1.0
+"""How often the wait for the replicas looks for an old master that has returned. After 8 s Sentinel would make it copy the new one."""
 
 
 @dataclass
@@ -131,15 +133,14 @@ class Recovery:
             self.unfinished.update(announce(self.job, self._snapshot, self.choice.master.address))
         self._close_the_rest(order)
         self._repoint_and_wait()
-        if returned := self._masters_that_have_returned():
-            self.choice = replace(self.choice, nodes=(*self.choice.nodes, *returned))
+        if self._take_in_returned_masters():
             self._repoint_and_wait()
 
-    def _masters_that_have_returned(self) -> list[NodeView]:
-        """The nodes that were silent before the promotion, and now answer as masters."""
+    def _take_in_returned_masters(self) -> bool:
+        """Add to the choice the nodes that were silent before the promotion, and now answer as masters. Return whether there are any."""
         silent = {node.address for node in self.advice.members.silent}
         if not silent:
-            return []
+            return False
         now = members_of(*survey(self.job.pool, self._request))
         returned = [node for node in now.answering if node.is_master and node.address in silent]
         for node in returned:
@@ -148,7 +149,8 @@ class Recovery:
             it for it in self.advice.members.silent if all(it.address != back.address for back in returned)
         )
         self.advice = replace(self.advice, members=replace(self.advice.members, silent=still_silent))
-        return returned
+        self.choice = replace(self.choice, nodes=(*self.choice.nodes, *returned))
+        return bool(returned)
 
     def _nodes_not_to_overwrite(self, choice: Choice) -> list[NodeView]:
         """The nodes that may have writes which the chosen master lacks, and that the user has not agreed to overwrite."""
@@ -318,7 +320,11 @@ class Recovery:
     def _repoint_and_wait(self) -> None:
         """Repoint all other nodes to the new master, a loading one once it has loaded, and wait until they are in sync."""
         pending: list[NodeView] = []
+        next_look_s = self.job.clock.now_s() + LOOK_FOR_RETURNED_S
         for _waited_s in polling_loop(self.job.clock, _poll_interval_s, deadline_s=self.job.deadline_s):
+            if self.job.clock.now_s() >= next_look_s:
+                self._take_in_returned_masters()
+                next_look_s = self.job.clock.now_s() + LOOK_FOR_RETURNED_S
             choice = self._poll_after_promotion()
             late = [node for node in choice.others if node.is_master and not is_loading(node)]
             self._make_replicas_of_themselves("demote", late)

@@ -176,6 +176,22 @@ def test_a_master_that_has_started_empty_and_was_given_the_same_keys_is_not_left
         )
 
 
+def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_replicas() -> None:
+    with acting() as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c], count=200)
+        a.kill()
+        broken.delete_snapshot(a)
+        configure(a, add=[*SLOW_SYNC, "appendonly yes"])
+        a.start()
+        for _request in range(100):
+            a.command("INCR", "rate")
+            a.command("EXPIRE", "rate", 600)
+        refused = recover(deployment)
+        assert (refused["outcome"], refused["error"]) == ("refused", "target_needed"), refused
+        assert keys_of(deployment.process(refused["held"][0])) == keys
+
+
 @exhaustive
 def test_a_refusal_beside_an_emptied_master_says_that_its_new_writes_are_at_risk() -> None:
     with acting() as deployment:

@@ -147,7 +147,6 @@ def test_a_master_that_returns_empty_while_the_run_waits_is_not_copied(spec: str
         assert_whole(deployment, b, keys)
 
 
-@exhaustive
 def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writes() -> None:
     with acting(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
@@ -161,9 +160,12 @@ def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writ
             # The run waits for the link of the other replica.
             deployment.wait_for(lambda: info(c)["master_port"] == b.port, 60, "the promotion")
             a.start()
+            # Sentinel would not wait for that link before it makes the old master copy the new one.
+            deployment.wait_for(lambda: "hold" in setting(a, "masteruser"), 30, "the hold")
             c.command("CONFIG", "SET", "masterauth", "")
             result = running.result()
         assert (result["outcome"], result["held"], result["silent"]) == ("incomplete", [a.address], []), result
+        assert not any("does not answer" in note for note in result["notes"]), result
         assert (deployment.master(), keys_of(a)) == (b, keys)
 
 

@@ -427,6 +427,11 @@ def test_of_all_addresses_of_a_host_one_must_fit() -> None:
     assert plan(avoid=("192.0.2.7", S.host)).action == "nothing"
 
 
+def test_a_target_that_keeps_the_master_on_a_host_to_avoid_is_warned_of() -> None:
+    assert plan(target=OM, avoid=(OM.host,)).notes[-1].startswith("warning: ")
+    assert plan(target=OM, avoid=(R.host,)).notes[-1] == f"{OM} is already the master"
+
+
 def test_plain_is_said_to_lose_writes() -> None:
     assert any("lost" in note for note in plan(strategy="plain", accept_loss=True).notes)
 
