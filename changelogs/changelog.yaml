@@ -419,6 +419,9 @@ releases:
           SET``, give that replica the priority 0, or set ``accept_loss``.
         - fleet playbook - no further batch begins after a deployment has become unreachable.
           Rerun the rest with ``--limit``.
+        - fleet role - a deployment fails if its ``fleet_role`` differs from that of the
+          first one in its batch. It got the first one's role, and could be moved unasked.
+          Give ``fleet_role`` with ``-e``.
         - precheck - it may warn of ``persistence`` or ``sentinel_placement``. A play
           of your own that demands only ``ok`` checks must allow those.
         - recover - a refusal leaves one of several equal nodes held, none while no
@@ -476,6 +479,10 @@ releases:
           held at once. Sentinel could overwrite it first.
         - recover - a master that has started empty is recognised even if clients have
           deleted or expired keys on it since.
+        - inventory plugin - braces that a server announces in its name become underscores
+          in the name of its host. Up to ansible-core 2.18 they were evaluated.
+        - inventory plugin - the error of a server without ``AUTH`` no longer quotes the
+          password.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

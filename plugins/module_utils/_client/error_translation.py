@@ -118,7 +118,9 @@ def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> 
     for cause in causes:
         if isinstance(cause, (redis_errors.AuthenticationError, redis_errors.ResponseError)):
             kind = ErrorKind.PROTECTED_MODE if "protected mode" in str(cause) else ErrorKind.OTHER
-            return AuthError(name, f"it refuses the login: {str(cause).rstrip('.')}{_stray_blanks(access)}", kind=kind)
+            # A server that does not know AUTH quotes the password.
+            said = str(cause).partition(", with args beginning with")[0].rstrip(".")
+            return AuthError(name, f"it refuses the login: {said}{_stray_blanks(access)}", kind=kind)
     return None
 
 

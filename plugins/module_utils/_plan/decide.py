@@ -38,7 +38,6 @@ from .._checks.spec import Required
 from .._model.address import Address
 from .._model.errors import RefusedError, failure
 from .._model.notes import warning
-from .._model.notes import warning
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy

@@ -64,8 +64,13 @@ def inventory_of(rows: Sequence[ServerRow], host_for: str, prefix: str) -> Inven
 
 def _host_name(members: Sequence[ServerRow], host_for: str) -> str:
     """The name of a host: a host name if one of its servers announces one, else an IP address."""
-    called = min((row["host"] for row in members), key=_is_ip_address)
-    return str(called) if host_for == MACHINE else f"{called}_{members[0]['port']}"
+    called = _without_braces(min((row["host"] for row in members), key=_is_ip_address))
+    return called if host_for == MACHINE else f"{called}_{members[0]['port']}"
+
+
+def _without_braces(announced: str) -> str:
+    """A server may announce any text, and up to ansible-core 2.18 a template in the name of a host is evaluated."""
+    return re.sub(r"[{}]", "_", announced)
 
 
 def _is_ip_address(host: str) -> bool:
@@ -76,7 +81,8 @@ def _unique(named: Sequence[tuple[str, list[ServerRow]]]) -> list[tuple[str, lis
     """Add to names that occur twice the address at which each machine is reached. Separate private networks may use the same addresses."""
     names = [name for name, _members in named]
     return [
-        (f"{name}_{members[0]['reached_host']}" if names.count(name) > 1 else name, members) for name, members in named
+        (f"{name}_{_without_braces(members[0]['reached_host'])}" if names.count(name) > 1 else name, members)
+        for name, members in named
     ]
 
 

@@ -179,7 +179,8 @@ def _failure_message(run: DrillRun) -> str:
 
 def _switchover_to_compare_with(run: DrillRun) -> dict[str, Any] | None:
     """The switchover to compare the drill with: its failback, else this master's latest switchover in the history file."""
-    stored = (read_move(line) for line in read_history(run.history).moves if line.get("master_name") == run.master_name)
+    lines = (line for line in read_history(run.history).moves if line.get("role") != "recover")
+    stored = (read_move(line) for line in lines if line.get("master_name") == run.master_name)
     # Deployments that share a history file may share a master's name, too.
     nodes = {"", run.old_master, *(node.address for node in run.precheck.snapshot.nodes)}
     for move in reversed([*(move for move in stored if move.new_master in nodes), run.back]):

@@ -56,8 +56,10 @@
   block:
     - name: Verify that the deployment has Sentinels
       ansible.builtin.assert:
-        that: "'sentinels' in lookup('redis_ha.sentinel.connection_options')"
-        fail_msg: "{{ inventory_hostname }} has no Sentinels of its own. Give it the variable redis_ha_sentinels."
+        that:
+          - "'sentinels' in lookup('redis_ha.sentinel.connection_options')"
+          - not __fleet_wants_other_role
+        fail_msg: "{{ __fleet_other_role if __fleet_wants_other_role else __fleet_no_sentinels }}"
         quiet: true
 
     - name: Run the role for this deployment

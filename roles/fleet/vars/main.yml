@@ -25,3 +25,9 @@ __fleet_begun:
   failure: The run has begun, but left no result, as when the host of a hook is unreachable. See where the masters are before you repeat it.
 __fleet_unfinished: "{{ __fleet_begun | redis_ha.sentinel.decide('fleet') }}"
 __fleet_entries: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='fleet_result', default={}) }}"
+# The first host of the batch chooses the role. A deployment that asks only for a check must not be moved for that.
+__fleet_wants_other_role: "{{ fleet_role | default('precheck', true) | trim | lower != __fleet_options.role }}"
+__fleet_other_role: >-
+  {{ inventory_hostname }} has another fleet_role than the first deployment of its batch, which has {{ __fleet_options.role }}.
+  Give fleet_role with -e, and choose the deployments with --limit.
+__fleet_no_sentinels: "{{ inventory_hostname }} has no Sentinels of its own. Give it the variable redis_ha_sentinels."

@@ -321,3 +321,13 @@ def test_five_deployments_in_one_inventory(five: dict[str, Deployment], workspac
         assert len(found.groups[f"redis_{name}"]) == 3
         assert found.variables[f"{replica.host}_{replica.port}"]["redis_ha_deployments"] == [name]
     assert len(found.groups["redis_masters"]) == len(found.groups["redis_sentinels"]) == 5
+
+
+def test_a_server_that_quotes_the_password_does_not_put_it_into_the_inventory(
+    workspace: Workspace, tmp_path: Path
+) -> None:
+    with Deployment(replicas=0, sentinels=1, node_config=['rename-command AUTH ""']) as deployment:
+        source = write_source(tmp_path, {"sentinels": deployment.sentinel_addresses, "redis_password": "hunter2-x"})
+        found = str(list_inventory(workspace, source).variables)
+    assert "refuses the login" in found
+    assert "hunter2-x" not in found

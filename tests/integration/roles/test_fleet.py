@@ -94,6 +94,14 @@ def test_one_run_moves_all_and_one_that_is_refused_stops_no_other(fleet: Fleet, 
 
 
 @pytest.mark.exhaustive
+def test_a_deployment_that_asks_for_a_check_is_not_moved_for_the_first_one(fleet: Fleet, workspace: Workspace) -> None:
+    old = {name: fleet[name].master() for name in ("shop", "wiki")}
+    ran = run(workspace, inventory(fleet, tuple(old), shop="fleet_role=failover", wiki="fleet_role=precheck"))
+    assert ran.message.startswith("wiki has another fleet_role than the first deployment"), ran.stdout
+    assert [name for name in old if fleet[name].master() is not old[name]] == ["shop"]
+
+
+@pytest.mark.exhaustive
 def test_hosts_are_emptied_in_the_deployments_that_are_named_and_in_no_other(
     fleet: Fleet, workspace: Workspace
 ) -> None:

@@ -309,3 +309,12 @@ def test_a_sentinel_that_was_asked_at_another_address_is_on_the_machine_that_the
     assert set(found) == {OM.host, R.host, S.host}
     assert found[OM.host].variables["redis_ha_sentinel_of"] == [NAME]
     assert found[OM.host].variables["ansible_host"] == OM.host
+
+
+@pytest.mark.parametrize("host_for", [MACHINE, SERVER])
+def test_no_server_can_put_a_template_into_the_name_of_a_host(host_for: str) -> None:
+    announced = dict.fromkeys(("host", "reached_host"), "x{{7*7}}")
+    rows = [{**row, **announced} for row in server_rows("", {NAME: healthy()}, REACHED)]
+    names = [host.name for host in inventory_of(rows, host_for, "redis_").hosts]
+    assert names
+    assert all(name.startswith("x__7*7__") and "{" not in name for name in names)

@@ -113,6 +113,7 @@ def test_without_a_move_back_the_newest_move_of_the_history_stands_beside_it() -
         {"master_name": "shop", "outcome": "switched", "write_gap_ms": 9, "ended_at": "Monday"},
         {"master_name": "shop", "outcome": "switched", "write_gap_ms": 11, "ended_at": "Tuesday", "new_master": OLD},
         {"master_name": "shop", "outcome": "switched", "write_gap_ms": 12, "new_master": "198.51.100.1:6379"},
+        {"master_name": "shop", "outcome": "switched", "role": "recover", "new_master": OLD},
         {"master_name": "shop", "outcome": "refused", "ended_at": "Wednesday"},
         {"master_name": "cart", "outcome": "switched", "write_gap_ms": 13, "ended_at": "Thursday"},
     ]
