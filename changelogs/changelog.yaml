@@ -483,6 +483,8 @@ releases:
           in the name of its host. Up to ansible-core 2.18 they were evaluated.
         - inventory plugin - the error of a server without ``AUTH`` no longer quotes the
           password.
+        - rolling role - up to ansible-core 2.18, a missing ``sudo`` password no longer
+          ends the run with an unexpected failure. The plan says that no edits are kept.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

@@ -18,7 +18,7 @@ PREVIOUS_RESULT = "__rolling_visit"
 """The variable in which the role registers this action's result. The next call for the same batch continues from it."""
 GUARD = "__rolling_guard"
 TASK_FAILURES = "__rolling_task_failures"
-ANSWERS = "__rolling_edits"
+ANSWERS = "__rolling_answers"
 _HOOK_OPTION_BY_PRECEDING_STEP = {"check": "before_tasks", "verify": "after_tasks"}
 _FORWARDED_RESULT_KEYS = ("warnings", "deprecations", "diff")
 _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
@@ -51,7 +51,7 @@ class ActionModule(WindowAction):
         stop, is_hook_due = "", False
         try:
             if seen.pop("has_called", False):
-                steps.receive(self.variables[ANSWERS]["results"])
+                steps.receive(self.value_of(ANSWERS))
             while wanted and not (is_hook_due or steps.calls):
                 step = wanted.pop(0)
                 steps.run(step)

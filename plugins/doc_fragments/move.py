@@ -46,8 +46,8 @@ options:
     default: "auto"
   accept_loss:
     description:
-      - Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) unless the master is dead or loads a snapshot, and the
-        replica has had a link to it since its own start.
+      - Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) unless the master is dead, is seen down by all Sentinels
+        or loads a snapshot, and the replica has had a link to it since its own start.
     type: bool
     default: false
   not_after:

@@ -131,7 +131,8 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
 
 @CheckSpec(
     "nodes_reachable",
-    "Every node answers, or is in sync with priority 0. One that did not answer in the baseline either is a warning, or ok if other servers hear it.",
+    "Every node answers, or is in sync with priority 0. One that did not answer in the baseline either is a warning,"
+    " or ok if it is a replica that other servers hear.",
     after=150,
     may_recover=True,
 )

@@ -19,7 +19,7 @@ WARN_DAYS = 14
 
 @CheckSpec(
     "certificates",
-    f"No server's own certificate ends within {WARN_DAYS} days. Those of CAs are not read.",
+    f"No server's own certificate ends within {WARN_DAYS} days. Client certificates and those of CAs are not read.",
     before=95,
     after=95,
     statuses=(WARNING,),

@@ -73,9 +73,10 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "replica",
-    "One for each replica. Not eligible: down, unreachable, a master, held, cordoned, hidden, link down, chained, loading, synchronizing, paused, too small,"
-    " unable to take writes, or beyond `max_lag_bytes`, `max_info_age` or `max_link_silence`. Eligible with a warning: writable, skipped commands,"
-    " other version, less `maxmemory`, `noeviction`, backlog too small. Priority 0 is not eligible either, but by itself no warning.",
+    "One for each replica. Not eligible: down, unreachable, a master, held, cordoned, hidden, link down to a working master, chained, loading,"
+    " synchronizing, paused, too small, unable to take writes, or beyond `max_lag_bytes`, `max_info_age` or `max_link_silence`."
+    " Eligible with a warning: writable, skipped commands, other release series, less `maxmemory`, differing `noeviction`, backlog too small."
+    " Priority 0 is not eligible either, but by itself no warning.",
     before=240,
     statuses=(WARNING,),
     may_recover=True,

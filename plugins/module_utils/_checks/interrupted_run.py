@@ -51,7 +51,7 @@ def check_no_fence(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "no_steering",
-    "No interrupted run left raised priorities. Before a move a warning: the module restores them.",
+    "No interrupted run left raised priorities. Before a move a warning: an accepted run restores them.",
     before=410,
     after=410,
 )

@@ -197,7 +197,7 @@ def expected_mismatch(text: str, expected: Address | None, remedy: str = "") -> 
 
 @CheckSpec(
     "one_master",
-    "Exactly one node is a master, and the Sentinels report it.",
+    "Apart from `foreign_nodes`, exactly one node is a master, and the Sentinels report it.",
     after=160,
     statuses=(CRITICAL,),
     may_recover=True,

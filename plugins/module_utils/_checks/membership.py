@@ -157,7 +157,7 @@ def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
 
 @CheckSpec(
     "one_address",
-    "No Sentinel lists one run id at several addresses.",
+    "No Sentinel reaches one run id at several addresses.",
     before=140,
     after=140,
     codes=("one_address",),

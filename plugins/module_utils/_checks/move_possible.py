@@ -16,7 +16,7 @@ from .spec import DECLARED, CheckSpec
 
 @CheckSpec(
     "move_possible",
-    "The module would move this master without further options, or first join, finish or repair; the detail says how. If not, it gives reasons"
+    "The module would plan to move this master without further options, or first join, finish or repair; the detail says how. If not, it gives reasons"
     " that no other check gives, or is left out.",
     before=1000,
     statuses=(CRITICAL,),

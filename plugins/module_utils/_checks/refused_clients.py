@@ -20,7 +20,7 @@ STILL_THERE_S = 10
 
 @CheckSpec(
     "refused_clients",
-    "No client [still sends writes to a replica](clients.md#clients-that-stay-at-the-old-master).",
+    "No client [still sends writes to a read-only replica](clients.md#clients-that-stay-at-the-old-master).",
     after=250,
     statuses=(WARNING,),
 )

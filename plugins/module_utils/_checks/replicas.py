@@ -114,7 +114,7 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
 @CheckSpec(
     "hidden_replicas",
     "A replica that no Sentinel lists (`replica-announced no`, from Redis 6.2.2 on) is caught up or has priority 0."
-    " Sentinel may promote it, too.",
+    " Sentinel may promote it, too. A disconnected one is not seen.",
     before=300,
     may_recover=True,
     disturbed_by_failover=True,

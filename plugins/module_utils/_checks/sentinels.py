@@ -35,7 +35,7 @@ CALLED_DOWN = frozenset({"s_down", "o_down"})
 @CheckSpec(
     "sentinels_reachable",
     "Every known Sentinel answers. Critical below `min_sentinels` (default: all). Before Redis 7.0, one that came back with"
-    " a new run id is missed under its old one. A warning for a silent address in `sentinels` that no Sentinel lists.",
+    " a new run id is missed under its old one. A warning for a silent address in `sentinels` that no Sentinel lists, if most addresses answer.",
     before=10,
     after=10,
 )
@@ -230,7 +230,7 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
 
 @CheckSpec(
     "master_seen",
-    "Every Sentinel reaches the master.",
+    "No Sentinel sees the master down.",
     before=30,
     after=30,
     codes=("master_seen",),
@@ -285,8 +285,8 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "known_sentinels",
-    "Each Sentinel knows and reaches every other, and has heard its hello within 10 s. A warning for a dead one: it still counts"
-    " towards the majority.",
+    "Each Sentinel knows and reaches every other that answers, and has heard its hello within 10 s. A warning for a dead one:"
+    " it still counts towards the majority.",
     before=60,
     after=60,
     codes=("sentinels_apart",),

@@ -189,7 +189,7 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "priorities_restored",
-    "Every node that was and is a replica has the baseline's `replica-priority`, cordons aside.",
+    "Every node that was and is a replica has the baseline's `replica-priority`, cordons and raised priorities aside.",
     after=330,
     statuses=(WARNING,),
 )

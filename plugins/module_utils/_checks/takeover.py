@@ -59,7 +59,8 @@ ASPECTS = {
     REPLICATION: Aspect(
         compare_replication,
         "The master could follow each replica: `tls-replication` fits its port, and before Redis 7.0 neither has `replica-serve-stale-data no`"
-        " (on 6.0 a warning). A warning if the old master would be listed at a second address (`replica-announce-ip`, `replica-announce-port`).",
+        " (on 6.0 a warning). A warning if the old master would be listed at a second address (`replica-announce-ip`, `replica-announce-port`)."
+        " Host names are not compared.",
         "the master could replicate from each replica after a switchover",
     ),
     MODULES: Aspect(

@@ -71,7 +71,7 @@ SECTIONS = (
                 "See `msg`.",
             ),
             "option_unsupported": Row(
-                "An option, `--limit` or `strategy` cannot be followed here.",
+                "An option, `--limit` or an Ansible keyword cannot be followed here.",
                 "Leave it out. For a dry run use `--check`.",
             ),
             "limit_ambiguous": Row("`--limit` selects several deployments.", "Select one, or run `fleet`."),
@@ -92,7 +92,8 @@ SECTIONS = (
                 "A Sentinel does not answer.", "Start it, or fix the network; behind NAT set `address_map`."
             ),
             "sentinel_auth": Row(
-                "A Sentinel refuses or requires a login.", "Set `sentinel_username` and `sentinel_password`."
+                "A Sentinel refuses or requires a login.",
+                "Set `sentinel_username` and `sentinel_password`, or follow `remedy`.",
             ),
             "sentinel_clients": Row("A Sentinel takes no more connections.", "Raise its `maxclients`."),
             "sentinel_tls": Row(
@@ -104,7 +105,7 @@ SECTIONS = (
                 "Give the collection's user +sentinel|set on the Sentinels (docs/permissions.md).",
             ),
             "sentinels_missing": Row(
-                "Fewer Sentinels answer than `min_sentinels` (default: all), or one stopped responding before the demotion.",
+                "Too few Sentinels answer. A move needs `min_sentinels` (default: all) until the demotion.",
                 "Start them. If one is gone for good or has a new run id, run `forget`, or set `min_sentinels`.",
                 "Start it, or make it reachable, and run again.",
             ),
@@ -151,7 +152,9 @@ SECTIONS = (
                 "Fix the network; behind NAT set `address_map`.",
                 _LOOK_AT_NODE,
             ),
-            "node_auth": Row("A node refuses or requires a login.", "Set `redis_username` and `redis_password`."),
+            "node_auth": Row(
+                "A node refuses or requires a login.", "Set `redis_username` and `redis_password`, or follow `remedy`."
+            ),
             "node_clients": Row("A node has no room for the run's three connections.", "Raise its `maxclients`."),
             "node_tls": Row("The [TLS handshake](connecting.md#tls) with a node failed.", "Check CA and certificates."),
             "node_not_permitted": Row("A [permission](permissions.md) is missing on a node.", _PERMIT),
@@ -161,7 +164,7 @@ SECTIONS = (
             ),
             "master_is_replica": Row(
                 "The reported master is a replica. It may have [restarted without its data](recover.md).",
-                "If not, run again once the node that it follows answers.",
+                "If not, follow `remedy`.",
             ),
             "master_loading": Row(
                 "The master has restarted, and the replicas will copy its files.",
@@ -171,9 +174,9 @@ SECTIONS = (
                 "A node follows itself, and has data that the master may lack.",
                 "At once: `SAVE` on it, and copy its dump file. Then follow `remedy`.",
             ),
-            "node_held": Row("`recover` holds a node.", "Run `recover` as printed."),
+            "node_held": Row("`recover` holds a node.", "Follow `remedy`."),
             "two_masters": Row(
-                "A second node is a master. Sentinel will demote it.",
+                "A second node is a master. Sentinel may demote it.",
                 "Follow `remedy` at once.",
             ),
             "other_names": Row(
@@ -230,10 +233,10 @@ SECTIONS = (
             "targets_unknown": Row(
                 "`targets` names a master outside the drain.", "Correct it, or add it to `master_names`."
             ),
-            "avoid_leaves_nobody": Row("Every replica is on a host to avoid.", "Drain fewer hosts."),
+            "avoid_leaves_nobody": Row("Every listed replica is on a host to avoid.", "Drain fewer hosts."),
             "no_suitable_replica": Row("No replica is eligible.", "Fix what `msg` names."),
             "target_down": Row(
-                "Sentinel sees the replica down.",
+                "Sentinel sees the replica down, or gets no answer.",
                 "Fix the network between it and Sentinel, or start it.",
             ),
             "target_never_promoted": Row(
@@ -281,12 +284,12 @@ SECTIONS = (
                 "The replica [lacks data](checks.md#the-comparison-with-the-master), or has keys of its own.",
                 "Follow `remedy`. Only `accept_loss` accepts a loss.",
             ),
-            "takeover_users": Row("A connected user could not work on the replica.", _EQUALISE),
+            "takeover_users": Row("A connected user might not work on the replica.", _EQUALISE),
             "takeover_replication": Row("Replication would fail, or may need full syncs.", _EQUALISE),
             "takeover_modules": Row("The replica lacks a module in use.", _EQUALISE),
             "takeover_settings": Row("A setting of the replica cannot bear the master's load.", _EQUALISE),
             "loss_not_accepted": Row(
-                "`strategy: plain`, `recover`, or replacing a dead master would lose writes.",
+                "`strategy: plain`, `recover`, or replacing a dead master could lose writes.",
                 "Follow `remedy`.",
             ),
             "master_not_down": Row(
@@ -299,9 +302,7 @@ SECTIONS = (
                 "Fix what `msg` names, or use `promotion: auto`.",
                 "Fix the error, or leave promotion at auto: then Sentinel promotes, and the write pause is longer.",
             ),
-            "no_lossless_way": Row(
-                "No lossless strategy is left. Always the last of several reasons.", "Fix the others."
-            ),
+            "no_lossless_way": Row("No lossless strategy is left.", "Fix the other reasons."),
         },
     ),
     Section(
@@ -312,7 +313,7 @@ SECTIONS = (
             "program_failed": Row("The module has a bug.", _REPORT, _REPORT_IN_FULL),
             "another_run": Row(
                 "Another run holds the lock, a connection to a node.",
-                "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`; `remedy` ends it at once.",
+                "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`, unless that is 0; `remedy` ends it at once.",
                 "Wait until that run has ended, and check with topology_info before you run again. If the host of that run is gone, the node closes the"
                 " connection by itself after twice tcp-keepalive (600 s unless it is set; never if it is 0)."
                 " To close it at once, send CLIENT KILL ID {connection} to {node}.",
@@ -326,7 +327,7 @@ SECTIONS = (
             ),
             "too_far": Row(
                 "The servers answer [too slowly](protocol.md#if-the-pause-ends-too-early).",
-                "Run the module nearer to them, or raise `down-after-milliseconds`.",
+                "Run the module nearer to them, or raise `down-after-milliseconds` up to 8000.",
                 "Writes were not stopped. Run the module nearer to the servers, for example on the host of a Sentinel. Or raise down-after-milliseconds:"
                 " the pause lasts for a quarter of it, and 2 s at most.",
             ),
@@ -338,7 +339,9 @@ SECTIONS = (
             "interrupted": Row(
                 "The run was cancelled.", "Run again.", "Nothing was moved. Run again when you are ready."
             ),
-            "master_changed": Row("The master changed meanwhile.", "Check with `topology_info` and run again."),
+            "master_changed": Row(
+                "The master changed or restarted meanwhile.", "Check with `topology_info` and run again."
+            ),
             "master_silent": Row(
                 "The master may have just died.",
                 "Wait: Sentinel moves a dead master itself.",
@@ -369,7 +372,7 @@ SECTIONS = (
             ),
             "catch_up_timeout": Row(
                 "The replicas did not catch up in time.",
-                "Find what slows them, or raise `catch_up_timeout`.",
+                "Find what slows them, or raise `catch_up_timeout` up to half of `down-after-milliseconds`.",
                 "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows this replica, or raise catch_up_timeout.",
             ),
             "late_writes": Row(
@@ -391,7 +394,7 @@ SECTIONS = (
                 "The command was lost.", "Run again.", "Nothing was moved; writes continue. Run again."
             ),
             "rival_failover": Row(
-                "A Sentinel began a concurrent failover, and has promoted no replica.",
+                "A Sentinel began a concurrent failover.",
                 "Check with `topology_info`, and run again.",
                 "Nothing was moved by this run. Check the result of that failover with topology_info, and run again.",
             ),
@@ -453,7 +456,7 @@ SECTIONS = (
                 " If they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is missing.",
             ),
             "new_master_restarted_and_copied": Row(
-                "The new master has restarted, and the old one has copied it.",
+                "The new master has restarted, and the old one may have copied it.",
                 "Restore missing data from a backup.",
                 "Check the data of {master} before you continue. Its replicas copy what it has. If data are missing, restore them from a backup."
                 " Find out in its log why it has restarted.",
@@ -484,7 +487,7 @@ SECTIONS = (
                 " If it promotes one, the writes that only {old_master} has are lost.",
             ),
             "demotion_in_doubt": Row(
-                "Contact was lost during the demotion. No write is lost unless the fence had expired."
+                "Contact was lost during the demotion. No write is lost unless one passed the fence or the master crashed."
                 " [Sentinel usually steps in](troubleshooting.md#if-nobody-runs-it-again).",
                 "Run again: that finishes the move.",
                 "If the old master is still a master, writes continue. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
@@ -501,8 +504,7 @@ SECTIONS = (
                 "The failover may still succeed. Check with topology_info, and run again: the run joins the failover, or finishes it.",
             ),
             "promotion_in_doubt": Row(
-                "A Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stalls);"
-                " the old master is a master again or unreachable; or a joined failover left no master.",
+                "For example, a Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stalls).",
                 "Rerun: that joins, finishes or repeats the failover.",
             ),
             "sentinels_split": Row(
@@ -514,7 +516,7 @@ SECTIONS = (
                 " SENTINEL SET for its settings.",
             ),
             "joined_failover_unfinished": Row(
-                "Somebody else's failover is stuck, or outlasted `timeout`.",
+                "Somebody else's failover is stuck or outlasted `timeout`, or a Sentinel stopped answering.",
                 "Check with `topology_info` and run again.",
                 "That failover may still end. Check with topology_info and run again.",
             ),
@@ -562,7 +564,7 @@ SECTIONS = (
                 "Let it write the file and its directory. If the file is read-only on purpose, set `rewrite_config: false`.",
             ),
             "reset_stopped": Row(
-                "The master or a replica failed midway.",
+                "The master or a replica failed midway, or a failover began.",
                 "If the master is dead and Sentinel does not move it, run `failover`. Then run again.",
             ),
             "reset_timeout": Row(
@@ -600,9 +602,10 @@ SECTIONS = (
             ),
             "not_begun": Row("`drain` stopped before this master: `stop_on_failure`, or a signal.", "Run again."),
             "not_well": Row("A master is as bad as `fail_on`, or none is monitored.", "See the findings in `masters`."),
-            "replicas_stalled": Row("The replicas made no progress for `stall_timeout`.", "Follow `remedy`."),
+            "replicas_stalled": Row("Replicas or Sentinels made no progress for `stall_timeout`.", "Follow `remedy`."),
             "replicas_timeout": Row(
-                "A replica is not in sync within `timeout`.", "Rerun with a `timeout` that allows a full sync."
+                "A replica or Sentinel has not settled within `timeout`.",
+                "Follow `remedy`. A full sync may need a longer `timeout`.",
             ),
             "servers_stalled": Row(
                 "Missing servers made no progress for `stall_timeout`.",
@@ -618,7 +621,7 @@ SECTIONS = (
             "watch_timeout": Row(
                 "A drill's replicas do not all follow a new master within `timeout`.", "Read the Sentinels' logs."
             ),
-            "marker_not_written": Row("The master is unknown, or took no key.", "Fix what `msg` names."),
+            "marker_not_written": Row("The master is unknown, or did not confirm the write.", "Fix what `msg` names."),
             "marker_not_arrived": Row("The key was not seen on every replica in time.", "Follow `remedy`."),
         },
     ),
@@ -627,7 +630,8 @@ SECTIONS = (
         "",
         {
             "precheck_failed": Row(
-                "A [check](checks.md) prevented the move.", "Fix it. `waivers` helps with some checks."
+                "A [check](checks.md) prevented the move, or could not run.",
+                "Fix it. `waivers` helps with some checks.",
             ),
             "not_confirmed": Row("The plan was not confirmed.", "Run again, or leave out `confirm`."),
             "plan_changed": Row("The run differs from the approved plan.", "Start again, and approve the new plan."),

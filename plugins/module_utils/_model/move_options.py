@@ -106,7 +106,7 @@ MOVE_OPTIONS = {
     "accept_loss": MoveOption(
         "bool",
         "Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) unless the master "
-        "is dead or loads a snapshot, and the replica has had a link to it since its own start.",
+        "is dead, is seen down by all Sentinels or loads a snapshot, and the replica has had a link to it since its own start.",
         default=False,
         is_for_failback=False,
     ),

@@ -38,7 +38,12 @@ PLAN = Step(
     "plan", "Check the requirements, and choose the replica to promote and the strategy.", _NONE, _NOTHING_CHANGED
 )
 LOCK = Step("lock", "Lock out concurrent runs of the module.", _NONE, "the lock ends with the connection")
-REPAIR = Step("repair", "Restore the settings left by an interrupted run.", _NONE, "the next run restores the rest")
+REPAIR = Step(
+    "repair",
+    "Restore the settings left by an interrupted run.",
+    "blocking reads on repointed replicas fail",
+    "the next run restores the rest",
+)
 PROBE = Step(
     "probe",
     "Verify that every candidate reaches the master's current offset.",

@@ -72,8 +72,8 @@ argument_specs:
         default: "auto"
       drain_accept_loss:
         description:
-          - Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) unless the master is dead or loads a snapshot, and the
-            replica has had a link to it since its own start.
+          - Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) unless the master is dead, is seen down by all Sentinels
+            or loads a snapshot, and the replica has had a link to it since its own start.
           - See O(redis_ha.sentinel.failover#module:accept_loss).
         type: bool
         default: false

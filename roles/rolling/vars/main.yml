@@ -36,9 +36,12 @@ __rolling_asked:
   has_state_file: "{{ __rolling_path is ansible.builtin.exists }}"
   masters: "{{ __rolling_topology.masters }}"
   health: "{{ __rolling_health.results }}"
-  answers: "{{ __rolling_edits.results | default([]) }}"
+  answers: "{{ __rolling_answers }}"
 
-# The same for the hosts that are away now.
+# Up to ansible-core 2.18, a host on which become fails ends the whole loop. One answer without a host then stands for all.
+__rolling_answers: "{{ __rolling_edits.results | default([{'msg': __rolling_edits.msg | default('')}] if __rolling_edits.failed | default(false) else []) }}"
+
+# The same as for the plan, for the hosts that are away now.
 __rolling_batch:
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
@@ -60,7 +63,7 @@ __rolling_seen_at_the_end:
   finished: "{{ __rolling_finished }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   edits: "{{ rolling_plan.edits | default({}) }}"
-  answers: "{{ __rolling_edits.results | default([]) }}"
+  answers: "{{ __rolling_answers }}"
   moved: "{{ move_back_result | default({}) }}"
 __rolling_give_back: "{{ __rolling_seen_at_the_end | redis_ha.sentinel.decide('rolling_give_back') }}"
 __rolling_ended: "{{ __rolling_state | redis_ha.sentinel.decide('rolling_end', __rolling_now, __rolling_failure | length > 0) }}"

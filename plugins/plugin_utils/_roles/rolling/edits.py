@@ -37,6 +37,11 @@ class Answer:
     stderr: str
     msg: Message
 
+    @property
+    def where(self) -> str:
+        """The host, for a message. An answer without one is that of all calls together."""
+        return self.item.host or "all hosts"
+
     def files(self, word: str) -> list[str]:
         """The files of which the script has said this word."""
         return [line.partition(" ")[2] for line in self.stdout.splitlines() if line.startswith(f"{word} ")]
@@ -65,7 +70,7 @@ def calls(
 
 
 def failures(answers: Iterable[Answer]) -> str:
-    return "; ".join(f"{answer.item.host}: {answer.failure}" for answer in answers if answer.failure)
+    return "; ".join(f"{answer.where}: {answer.failure}" for answer in answers if answer.failure)
 
 
 def checksums(answers: Iterable[Answer]) -> dict[str, str]:
@@ -77,9 +82,9 @@ def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, A
     """What the plan has found on the hosts, and its lines for that."""
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.pairs("kept")}
     return {
-        "hosts": [host for host in hosts if host not in out_of_reach],
+        "hosts": [host for host in hosts if out_of_reach.isdisjoint((host, ""))],
         "are_copied": any(answer.files("copied") for answer in answers),
-    }, [f"{answer.item.host}: {line}" for answer in answers for line in _findings(answer)]
+    }, [f"{answer.where}: {line}" for answer in answers for line in _findings(answer)]
 
 
 def _findings(answer: Answer) -> Iterator[str]:

@@ -808,6 +808,10 @@ def test_the_plan_asks_only_its_own_hosts_and_says_where_edits_are_kept() -> Non
     assert found["lines"][3] == "redis-1: keeps any pending edits of /a"
     assert found["lines"][4].startswith("redis-1: the included files have no effect on hz, which an earlier rewrite")
     assert found["lines"][-1] == "redis-3: cannot keep pending edits, so a move erases them: Missing sudo password"
+    # Up to ansible-core 2.18 that failure ends the loop over all hosts.
+    found = plan(asked(with_files(), answers=[{"msg": "Missing sudo password"}]))
+    assert found["edits"]["hosts"] == []
+    assert found["lines"][-1] == "all hosts: cannot keep pending edits, so a move erases them: Missing sudo password"
 
 
 @pytest.mark.parametrize(("wanted", "named"), [("redis-1,redis-2", ["redis-3"]), ("redis-2", []), ("", [])])
