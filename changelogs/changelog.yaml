@@ -485,6 +485,8 @@ releases:
           password.
         - rolling role - up to ansible-core 2.18, a missing ``sudo`` password no longer
           ends the run with an unexpected failure. The plan says that no edits are kept.
+        - failover, drain - an old master that restarts as a master during the run is demoted
+          even if it needs a while to load its data.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

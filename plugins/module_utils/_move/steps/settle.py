@@ -313,9 +313,7 @@ def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Set
     if stays_master and (run.record.promotion == PromotedBy.MODULE or nobody_leads):
         strays = waiting.masters - {master} if run.record.split_was_resolved else set()
         for address in waiting.behind | strays:
-            # A node that is loading refuses the order. It is told when it has finished.
-            if waiting.orders_sent[address] < MOST_ORDERS and not is_loading_now(run, address):
-                waiting.orders_sent[address] += 1
+            if _spend_order(run, address, waiting):
                 let_follow_anew(run, plan, address, master)
     is_back = {master, plan.old_master} <= waiting.masters and not run.same_now(master, plan.old_master)
     if stays_master and is_back and run.record.demoted_first and not poll.undecided():
@@ -324,9 +322,15 @@ def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Set
 
 
 def _demote_again(run: Run, plan: Plan, master: Address, waiting: _Settling) -> None:
-    if waiting.orders_sent[plan.old_master] < MOST_ORDERS:
-        waiting.orders_sent[plan.old_master] += 1
+    if _spend_order(run, plan.old_master, waiting):
         demote_again(run, plan, master)
+
+
+def _spend_order(run: Run, address: Address, waiting: _Settling) -> bool:
+    """Whether a node may get one more of its few orders now. One that is loading would refuse it, and is told when it has finished."""
+    may_get_one = waiting.orders_sent[address] < MOST_ORDERS and not is_loading_now(run, address)
+    waiting.orders_sent[address] += may_get_one
+    return may_get_one
 
 
 def _late_ones(nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> str:
