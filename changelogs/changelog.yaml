@@ -487,6 +487,8 @@ releases:
           ends the run with an unexpected failure. The plan says that no edits are kept.
         - failover, drain - an old master that restarts as a master during the run is demoted
           even if it needs a while to load its data.
+        - failover - a run for a second name that a failover has left behind only tells the
+          Sentinels, even if they have a ``client-reconfig-script``. It could promote a third node.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

@@ -22,7 +22,7 @@ from .._model.snapshot import SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .leader import eligible_leaders
 from .plan import Action, Plan, Repair, self_recovery_within_ms
-from .promoter import find_promoter
+from .promoter import choose_promoter, find_promoter
 
 BEFORE_THE_PROMOTION = ("wait_start", "select_slave", "send_slaveof_noone", "wait_promotion")
 """The states of a failover whose leader has not yet seen the promoted replica become a master."""
@@ -350,7 +350,11 @@ def plan_to_finish_move(
     who = "a failover under another name" if other_names(snapshot) else "an interrupted run"
     if node.was_never_followed:
         who = "somebody"
-    promoter = find_promoter(snapshot, request, shown, eligible_leaders(snapshot, shown), unsubscribed)
+    leaders = eligible_leaders(snapshot, shown)
+    promoter = find_promoter(snapshot, request, shown, leaders, unsubscribed)
+    if other_names(snapshot) and candidate.is_master and request.promotion != PromotedBy.SENTINEL:
+        # That master takes writes. A failover for the sake of a script could promote a third node, and lose them.
+        promoter = choose_promoter(snapshot, shown, [it.address for it in leaders], PromotedBy.MODULE, unsubscribed)
     return Plan(
         Action.FINISH,
         old_master,

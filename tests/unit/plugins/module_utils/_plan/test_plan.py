@@ -705,6 +705,13 @@ def test_what_a_killed_run_had_demoted_is_finished() -> None:
     assert (it.others, it.leaders) == ((S,), (L0, L1, L2))
 
 
+def test_a_name_that_was_left_behind_is_only_told_although_it_has_a_script() -> None:
+    own, other = master_entry(client_reconfig_script="/bin/true"), master_entry(name="other", address=R)
+    told = [sentinel_view(address, master=own, masters=(own, other)) for address in (L0, L1, L2)]
+    it = plan(snapshot(told, nodes=(DEMOTED, master_node(R), replica_node(S))))
+    assert (it.action, it.promoted, it.promotion) == ("finish", True, "program")
+
+
 def test_it_is_finished_whatever_else_is_asked_for() -> None:
     assert plan(nodes(DEMOTED), target=S).new_master == R
     assert plan(nodes(DEMOTED), expected_master=OM).action == "finish"
