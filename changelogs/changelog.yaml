@@ -489,6 +489,8 @@ releases:
           even if it needs a while to load its data.
         - failover - a run for a second name that a failover has left behind only tells the
           Sentinels, even if they have a ``client-reconfig-script``. It could promote a third node.
+        - wait_for_servers - it no longer waits for the Sentinels to list a replica with
+          ``replica-announced no``.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

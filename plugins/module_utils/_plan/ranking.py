@@ -46,7 +46,8 @@ def best_suited(
     able = [it for it in eligible if not obstacles(request, compared[it.address])]
     if not able:
         return [], ()
-    takes_writes = [it for it in able if not too_few_after(snapshot, it.address)] or able
+    # Without a master every link is down. That does not show which replicas will follow, and must not outweigh their data.
+    takes_writes = [it for it in able if not too_few_after(snapshot, it.address) or _is_master_gone(snapshot)] or able
     suited, notes = _suited_by_data(snapshot, request, takes_writes, compared)
     first = compared[suited[0].address]
     # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no merit.
@@ -109,10 +110,14 @@ def _suited_by_data(
     return suited, notes
 
 
+def _is_master_gone(snapshot: Snapshot) -> bool:
+    gone = (Situation.MASTER_DEAD, Situation.MASTER_LOADING)
+    return snapshot.master_is_down or deployment_state(snapshot).situation in gone
+
+
 def _most_advanced(snapshot: Snapshot, replicas: list[Eligibility]) -> list[Eligibility]:
     """The replicas with the highest offset if the master is gone, as Sentinel ranks them. With a master, the others catch up."""
-    is_gone = deployment_state(snapshot).situation in (Situation.MASTER_DEAD, Situation.MASTER_LOADING)
-    if not is_gone and not snapshot.master_is_down:
+    if not _is_master_gone(snapshot):
         return replicas
     offsets = {it: _offset(snapshot, it.address) for it in replicas}
     return [it for it in replicas if offsets[it] == max(offsets.values())]

@@ -160,6 +160,8 @@ def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> li
     # A Sentinel may have been asked at another address than it announces, such as its loopback.
     run_ids = {entry.run_id for entry in view.peers if entry.run_id and not entry.down}
     others += [other.address for other in snapshot.sentinels if other.run_id in run_ids]
+    # No Sentinel ever lists a replica with ``replica-announced no``.
+    up += [node.address for node in snapshot.nodes if node.info.get("replica_announced") == "0"]
     replicas = [address for address in expected.nodes if not snapshot.same(address, snapshot.master_address)]
     sentinels = [address for address in expected.sentinels if not snapshot.same(address, view.address)]
     return [address for address in replicas if not _among(snapshot, address, up)] + [

@@ -311,8 +311,12 @@ def heard(ms: int, node: NodeView | None = None) -> Snapshot:
 @pytest.mark.parametrize(("ahead", "behind"), [(R, S), (S, R)])
 def test_a_dead_master_is_replaced_by_the_replica_with_the_most_writes(ahead: Address, behind: Address) -> None:
     replicas = [
-        replica_node(address, link={"link_up": False, "link_down_s": 9, "applied_offset": offset})
-        for address, offset in ((ahead, 1000), (behind, 400))
+        replica_node(
+            address,
+            link={"link_up": False, "link_down_s": 9, "applied_offset": offset},
+            config={"min-replicas-to-write": demanded, "min-replicas-max-lag": "10"},
+        )
+        for address, offset, demanded in ((ahead, 1000, "1"), (behind, 400, "0"))
     ]
     seen = replace(heard(9000), nodes=(gone(OM), *replicas))
     it = plan(seen, strategy="plain", expected_master=OM, avoid=(OM.host,))

@@ -69,6 +69,13 @@ def test_nothing_is_missing_where_all_is_well() -> None:
     assert missing(snapshot(), everything(snapshot()), 0) == []
 
 
+@pytest.mark.parametrize(("announced", "waits"), [("0", False), ("1", True)])
+def test_no_sentinel_has_to_list_a_hidden_replica(announced: str, waits: bool) -> None:
+    views = [sentinel_view(address, replicas=(replica_entry(R),)) for address in (L0, L1, L2)]
+    hidden = replica_node(S, info={"loading": "0", "replica_announced": announced})
+    assert bool(missing(snapshot(views, (master_node(), replica_node(R), hidden)), ALL, 0)) == waits
+
+
 def test_nobody_waits_for_the_old_run_id_of_a_sentinel_that_came_back() -> None:
     seen = snapshot([*snapshot().sentinels, unasked(Address(L2.host, 0))])
     assert missing(seen, everything(seen), 0) == []
