@@ -491,6 +491,8 @@ releases:
           Sentinels, even if they have a ``client-reconfig-script``. It could promote a third node.
         - wait_for_servers - it no longer waits for the Sentinels to list a replica with
           ``replica-announced no``.
+        - drain - ``coordinated`` moves run one at a time. In parallel most of them lost
+          their election, and failed.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

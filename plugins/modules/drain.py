@@ -59,7 +59,7 @@ options:
     default: {}
   max_parallel:
     description:
-      - Maximum number of masters to move in parallel. From 1 to 32.
+      - Maximum number of masters to move in parallel. From 1 to 32. If any move has the strategy V(coordinated), one runs at a time.
     type: int
     default: 4
   stop_on_failure:

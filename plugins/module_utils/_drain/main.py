@@ -14,7 +14,7 @@ import threading
 from collections.abc import Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import closing
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Callable
 
 from .._checks.commands import PROBED_COMMANDS
@@ -29,6 +29,7 @@ from .._model.errors import LinkError
 from .._model.identity import unexplained_watchers
 from .._model.replies import Event
 from .._model.snapshot import Snapshot
+from .._model.strategy import Strategy
 from .._move.context import Run, Shared
 from .._move.main import fail_over
 from .._move.record import Record
@@ -82,6 +83,9 @@ def drain(
     refused = any(row.refused for row in plan.rows)
     if check_mode or (refused and request.stop_on_failure):
         return plan, {}
+    if any(row.plan and row.plan.strategy == Strategy.COORDINATED for row in plan.rows):
+        # Such a move needs an election, and all masters share the Sentinels' epoch: of several at once, most lose theirs.
+        request = replace(request, max_parallel=1)
     moves = Moves(pool, request, clock, stop_requested, snapshots, asked_at_s, began_s, on_ended)
     # Interrupted moves come first: they may have left no master, and then writes are refused until they are finished.
     to_do = sorted((row for row in plan.rows if row.is_to_do), key=lambda row: row.moves)

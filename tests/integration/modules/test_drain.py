@@ -177,3 +177,10 @@ def test_a_sentinel_that_dies_meanwhile_costs_no_write_and_what_it_stopped_goes_
     again = drain(three_hosts, host)
     assert not again.get("failed"), again["msg"]
     assert host not in hosts_of(three_hosts).values()
+
+
+@pytest.mark.exhaustive
+def test_coordinated_moves_do_not_spoil_each_other_s_election() -> None:
+    with Deployment("valkey-9.1", masters=NAMES[:3], replicas=1, host=(A, B, C)) as deployment:
+        result = drain(deployment, A, strategy="coordinated")
+    assert outcomes(result) == dict.fromkeys(NAMES[:3], "switched"), result["msg"]
