@@ -493,6 +493,10 @@ releases:
           ``replica-announced no``.
         - drain - ``coordinated`` moves run one at a time. In parallel most of them lost
           their election, and failed.
+        - failover, drain - after ``catch_up_timeout`` the run notices a failover that somebody
+          has begun meanwhile, and demotes the replaced master. It left two masters.
+        - failover, drain - if a second move is rolled back and may have lost writes,
+          ``lossless`` is false.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

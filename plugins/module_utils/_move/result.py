@@ -124,7 +124,7 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
 
     Returns:
         The result for the caller. The old master is the master before both moves. If the second move came to nothing, the first result stays as it
-        is, with a note.
+        is, with a note, and with any loss of that attempt.
     """
     steps_ms = dict(first["phases_ms"])
     for name, spent_ms in second["phases_ms"].items():
@@ -140,7 +140,9 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
     notes = [*first["notes"], *second["notes"], *pause_notes]
     if second["outcome"] in (Outcome.REFUSED, Outcome.ABORTED):
         notes.append(f"the second move was not made: {_why_not(second)}")
-        return {**first, **both, "notes": list(dict.fromkeys(notes))}
+        # A rollback can lose what the replica took while it was a master.
+        loss = _proof_of_both(first, second) if second["lossless"] is False else {}
+        return {**first, **both, **loss, "notes": list(dict.fromkeys(notes))}
     kept = ("understood", "request", "plan", "old_master", "server_versions", "started_at", "clients")
     return {
         **second,

@@ -27,6 +27,7 @@ from ..queries.sentinels import (
     concurrent_failovers,
     poll_and_query,
     poll_messages,
+    poll_sentinels,
     sentinels_in_words,
     sentinels_missing,
 )
@@ -88,8 +89,11 @@ def _poll_and_ask_candidates(
 
 
 def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, str]) -> FailoverError:
-    """Let writes resume. Return the error that names the candidates that are behind."""
+    """Let writes resume. Return the error that names the candidates that are behind, unless somebody has begun a failover meanwhile."""
     pause_ms = lift_fence(run, fence)
+    if found := concurrent_failovers(run, poll_sentinels(run), plan.old_master):
+        begun = f"during the wait for the replicas, {sentinels_in_words(found)}"
+        return yield_to_concurrent_failover(run, plan.old_master, begun)
     return failure(
         "catch_up_timeout",
         f"not caught up within {plan.fence_budget_ms} ms: {each(behind)}",

@@ -561,6 +561,19 @@ def lose_when_told(world: World, whom: Callable[[Address], tuple[Address, ...]],
     world.faults += [Fault("run", TRIGGER, leader, action=lose(leader)) for leader in (L0, L1, L2)]
 
 
+def test_a_failover_that_begins_while_a_replica_does_not_catch_up_leaves_one_master() -> None:
+    world = World(1)
+
+    def stick() -> None:
+        world.nodes[R].stuck = True
+        world.at(world.now_s + 0.3, lambda: world.start_failover(world.sentinels[L1]))
+
+    world.faults.append(Fault("run", PAUSE, OM, action=stick))
+    result = run(world)
+    assert (result["error"], result["lossless"]) == ("rival_won", False)
+    assert len(masters(world)) == 1
+
+
 def test_a_replica_that_does_not_catch_up_under_the_fence() -> None:
     world = World(1)
 

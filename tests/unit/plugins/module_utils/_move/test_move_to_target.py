@@ -583,3 +583,19 @@ def test_killed_at_any_message_the_next_run_brings_it_to_the_target(number: int)
     assert masters(world) == [R]
     assert world.lost() == 0
     assert_never_split(world)
+
+
+def test_what_a_second_move_loses_in_its_rollback_counts() -> None:
+    world = World(1)
+    late(world)
+    promote = world.promote
+
+    def promote_and_crash(node: Any) -> None:
+        promote(node)
+        if node.address == R:
+            world.at(world.now_s + 0.05, lambda: setattr(node, "alive", False))
+
+    world.promote = promote_and_crash
+    result = run(world, target=R)
+    assert world.lost() > 0
+    assert (result["error"], result["lossless"]) == ("master_elsewhere", False)
