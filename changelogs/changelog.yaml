@@ -497,6 +497,8 @@ releases:
           has begun meanwhile, and demotes the replaced master. It left two masters.
         - failover, drain - if a second move is rolled back and may have lost writes,
           ``lossless`` is false.
+        - fleet playbook - with ``confirm``, the answer counts for every deployment of the
+          batch. All but the first failed as not confirmed.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

@@ -29,10 +29,11 @@ class PromptedRun:
 
 @contextlib.contextmanager
 def at_the_prompt(
-    workspace: Workspace, playbook: str, variables: Mapping[str, Any], answer: str = "yes"
+    workspace: Workspace, playbook: str, variables: Mapping[str, Any], answer: str = "yes", inventory: str = ""
 ) -> Iterator[PromptedRun]:
     """Run a playbook up to its prompt. When the block ends, answer, and wait for the end of the run."""
-    line = shlex.join(["ansible-playbook", playbook, "-e", json.dumps({**variables, "confirm": True})])
+    hosts = ["-i", inventory] if inventory else []
+    line = shlex.join(["ansible-playbook", playbook, *hosts, "-e", json.dumps({**variables, "confirm": True})])
     with pexpect.spawn(
         "/bin/sh", ["-c", line], env=workspace.environment(), cwd=workspace.folder, encoding="utf-8", timeout=800
     ) as terminal:

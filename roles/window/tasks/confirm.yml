@@ -15,6 +15,7 @@
   ansible.builtin.pause:
     prompt: Type yes to go on; anything else leaves everything as it is
   register: __window_answer
+  run_once: true # Without it only the first host gets the answer.
 
 - name: Fail if not confirmed
   ansible.builtin.fail:

@@ -16,6 +16,7 @@ from lab import Deployment
 from lab.modules import CHECKOUT
 from lab.pages import command_of_a_page
 from lab.playbooks import PlaybookRun, Workspace
+from lab.prompt import at_the_prompt
 
 PLAYBOOKS = CHECKOUT / "playbooks"
 HOSTS = ("127.0.0.2", "127.0.0.3")
@@ -99,6 +100,18 @@ def test_a_deployment_that_asks_for_a_check_is_not_moved_for_the_first_one(fleet
     ran = run(workspace, inventory(fleet, tuple(old), shop="fleet_role=failover", wiki="fleet_role=precheck"))
     assert ran.message.startswith("wiki has another fleet_role than the first deployment"), ran.stdout
     assert [name for name in old if fleet[name].master() is not old[name]] == ["shop"]
+
+
+@pytest.mark.exhaustive
+def test_one_yes_confirms_every_plan_of_a_batch(fleet: Fleet, workspace: Workspace, tmp_path: Path) -> None:
+    old = {name: fleet[name].master() for name in ("shop", "wiki")}
+    hosts = tmp_path / "deployments.ini"
+    hosts.write_text(inventory(fleet, tuple(old)))
+    given = {**UNCHECKED, "fleet_role": "failover"}
+    with at_the_prompt(workspace, "redis_ha.sentinel.fleet", given, inventory=str(hosts)) as asked:
+        assert all(master.address in asked.before for master in old.values())
+    assert asked.status == 0, asked.after
+    assert all(fleet[name].master() is not old[name] for name in old)
 
 
 @pytest.mark.exhaustive
