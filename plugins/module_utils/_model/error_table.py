@@ -76,9 +76,9 @@ SECTIONS = (
             ),
             "limit_ambiguous": Row("`--limit` selects several deployments.", "Select one, or run `fleet`."),
             "limit_foreign": Row(
-                "No host of `--limit` belongs to the deployment.", "Give the hosts their own `redis_ha_sentinels`."
+                "No `--limit` host provably belongs to the deployment.", "Give the hosts their own `redis_ha_sentinels`."
             ),
-            "several_deployments": Row("A batch has several deployments.", "Set `redis_ha_run_once: false`."),
+            "several_deployments": Row("A batch apparently spans deployments.", "Set `redis_ha_run_once: false`."),
             "hosts_disagree": Row("One deployment's hosts differ in a target or a risk.", "Align them."),
             "delegate_unavailable": Row("No host of `redis_ha_delegate_to` is usable.", "Name others, or a group."),
             "servers_unidentified": Row("One of a task's hosts cannot read any run id.", "Set `expected_master`."),
