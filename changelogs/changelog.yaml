@@ -499,6 +499,8 @@ releases:
           ``lossless`` is false.
         - fleet playbook - with ``confirm``, the answer counts for every deployment of the
           batch. All but the first failed as not confirmed.
+        - recover - without a quorum, a master that its replica lost a few seconds earlier
+          gets time to restart, even if the Sentinels have not read that yet.
         - drain, drill, failover and rolling roles - a drill or an interrupted move offers
           no failback to an older version.
         - failover and replace_host roles - the message of a hook's task with ``no_log``

@@ -76,7 +76,8 @@ SECTIONS = (
             ),
             "limit_ambiguous": Row("`--limit` selects several deployments.", "Select one, or run `fleet`."),
             "limit_foreign": Row(
-                "No `--limit` host provably belongs to the deployment.", "Give the hosts their own `redis_ha_sentinels`."
+                "No `--limit` host provably belongs to the deployment.",
+                "Give the hosts their own `redis_ha_sentinels`.",
             ),
             "several_deployments": Row("A batch apparently spans deployments.", "Set `redis_ha_run_once: false`."),
             "hosts_disagree": Row("One deployment's hosts differ in a target or a risk.", "Align them."),

@@ -6,8 +6,11 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.turn import is_sentinels_turn
+from unit.builders import L0, L1, OM, R, master_entry, replica_node, sentinel_view, snapshot
 from unit.plugins.module_utils._recover.test_recover import A, B, C, ending, once
 from unit.recovery_model import NODES, SENTINELS, USUAL, Model
+from unit.situations import unreachable
 
 
 def just_died(down_after_ms=120_000):
@@ -46,6 +49,14 @@ def test_the_run_does_not_wait_for_sentinels_that_list_no_replica():
     for sentinel in model.sentinels.values():
         sentinel.replicas = []
     assert promoted_after_s(model, nodes=NODES) == 0
+
+
+@pytest.mark.parametrize(("link_down_s", "waits"), [(1, False), (6, True)])
+def test_without_a_quorum_the_replica_s_own_count_of_its_lost_link_gives_the_master_time(link_down_s, waits):
+    views = [sentinel_view(it, master=master_entry(quorum=3, last_ok_ping_ms=1000)) for it in (L0, L1)]
+    link = {"link_up": False, "link_down_s": link_down_s, "backlog_active": True}
+    replica = replica_node(R, link=link, info={"loading": "0", "uptime_in_seconds": "600"})
+    assert is_sentinels_turn(snapshot(views, (unreachable(OM), replica)), replica, refused_s=0) == waits
 
 
 def test_a_run_that_would_refuse_does_so_at_once():
