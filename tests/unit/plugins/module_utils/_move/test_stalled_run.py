@@ -203,14 +203,9 @@ def test_an_election_that_nobody_wins_does_not_prevent_the_roll_back() -> None:
 
 
 @pytest.mark.parametrize(
-    ("modern", "message", "error"),
-    [
-        (True, "SENTINEL MASTER", "rival_won"),
-        (True, "INFO replication", "promotion_in_doubt"),
-        (False, "SENTINEL MASTER", "rival_won"),
-    ],
+    ("modern", "message"), [(True, "SENTINEL MASTER"), (True, "INFO replication"), (False, "SENTINEL MASTER")]
 )
-def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool, message: str, error: str) -> None:
+def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool, message: str) -> None:
     """The module runs on the machine of the master, and that machine is frozen."""
     world = World(1, modern=modern)
 
@@ -223,7 +218,7 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool, mes
     fence = "CLIENT PAUSE 1250" if modern else "INFO persistence"
     world.faults.append(Fault("run", fence, OM, action=lambda: world.faults.append(frozen)))
     result = run(world)
-    assert (result["error"], result["lossless"]) == (error, False)
+    assert (result["error"], result["lossless"]) == ("rival_won", False)
     assert masters(world) in ([R], [S])
     assert [world.nodes[OM].rewritten_master] == masters(world)
 
