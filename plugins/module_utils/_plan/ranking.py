@@ -120,7 +120,8 @@ def _most_advanced(snapshot: Snapshot, replicas: list[Eligibility]) -> list[Elig
     if not _is_master_gone(snapshot):
         return replicas
     offsets = {it: _offset(snapshot, it.address) for it in replicas}
-    return [it for it in replicas if offsets[it] == max(offsets.values())]
+    highest = max(offsets.values())
+    return [it for it in replicas if offsets[it] == highest]
 
 
 def _offset(snapshot: Snapshot, replica: Address) -> int:

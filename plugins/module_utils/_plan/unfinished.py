@@ -347,12 +347,13 @@ def plan_to_finish_move(
         return None
     _require_unfinished_move_matches_request(snapshot, request, old_master, promoted)
     shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)
-    who = "a failover under another name" if other_names(snapshot) else "an interrupted run"
+    has_other_names = bool(other_names(snapshot))
+    who = "a failover under another name" if has_other_names else "an interrupted run"
     if node.was_never_followed:
         who = "somebody"
     leaders = eligible_leaders(snapshot, shown)
     promoter = find_promoter(snapshot, request, shown, leaders, unsubscribed)
-    if other_names(snapshot) and candidate.is_master and request.promotion != PromotedBy.SENTINEL:
+    if has_other_names and candidate.is_master and request.promotion != PromotedBy.SENTINEL:
         # That master takes writes. A failover for the sake of a script could promote a third node, and lose them.
         promoter = choose_promoter(snapshot, shown, [it.address for it in leaders], PromotedBy.MODULE, unsubscribed)
     return Plan(

@@ -176,14 +176,20 @@ def test_a_master_that_has_started_empty_and_was_given_the_same_keys_is_not_left
         )
 
 
+def restart_master_empty(deployment: Deployment, *settings: str):
+    """Return the master, and the 200 keys that only its replicas still have."""
+    a, b, c = deployment.nodes()
+    keys = write(deployment, a, "key", [b, c], count=200)
+    a.kill()
+    broken.delete_snapshot(a)
+    configure(a, add=[*SLOW_SYNC, *settings])
+    a.start()
+    return a, keys
+
+
 def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_replicas() -> None:
     with acting() as deployment:
-        a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c], count=200)
-        a.kill()
-        broken.delete_snapshot(a)
-        configure(a, add=[*SLOW_SYNC, "appendonly yes"])
-        a.start()
+        a, keys = restart_master_empty(deployment, "appendonly yes")
         for _request in range(100):
             a.command("INCR", "rate")
             a.command("EXPIRE", "rate", 600)
@@ -195,12 +201,7 @@ def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_rep
 @exhaustive
 def test_a_refusal_beside_an_emptied_master_says_that_its_new_writes_are_at_risk() -> None:
     with acting() as deployment:
-        a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c], count=200)
-        a.kill()
-        broken.delete_snapshot(a)
-        configure(a, add=SLOW_SYNC)
-        a.start()
+        a, keys = restart_master_empty(deployment)
         write(deployment, a, "new", count=5)
         refused = recover(deployment, brief=True)
         assert len(refused["nodes"]) == 3
