@@ -26,7 +26,7 @@ __fleet_begun:
 __fleet_unfinished: "{{ __fleet_begun | redis_ha.sentinel.decide('fleet') }}"
 __fleet_entries: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='fleet_result', default={}) }}"
 # The first host of the batch chooses the role. A deployment that asks only for a check must not be moved for that.
-__fleet_wants_other_role: "{{ fleet_role | default('precheck', true) | trim | lower != __fleet_options.role }}"
+__fleet_wants_other_role: "{{ lookup('redis_ha.sentinel.variable', 'fleet_role') | default('precheck', true) | trim | lower != __fleet_options.role }}"
 __fleet_other_role: >-
   {{ inventory_hostname }} has another fleet_role than the first deployment of its batch, which has {{ __fleet_options.role }}.
   Give fleet_role with -e, and choose the deployments with --limit.

@@ -97,7 +97,9 @@ def test_one_run_moves_all_and_one_that_is_refused_stops_no_other(fleet: Fleet, 
 @pytest.mark.exhaustive
 def test_a_deployment_that_asks_for_a_check_is_not_moved_for_the_first_one(fleet: Fleet, workspace: Workspace) -> None:
     old = {name: fleet[name].master() for name in ("shop", "wiki")}
-    ran = run(workspace, inventory(fleet, tuple(old), shop="fleet_role=failover", wiki="fleet_role=precheck"))
+    hosts = inventory(fleet, tuple(old), shop="fleet_role=failover", wiki="fleet_role=precheck")
+    # A survey's blank answer does not hide the inventory's value.
+    ran = run(workspace, hosts, fleet_role="")
     assert ran.message.startswith("wiki has another fleet_role than the first deployment"), ran.stdout
     assert [name for name in old if fleet[name].master() is not old[name]] == ["shop"]
 
