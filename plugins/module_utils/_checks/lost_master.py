@@ -35,17 +35,39 @@ def can_sentinels_elect(snapshot: Snapshot) -> bool:
 def cut_off_before_s(snapshot: Snapshot, replica: NodeView) -> int:
     """For how long a replica had been without a link when the Sentinels last heard the master. 0 if it had one until then.
 
-    All times are one Sentinel's, because the nodes may have been asked seconds later.
+    What the Sentinels know of the link may be ten seconds old, so the replica's own count is read, too.
     """
-    earlier_ms = min(
+    earlier_ms = max(_cut_off_by_sentinels_ms(snapshot, replica), _cut_off_by_own_count_ms(snapshot, replica))
+    return earlier_ms // 1000 if earlier_ms > DEAD_AFTER_MS else 0
+
+
+def _cut_off_by_sentinels_ms(snapshot: Snapshot, replica: NodeView) -> int:
+    return min(
         (
             row.link_down_ms + row.info_age_ms - view.master.last_ok_ping_ms
             for view, row in snapshot.rows(replica.address)
-            if view.master and view.master.has_answered and 0 < row.link_down_ms <= 1000 * ((replica.uptime_s or 0) + 1)
+            if view.master and view.master.has_answered and _is_since_start(replica, row.link_down_ms)
         ),
         default=0,
     )
-    return earlier_ms // 1000 if earlier_ms > DEAD_AFTER_MS else 0
+
+
+def _cut_off_by_own_count_ms(snapshot: Snapshot, replica: NodeView) -> int:
+    own = replica.replication
+    if own is None or own.link_up or not _is_since_start(replica, 1000 * own.link_down_s):
+        return 0
+    # The nodes are asked after the Sentinels: seconds later, if one of those has timed out.
+    silences_ms = [
+        view.master.last_ok_ping_ms + max(0, replica.answered_ms - view.answered_ms)
+        for view in snapshot.monitoring_sentinels
+        if view.master and view.master.has_answered
+    ]
+    return 1000 * own.link_down_s - min(silences_ms) if silences_ms else 0
+
+
+def _is_since_start(replica: NodeView, link_down_ms: int) -> bool:
+    """Whether a link was lost while the replica ran. One that has had none counts from 1970, or says -1."""
+    return 0 < link_down_ms <= 1000 * ((replica.uptime_s or 0) + 1)
 
 
 def is_stalled(snapshot: Snapshot, address: Address | None) -> bool:

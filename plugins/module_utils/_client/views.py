@@ -103,6 +103,7 @@ def ask_sentinel(
     info_reply, my_id, *rest = client.query_many(
         [("INFO",), ("SENTINEL", "MYID"), *first, *([*PROBES, *VOTE_QUESTIONS] if probe else [])], keep_errors=True
     )
+    answered_ms = round(1000 * time.monotonic())
     info = _sentinel_info(client.address, info_reply)
     about = _about_each(rest[: len(first)])
     for start in range(MASTERS_AT_ONCE, len(master_names), MASTERS_AT_ONCE):
@@ -118,6 +119,7 @@ def ask_sentinel(
         tilt_total=int(info.get("sentinel_total_tilt", -1)),
         masters=_masters(client) if other_masters and 1 < master_count(info) <= MOST_MASTERS_LISTED else (),
         known_names=tuple(entry.name for entry in _masters(client)) if is_misnamed else (),
+        answered_ms=answered_ms,
         certificate=client.certificate,
         **_permitted(client, rest[len(first) :]),
     )
@@ -216,7 +218,7 @@ def ask_node(client: Client) -> NodeView:
     info = parse_info(info_reply)
     if "sentinel_masters" in info:
         raise LinkError(str(client.address), "this is a Sentinel, not a data node", kind=ErrorKind.OTHER_SERVICE)
-    node = replace(node_of(client.address, info, role), certificate=client.certificate)
+    node = replace(node_of(client.address, info, role), answered_ms=answered_ms, certificate=client.certificate)
     time_us = info.get("server_time_usec", "")
     if not time_us.isdecimal():
         return node

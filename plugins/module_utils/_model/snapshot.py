@@ -38,6 +38,7 @@ class SentinelView:
     only those on its own servers. ``refused_voter`` is the user of the Sentinels if this one is shown to refuse its requests for votes, empty if
     it is shown to permit them, and ``None`` otherwise. ``sentinel_user`` is the user as which it is to log in to the others; empty if that is not
     known. ``certificate`` is the one that it serves. ``known_names`` are the masters that it monitors, if it knows none of those that it was asked about.
+    ``answered_ms`` is when it answered, by this process's monotonic clock.
     """
 
     address: Address
@@ -62,6 +63,7 @@ class SentinelView:
     known_names: tuple[str, ...] = ()
     refused_voter: str | None = None
     sentinel_user: str = ""
+    answered_ms: int = field(default=0, compare=False)
     certificate: Expiry | None = field(default=None, compare=False)
 
     @property
@@ -88,7 +90,7 @@ class NodeView:
     ROLE; its other fields keep their defaults. ``profile`` is asked for only before a move. ``clock_offset_ms`` has the least and the
     greatest amount by which its clock can be ahead of this process's monotonic one; ``None`` before Redis 6.2, whose INFO lacks the time.
     ``certificate`` is the one that it serves. ``included`` has, for ``user`` and ``loadmodule``, the included files with such lines, as far as they
-    can be read.
+    can be read. ``answered_ms`` is when it answered INFO, by this process's monotonic clock.
     """
 
     address: Address
@@ -110,6 +112,7 @@ class NodeView:
     write_pause: bool = False
     watchers: Mapping[str, int] | None = None
     profile: Profile | None = None
+    answered_ms: int = field(default=0, compare=False)
     clock_offset_ms: tuple[int, int] | None = field(default=None, compare=False)
     certificate: Expiry | None = field(default=None, compare=False)
     included: Mapping[str, tuple[str, ...]] = field(default_factory=dict)

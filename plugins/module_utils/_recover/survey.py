@@ -164,6 +164,7 @@ def refresh_snapshot(
             return ask_sentinel(pool.sentinel(address), [snapshot.master_name])[snapshot.master_name]
         known = _with_settings(pool, before[address])
         now = ask_node(pool.node(address))
+        known = replace(known, answered_ms=now.answered_ms)
         return replace(known, run_id=now.run_id, role=now.role, replication=now.replication, info=now.info)
 
     answers = pool.gather([*before, *(view.address for view in snapshot.monitoring_sentinels)], ask)

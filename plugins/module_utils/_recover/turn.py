@@ -12,8 +12,8 @@ from __future__ import annotations
 
 from .._checks.eligibility import assess_replicas
 from .._checks.lost_master import OVERDUE_MS, can_sentinels_elect, cut_off_before_s
-from .._checks.node_history import has_append_only_file, replication_of
-from .._checks.node_state import DEAD_AFTER_MS, DEFAULT_MAX_LAG_BYTES, is_unlinked_since_start, silence_ms
+from .._checks.node_history import has_append_only_file
+from .._checks.node_state import DEFAULT_MAX_LAG_BYTES
 from .._checks.sentinel_votes import prevents_failover
 from .._checks.stuck_leader import stuck_leader_in
 from .._model.errors import ErrorKind
@@ -46,21 +46,8 @@ def is_sentinels_turn(snapshot: Snapshot, replica: NodeView, refused_s: float) -
         return False
     if not _can_sentinel_act(snapshot):
         # Only the master has the writes that this replica has missed, so it gets the time for a restart all the same.
-        has_missed = bool(cut_off_before_s(snapshot, replica)) or _says_it_was_cut_off(snapshot, replica)
-        return has_missed and refused_s < LONGEST_RESTART_S
+        return bool(cut_off_before_s(snapshot, replica)) and refused_s < LONGEST_RESTART_S
     return refused_s < LONGEST_RESTART_S or any(map(_is_about_to_act, entries))
-
-
-def _says_it_was_cut_off(snapshot: Snapshot, replica: NodeView) -> bool:
-    """Whether a replica lost its link well before its master stopped, by its own count. The Sentinels' may be ten seconds old.
-
-    It may have been asked later than they were. That mistake only costs the wait for a restart.
-    """
-    master = snapshot.node(snapshot.master_address)
-    if master is None or not refuses_connections(master) or is_linked(replica) or is_unlinked_since_start(replica):
-        return False
-    silent_ms = silence_ms(snapshot, master.address)
-    return silent_ms is not None and 1000 * replication_of(replica).link_down_s - silent_ms > DEAD_AFTER_MS
 
 
 def needs_hold_meanwhile(replica: NodeView) -> bool:

@@ -54,6 +54,27 @@ def test_plain_is_not_advised_for_replicas_that_lost_their_link_before_the_maste
     assert ("strategy=plain" in remedy, "lost its link 12 s before" in remedy) == (not earlier_ms, bool(earlier_ms))
 
 
+@pytest.mark.parametrize(
+    ("earlier_s", "asked_later_s", "is_cut_off"),
+    [(0, 0, False), (6, 0, True), (0, 6, False), (6, 6, True), (1_700_000_000, 0, False)],
+)
+def test_a_replica_s_own_count_shows_a_lost_link_that_the_sentinels_have_not_read(
+    earlier_s: int, asked_later_s: int, is_cut_off: bool
+) -> None:
+    link = {"link_up": False, "link_down_s": SILENT.last_ok_ping_ms // 1000 + earlier_s + asked_later_s}
+    replicas = [
+        replace(replica_node(it, link=link, info={"uptime_in_seconds": "9000"}), answered_ms=1000 * asked_later_s)
+        for it in (R, S)
+    ]
+    seen = snapshot(views(master=SILENT), nodes(unreachable(OM), *replicas))
+    assert ("strategy=plain" in state_result(seen)["remedy"]) != is_cut_off
+    if is_cut_off:
+        with pytest.raises(RefusedError, match=r"lost its link \d s before"):
+            decide(seen, PLAIN)
+    else:
+        assert decide(seen, PLAIN).strategy == "plain"
+
+
 def test_no_handover_is_planned_for_a_dead_master() -> None:
     seen = snapshot(views(master=SILENT, coordinated=True), nodes(unreachable(OM)))
     with pytest.raises(RefusedError) as refused:
