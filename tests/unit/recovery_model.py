@@ -59,6 +59,7 @@ class Node:
     changes: int = 0
     saves: int = 0
     served: int = 0
+    loaded: int = 0
     commands: set[str] = field(default_factory=set)
     appendonly: str = "no"
     settings: dict[str, str] = field(default_factory=USUAL.copy)
@@ -165,7 +166,7 @@ class Model(Clock):
             new.keys, new.changes, new.dump = set(old.keys), len(old.keys), old.dump
         elif source == "snapshot":
             keys, replid, offset = new.dump = old.dump
-            new.keys = set(keys)
+            new.keys, new.loaded = set(keys), len(keys)
             if replid and not as_master:
                 new.replid, new.offset = replid, offset
             elif replid and self.modern:
@@ -315,6 +316,7 @@ class Model(Clock):
             "rdb_last_bgsave_time_sec": -1,
             "sync_full": node.served,
             **({"rdb_saves": node.saves} if self.modern else {}),
+            **({"rdb_last_load_keys_loaded": node.loaded} if self.modern and node.loaded else {}),
             **({"db0": f"keys={len(node.keys)},expires=0"} if node.keys else {}),
         }
         if not is_loading:
@@ -343,7 +345,8 @@ class Model(Clock):
         if words[0] == "PUBLISH":
             return self._hear(sentinel, words[2].split(","))
         if words[1] == "RESET":
-            sentinel.peers = [] if words[2] == NAME else sentinel.peers
+            if words[2] == NAME:
+                sentinel.peers, sentinel.replicas = [], []
             return 1
         if words[2:3] not in ([], [NAME]):
             return ReplyError(str(address), "ERR", "No such master with that name")

@@ -174,6 +174,16 @@ class Evidence:
         has_data = holds_data(replica) and replication_of(replica).backlog_active and not is_held_as_diverged(replica)
         return has_restarted and waits and has_data
 
+    def has_unsaved_deletions(self, replica: NodeView, master: NodeView) -> bool:
+        """Whether a replica has deleted keys that its master has loaded again from an older snapshot.
+
+        Pings put a replica ahead, too, and the master may have new keys. So the keys that it loaded are counted, as from Redis 7.0 on.
+        """
+        found = self.compared.comparison.between(master.address, replica.address)
+        has_loaded_more = int(master.info.get("rdb_last_load_keys_loaded", 0)) > key_count(replica)
+        is_newer = self.has_outlived_snapshot(replica, master) and self.is_ahead(replica, master)
+        return is_newer and has_loaded_more and bool(found and found.only_here)
+
     def why_likely(self, holder: NodeView, others: Sequence[NodeView]) -> str:
         """Why ``holder`` probably has newer data than all of ``others``.
 
@@ -205,7 +215,7 @@ class Evidence:
             and other is self.agreed_master
             and replication_of(other).replid2 == replication_of(holder).replid
         )
-        if found is None or (was_replaced and was_promoted(other)):
+        if found is None or (was_replaced and was_promoted(other)) or self.has_unsaved_deletions(other, holder):
             return ""
         if self._has_client_writes(holder) and not other.is_master and not found.only_there:
             return f"it is the working master, and has every compared key of {other.address}"

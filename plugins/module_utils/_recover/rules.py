@@ -111,7 +111,7 @@ def has_evidence(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
     """Whether something shows that ``node`` has writes which ``master`` lacks. That they cannot be compared shows nothing."""
     if evidence.covers(master, node) or _why_it_heals(evidence, master, node):
         return False
-    if is_emptied(master, node):
+    if is_emptied(master, node) or evidence.has_unsaved_deletions(node, master):
         return True
     found = evidence.compared.comparison.between(master.address, node.address)
     is_in_use = any(map(has_taken_writes, (other for other in evidence.nodes if other.is_master)))

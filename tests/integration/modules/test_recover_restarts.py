@@ -170,6 +170,26 @@ def test_after_a_cache_was_restarted_one_replica_follows_and_can_take_over(spec:
         assert keys_of(held) == old
 
 
+@exhaustive
+@pytest.mark.parametrize("deleted", [0, 40])
+def test_a_replica_is_held_for_deletions_that_the_snapshot_of_its_master_lacks(deleted: int) -> None:
+    with acting("redis-7.0", node_config=SNAPSHOTS) as deployment:
+        a, b, c = deployment.nodes()
+        keys = sorted(write(deployment, a, "saved", [b, c], count=100))
+        a.command("SAVE")
+        a.command("DEL", "absent", *keys[:deleted])
+        a.command("PUBLISH", "channel", "no write")
+        assert a.command("WAIT", 2, 10_000) == 2
+        a.kill()
+        configure(a, add=SLOW_SYNC)
+        a.start()
+        write(deployment, a, "new", count=50)
+        result = recover(deployment)
+        held = [node for node in (b, c) if node.address in result["held"]]
+        assert [keys_of(node) for node in held] == [set(keys[deleted:])] * bool(deleted), result
+        assert result["error"] == ("target_needed" if deleted else None), result
+
+
 @on_every_version
 def test_a_restart_from_an_old_snapshot_is_named_in_time_and_when_it_is_too_late(spec: str) -> None:
     with acting(spec, node_config=SNAPSHOTS) as deployment:

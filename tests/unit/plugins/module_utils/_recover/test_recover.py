@@ -932,6 +932,26 @@ def test_an_old_master_that_returns_is_held_only_for_writes_of_its_own(has_writt
     assert re.findall(r"target=(\S+) keep_diverged", result["msg"]) == [B, A] * has_written
 
 
+@pytest.mark.parametrize(("deleted", "held"), [("ab", [B]), ("", [])], ids=["deletions", "pings"])
+def test_a_replica_that_is_ahead_of_a_snapshot_is_held_for_deletions_and_not_for_pings(deleted, held):
+    model = Model()
+    for key in "abcde":
+        model.write(0, key)
+    model.save(0)
+    model.node(0).keys -= set(deleted)
+    model.publish(0)
+    model.kill(0, replicas_wait=True)
+    model.start(0, True, "snapshot")
+    model.node(0).keys |= set("vwxyz")
+    model.node(0).commands, model.node(0).changes = {"mset"}, 5
+    model.node(0).offset += 100
+    result = model.recover()
+    model.sleep(1)
+    assert (result["held"], result["suggested_target"]) == (held, None)
+    assert re.findall(r"target=(\S+) keep_diverged", result["msg"]) == [A, B] * len(held)
+    assert model.keys()[1] == set("cde" if held else "abcdevwxyz")
+
+
 def test_a_hold_of_an_earlier_run_stays_after_an_event_that_heals_and_gets_priority_0():
     model = restarted_master_in_use({"first", "new"}, "set")
     model.node(1).settings |= HELD
