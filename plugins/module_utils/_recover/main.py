@@ -26,6 +26,7 @@ from .advice import Advice
 from .announce import require_sentinel_permissions
 from .choice import Choice, RecoverRequest, evaluate_candidate
 from .comparison import comparison_lines
+from .hellos import hello_sender
 from .members import is_linked
 from .plan import (
     is_recovery_needed,
@@ -306,7 +307,12 @@ class _RecoverRun:
         """Warn of the diverged nodes that keep their own data, and return the commands that promote or overwrite them."""
         for note in notes_on_kept(self._triage.evidence.nodes, kept):
             self._job.note(note)
-        return choices_for_kept(self._triage.advice, master, kept)
+        advice, snapshot = self._triage.advice, self._triage.evidence.snapshot
+        if any(hello_sender(snapshot, view) is None for view in snapshot.monitoring_sentinels):
+            # A lone Sentinel is reset by the announcement, and never learns of a held node again.
+            nodes = tuple(dict.fromkeys((*advice.request.nodes, *kept)))
+            advice = replace(advice, request=replace(advice.request, nodes=nodes))
+        return choices_for_kept(advice, master, kept)
 
     def _report_no_recovery_needed(self, choice: Choice, *outlook: str) -> str:
         members, master, kept = self._triage.members, choice.master, list(choice.lacking)

@@ -138,16 +138,16 @@ class Recovery:
 
     def _take_in_returned_masters(self) -> bool:
         """Add to the choice the nodes that were silent before the promotion, and now answer as masters. Return whether there are any."""
-        silent = {node.address for node in self.advice.members.silent}
+        pool, silent = self.job.pool, self.advice.members.silent
         if not silent:
             return False
-        now = members_of(*survey(self.job.pool, self._request))
-        returned = [node for node in now.answering if node.is_master and node.address in silent]
+        # A lone Sentinel is reset by the announcement, and no longer lists them.
+        request = replace(self._request, nodes=(*self._request.nodes, *(node.address for node in silent)))
+        masters = {pool.endpoint(it.address): it for it in members_of(*survey(pool, request)).answering if it.is_master}
+        returned = [masters[place] for node in silent if (place := pool.endpoint(node.address)) in masters]
         for node in returned:
             self.job.note(warning(f"{node.address} has returned as a second master during the run"))
-        still_silent = tuple(
-            it for it in self.advice.members.silent if all(it.address != back.address for back in returned)
-        )
+        still_silent = tuple(node for node in silent if pool.endpoint(node.address) not in masters)
         self.advice = replace(self.advice, members=replace(self.advice.members, silent=still_silent))
         self.choice = replace(self.choice, nodes=(*self.choice.nodes, *returned))
         return bool(returned)

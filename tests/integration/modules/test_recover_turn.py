@@ -9,7 +9,7 @@ import signal
 
 import pytest
 
-from lab import Deployment, Process, broken
+from lab import Deployment, Process, broken, outages
 from lab.broken import info, keys_of, reported, write
 from lab.modules import RunningModule, run_module
 from lab.outages import (
@@ -83,6 +83,18 @@ def test_a_replica_that_was_cut_off_does_not_replace_a_master_that_restarts(spec
 
 
 @exhaustive
+def test_a_sentinel_that_times_out_does_not_make_a_replica_look_cut_off() -> None:
+    with acting(replicas=1, down_after_ms=120_000) as deployment:
+        a, b = deployment.nodes()
+        write(deployment, a, "first", [b])
+        deployment.sentinels[2].pause()
+        a.kill()
+        deployment.wait_for(lambda: info(b).get("master_link_down_since_seconds", 0) >= 4, 30, "silence")
+        status = run_module("status_info", **arguments(deployment, connect_timeout=6))["masters"][broken.NAME]
+        assert "Sentinel replaces it after" in status["state"]["remedy"], status
+
+
+@exhaustive
 def test_neither_status_nor_failover_promotes_a_replica_that_was_cut_off() -> None:
     with acting(replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
@@ -147,8 +159,9 @@ def test_a_master_that_returns_empty_while_the_run_waits_is_not_copied(spec: str
         assert_whole(deployment, b, keys)
 
 
-def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writes() -> None:
-    with acting(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+@pytest.mark.parametrize("sentinels", [3, pytest.param(1, marks=exhaustive)])
+def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writes(sentinels: int) -> None:
+    with acting(sentinels=sentinels, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
         write(deployment, a, "first", [b, c])
         for replica in (b, c):
@@ -167,6 +180,10 @@ def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writ
         assert (result["outcome"], result["held"], result["silent"]) == ("incomplete", [a.address], []), result
         assert not any("does not answer" in note for note in result["notes"]), result
         assert (deployment.master(), keys_of(a)) == (b, keys)
+        b.command("CONFIG", "SET", "masterauth", "")
+        overwritten = run_module("recover", **outages.printed(result["msg"])[-1])
+        assert overwritten["discarded"] == [a.address], overwritten
+        assert_whole(deployment, b, keys_of(b))
 
 
 @exhaustive

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.turn import is_sentinels_turn
 from unit.builders import L0, L1, OM, R, master_entry, replica_node, sentinel_view, snapshot
 from unit.plugins.module_utils._recover.test_recover import A, B, C, ending, once
-from unit.recovery_model import NODES, SENTINELS, USUAL, Model
+from unit.recovery_model import NODES, SENTINELS, USUAL, Model, Sentinel
 from unit.situations import unreachable
 
 
@@ -124,11 +124,15 @@ def test_a_wait_that_ends_early_leaves_no_hold(error):
     assert [node.settings for node in model.nodes.values()] == [USUAL] * 3
 
 
+@pytest.mark.parametrize("sentinel_count", [1, 3])
 @pytest.mark.parametrize("has_written", [False, True])
-def test_the_run_does_not_end_beside_a_master_that_has_returned_since_the_promotion(has_written):
+def test_the_run_does_not_end_beside_a_master_that_has_returned_since_the_promotion(has_written, sentinel_count):
     model = just_died()
+    if sentinel_count == 1:
+        model.sentinels = {SENTINELS[0]: Sentinel()}
     model.save(0)
     once(model, "PUBLISH", lambda: (model.start(0, True, "snapshot"), has_written and model.write(0, "late")))
     result = model.recover(target=B)
     assert (model.masters(), result["silent"], "late" in model.keys()[0]) == ([1], [], has_written)
     assert ending(result)[:2] == (("incomplete", "recovery_unfinished") if has_written else ("switched", None))
+    assert (f"nodes={A}" in result["msg"]) == (has_written and sentinel_count == 1)
