@@ -281,8 +281,8 @@ class FakePool(ConnectionPool):
             raise LinkError(str(address), "it sends no events")
         self._world.listeners.append((address, on_event))
 
-    def resolve(self, host: str) -> str:
-        return next((real.host for name, real in self._world.announced.items() if name.host == host), host)
+    def ip_addresses(self, host: str) -> tuple[str, ...]:
+        return (next((real.host for name, real in self._world.announced.items() if name.host == host), host),)
 
     def gather(self, keys: Iterable[Any], ask: Callable[[Any], Any]) -> dict[Any, Any]:
         def attempt(key: Any) -> Any:

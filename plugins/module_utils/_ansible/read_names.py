@@ -24,6 +24,9 @@ from .._model.errors import FailoverError, LinkError, ServerError
 from .argspec import NAMING_OPTIONS
 from .read_connection import connection_options
 
+HOST_OPTIONS = frozenset({"hosts", "avoid", "prefer"})
+"""The options in which a name stands for a whole host, with all its addresses. In the others it stands for one address."""
+
 
 def with_addresses(
     params: Mapping[str, Any],
@@ -47,8 +50,10 @@ def with_addresses(
     with closing(connect(connection_options(found))) as pool:
         listed = functools.cache(lambda: _hosts_of_servers(pool, trimmed(found.get("master_name"))))
         evidence = Evidence(lambda it: bool(_spellings(pool, it.host) & listed()), functools.partial(_is_known, pool))
+        of_host = functools.partial(_all_spellings, pool)
+        whole = Evidence(lambda it: bool(of_host(it.host) & listed()), evidence.is_known, of_host)
         for option in (found.keys() & NAMING_OPTIONS) - {"sentinels"}:
-            found[option] = names.replaced(found[option], evidence)
+            found[option] = names.replaced(found[option], whole if option in HOST_OPTIONS else evidence)
     return found
 
 
@@ -96,6 +101,11 @@ def _spellings(pool: ConnectionPool, host: str) -> set[str]:
     return {host.lower(), pool.resolve(pool.options.reachable_host(host))}
 
 
+def _all_spellings(pool: ConnectionPool, host: str) -> set[str]:
+    """``_spellings``, and the further IP addresses of a name."""
+    return {host.lower(), *pool.ip_addresses(pool.options.reachable_host(host))}
+
+
 def locate_hosts(
     pool: ConnectionPool, addresses: Sequence[str], master_name: str
 ) -> tuple[list[dict[str, Any]], list[str]]:
@@ -109,7 +119,7 @@ def locate_hosts(
     watched = watched_masters(pool)
     # The run itself refuses an unknown master, and lists the known ones.
     listed = _listed_servers(pool, [master_name] if master_name in watched else watched)
-    spellings = {address: _spellings(pool, address) for address in addresses}
+    spellings = {address: _all_spellings(pool, address) for address in addresses}
     servers = [
         {"role": role, "host": server.host, "port": server.port, "asked": asked}
         for role, server in sorted(listed)
@@ -142,5 +152,5 @@ def _listed_servers(pool: ConnectionPool, master_names: Sequence[str]) -> set[tu
 
 
 def _hosts_of(pool: ConnectionPool, server: Address) -> set[str]:
-    """The host of a server, by name and by IP address."""
-    return {server.host.lower(), pool.endpoint(server).host}
+    """The host of a server, by name and by each IP address."""
+    return {server.host.lower(), *(it.host for it in pool.endpoints(server))}

@@ -70,7 +70,7 @@ class ConnectionPool:
         self.options = options
         self._clients: dict[tuple[str, Address], Client] = {}
         self._listeners: list[Listener] = []
-        self._resolved: dict[str, str] = {}
+        self._resolved: dict[str, tuple[str, ...]] = {}
         self._pool = ThreadPoolExecutor(max_workers=16, thread_name_prefix="asks")
 
     def with_node_access(self, access: Access) -> ConnectionPool:
@@ -166,14 +166,24 @@ class ConnectionPool:
         reached = self.options.reachable(address)
         return Address(self.resolve(reached.host), reached.port)
 
+    def endpoints(self, address: Address) -> list[Address]:
+        """``endpoint``, and the same port at each further IP address of the server's name."""
+        reached = self.options.reachable(address)
+        return [Address(ip, reached.port) for ip in self.ip_addresses(reached.host)]
+
     def resolve(self, host: str) -> str:
-        """The IP address of a host, as this host resolves it. If it cannot be resolved, the name itself in lower case."""
+        """The first of ``ip_addresses``."""
+        return self.ip_addresses(host)[0]
+
+    def ip_addresses(self, host: str) -> tuple[str, ...]:
+        """Every IP address of a host, as this host resolves it. If it cannot be resolved, the name itself in lower case."""
         if host not in self._resolved:
             try:
-                self._resolved[host] = str(socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)[0][4][0])
+                found = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
+                self._resolved[host] = tuple(dict.fromkeys(str(row[4][0]) for row in found))
             # An impossible host name, for example one with two dots in a row, raises UnicodeError (module encodings.idna).
             except (OSError, UnicodeError):
-                self._resolved[host] = host.lower()
+                self._resolved[host] = (host.lower(),)
         return self._resolved[host]
 
     def gather(self, keys: Iterable[Key], ask: Callable[[Key], Value]) -> dict[Key, Value | ServerError]:

@@ -245,7 +245,7 @@ def _with_nodes(
     keep_open: bool,
 ) -> dict[str, Snapshot]:
     """Ask the nodes that the Sentinels list, then the replicas that only a master shows, and put the snapshots together."""
-    resolved = {host: pool.resolve(pool.options.reachable_host(host)) for host in hosts}
+    resolved = {host: pool.ip_addresses(pool.options.reachable_host(host)) for host in hosts}
     members = {name: _named_addresses(of_master) for name, of_master in views.items()}
     asked: dict[Address, NodeView] = {}
     reported = {view.current for of_master in views.values() for view in of_master}
@@ -385,22 +385,26 @@ def snapshot_of(
     sentinels: tuple[SentinelView, ...],
     answered: Sequence[NodeView],
     also: Iterable[Address],
-    hosts: Mapping[str, str],
+    hosts: Mapping[str, tuple[str, ...]],
 ) -> Snapshot:
     """What these Sentinels and nodes said, as one snapshot. Every address in it, and those in ``also``, are resolved."""
     nodes, duplicate_addresses = one_server_once(answered)
     by_run_id = {node.run_id: node.address for node in nodes if node.run_id}
     merged = {pool.endpoint(second): pool.endpoint(first) for second, first in duplicate_addresses.items()}
-    endpoints = {
-        address: pool.endpoint(by_run_id.get(address.host, address))
+    resolved = {
+        address: pool.endpoints(by_run_id.get(address.host, address))
         for address in {*also, *_addresses(sentinels, answered)}
     }
+    # A name with several IP addresses means the one that has a node.
+    of_nodes = {pool.endpoint(node.address) for node in answered}
+    endpoints = {address: next(filter(of_nodes.__contains__, them), them[0]) for address, them in resolved.items()}
     return Snapshot(
         master_name=master_name,
         sentinels=sentinels,
         nodes=tuple(sorted(nodes, key=lambda node: node.address)),
         identities={address: merged.get(endpoint, endpoint) for address, endpoint in endpoints.items()},
         hosts=hosts,
+        ip_addresses={address: tuple(it.host for it in them) for address, them in resolved.items() if len(them) > 1},
         connection=pool.options.as_options(),
     )
 

@@ -28,10 +28,12 @@ class Evidence:
     Attributes:
         has_server: Whether a server is on the host of an entry.
         is_known: Whether DNS or ``address_map`` knows a host.
+        spellings: The name and the IP addresses of a host. It is given if a name is to stand for all addresses of its host.
     """
 
     has_server: Callable[[Entry], bool]
     is_known: Callable[[str], bool]
+    spellings: Callable[[str], set[str]] | None = None
 
 
 @dataclass(frozen=True)
@@ -41,22 +43,24 @@ class InventoryNames:
     Attributes:
         hosts: Host -> its addresses, the likeliest first.
         groups: Group -> its hosts.
+        announced: Host -> its ``redis_ha_address``. These are surely its own, whereas ``ansible_host`` may be a gateway to several hosts.
     """
 
     hosts: Mapping[str, Sequence[str]] = field(default_factory=dict)
     groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    announced: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def as_text(self) -> str:
         """The value of the environment variable. It is not JSON, which ansible-core up to 2.18 would rewrite as Python."""
-        pairs = {**self.hosts, **{f"@{name}": hosts for name, hosts in self.groups.items()}}
-        return " ".join(f"{name}={','.join(values)}" for name, values in pairs.items())
+        parts = {"": self.hosts, "@": self.groups, "+": self.announced}
+        return " ".join(f"{sign}{name}={','.join(them)}" for sign in parts for name, them in parts[sign].items())
 
     @classmethod
     def from_text(cls, text: str) -> InventoryNames:
         """Read what :meth:`as_text` has written."""
         pairs = {name: values.split(",") for name, _sign, values in (word.partition("=") for word in text.split())}
-        hosts = {name: values for name, values in pairs.items() if not name.startswith("@")}
-        return cls(hosts, {name[1:]: values for name, values in pairs.items() if name not in hosts})
+        hosts = {name: values for name, values in pairs.items() if not name.startswith(("@", "+"))}
+        return cls(hosts, *({name[1:]: pairs[name] for name in pairs if name.startswith(sign)} for sign in "@+"))
 
     def replaced(self, value: Any, evidence: Evidence) -> Any:
         """The value of an option with addresses in place of the names. A text stays a text, and of a mapping the values are replaced."""
@@ -70,9 +74,18 @@ class InventoryNames:
         return ",".join(texts) if isinstance(value, str) else texts
 
     def _meant(self, entry: Entry, evidence: Evidence) -> list[Entry]:
-        if entry.host in self.groups and not evidence.has_server(entry):
-            return [self._host(replace(entry, host=host), evidence) for host in self.groups[entry.host]]
-        return [self._host(entry, evidence)]
+        is_group = entry.host in self.groups and not evidence.has_server(entry)
+        members = [replace(entry, host=host) for host in self.groups[entry.host]] if is_group else [entry]
+        return [found for member in members for found in self._addresses(member, evidence)]
+
+    def _addresses(self, entry: Entry, evidence: Evidence) -> list[Entry]:
+        """What a host means. If it stands for all its addresses, the further ones that have a server follow."""
+        first = self._host(entry, evidence)
+        if evidence.spellings is None:
+            return [first]
+        announced = (replace(entry, host=address) for address in self.announced.get(entry.host, ()))
+        further = (it for it in announced if it.host.lower() not in evidence.spellings(first.host))
+        return [first, *filter(evidence.has_server, further)]
 
     def _host(self, entry: Entry, evidence: Evidence) -> Entry:
         """A name that leads to a server by itself keeps that meaning: ``ansible_host`` may be in a network for administration."""

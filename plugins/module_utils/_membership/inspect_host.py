@@ -75,16 +75,20 @@ def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
         elif pairs or sentinels:
             with diagnosing(snapshot):
                 _add(found, _with_successors(job, snapshot, pairs, request), pairs, request)
-    is_avoided = any(job.pool.resolve(host) == job.pool.resolve(new) for host in found["avoid"])
+    is_avoided = any(_is_one_host(job, host, new) for host in found["avoid"])
     found["prefer"] = [new] if (found["has_master"] or found["unfinished"]) and not is_avoided else []
     left = [*(row["old"] for row in found["nodes"]), *found["sentinels"]]
     said = f"The Sentinels list {joined(left)} on {old}." if left else f"No Sentinel lists a server on {old}."
     return {**found, "notes": job.notes, "msg": said}
 
 
+def _is_one_host(job: Job, one: str, other: str) -> bool:
+    return not set(job.pool.ip_addresses(one)).isdisjoint(job.pool.ip_addresses(other))
+
+
 def _refuse_wrong_words(job: Job, snapshots: Sequence[Snapshot], request: ReplaceRequest) -> None:
     old, new = request.old_host, request.new_host
-    if job.pool.resolve(old) == job.pool.resolve(new):
+    if _is_one_host(job, old, new):
         remedy = (
             "A host that is rebuilt at the same address needs no replacement. Move its masters away with the module drain, rebuild it, and attach each"
             " of its empty servers with the module replica. Then run the module forget without servers, to drop the old run id of its Sentinel."

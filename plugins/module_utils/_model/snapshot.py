@@ -205,19 +205,21 @@ class Snapshot:
     the name of every master that the Sentinels monitor to its host. It is filled if the Sentinels were asked for their other masters. ``stuck`` has
     the replicas that did not keep up while the module waited for them, each with what was seen. ``unlisted_sentinels`` has the addresses in the option
     ``sentinels`` that do not answer and that no Sentinel lists. They count for nothing. ``connection`` has the options with which the
-    servers were reached, for the commands that remedies print. The value of a secret is empty.
+    servers were reached, for the commands that remedies print. The value of a secret is empty. ``hosts`` has every IP address of each
+    host that the caller has named, and ``ip_addresses`` those of each server whose name has several.
     """
 
     master_name: str
     sentinels: tuple[SentinelView, ...]
     nodes: tuple[NodeView, ...]
     identities: Mapping[Address, Address] = field(default_factory=dict)
-    hosts: Mapping[str, str] = field(default_factory=dict)
+    hosts: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     hellos: Mapping[Address, tuple[Hello, ...]] = field(default_factory=dict)
     master_hosts: Mapping[str, Host] = field(default_factory=dict)
     stuck: Mapping[Address, str] = field(default_factory=dict)
     unlisted_sentinels: tuple[SentinelView, ...] = ()
     connection: Mapping[str, str] = field(default_factory=dict)
+    ip_addresses: Mapping[Address, tuple[str, ...]] = field(default_factory=dict)
 
     def identity(self, address: Address) -> Address:
         return self.identities.get(address, address)
@@ -254,8 +256,8 @@ class Snapshot:
 
         A host may have two networks. Then the address at which its Sentinel was asked stands for the host, too.
         """
-        own = {address.host.lower(), self.identity(address).host}
-        spellings = {spelling for host in hosts for spelling in (host.lower(), self.hosts.get(host, host))}
+        own = {address.host.lower(), self.identity(address).host, *self.ip_addresses.get(address, ())}
+        spellings = {spelling for host in hosts for spelling in (host.lower(), *self.hosts.get(host, (host,)))}
         return bool(own & spellings) or any(asked in spellings and listed in own for asked, listed in self._networks)
 
     @cached_property

@@ -82,13 +82,19 @@ class Inventory:
             if name != "all" and self._variable_names_of(group) & set(names)
         ]
 
-    def addresses(self, host: str, templar: Any, on_error: Callable[[str], Any] = str) -> list[str]:
-        """The addresses of a host besides its name. ``on_error`` gets a sentence for each that cannot be read."""
+    def addresses(
+        self,
+        host: str,
+        templar: Any,
+        on_error: Callable[[str], Any] = str,
+        sources: Collection[str] = (ADDRESS, "ansible_host"),
+    ) -> list[str]:
+        """The addresses of a host besides its name, from the variables ``sources``. ``on_error`` gets a sentence for each that cannot be read."""
         # Through ``hostvars``, an address that is made of ``hostvars`` could not be evaluated.
         variables = {**self._hostvars.raw_get(host), "hostvars": self._hostvars}
         templar = templar.copy_with_new_env(available_variables=variables)
         found: list[str] = []
-        for variable in (ADDRESS, "ansible_host"):
+        for variable in sources:
             try:
                 found += hosts(templar.template(variables.get(variable) or ""))
             except (AnsibleError, InputError):
@@ -102,7 +108,9 @@ class Inventory:
         of_groups = {name: list(self._groups[name]) for name in named - everyone if self._groups.get(name)}
         wanted = (named & everyone).union(*of_groups.values())
         found = {name: self.addresses(name, templar, on_error) for name in sorted(wanted) if not is_address(name)}
-        return InventoryNames({name: addresses for name, addresses in found.items() if addresses}, of_groups)
+        found = {name: addresses for name, addresses in found.items() if addresses}
+        announced = {name: them for name in found if (them := self.addresses(name, templar, sources=(ADDRESS,)))}
+        return InventoryNames(found, of_groups, announced)
 
     def _find_or_create_host(self, name: str) -> Any:
         inventory = self._variable_manager._inventory

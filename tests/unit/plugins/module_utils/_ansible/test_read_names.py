@@ -9,13 +9,14 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.read_names import with_addresses
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.inventory_names import Evidence, InventoryNames
-from unit.builders import L0, L1, NAME, OM, S
+from unit.builders import L0, L1, NAME, OM, R, S
 from unit.fake_connection import FakePool
 from unit.world import World
 
 NAMES = InventoryNames(
     {"a": ["10.0.0.1"], "b": ["10.9.0.2", "10.0.0.2"], "six": ["2001:db8::1"], "in-dns": ["10.0.0.2"]},
     {"both": ["a", "b", "10.0.0.3"], "service": ["a"]},
+    {"b": ["10.9.0.2"]},
 )
 
 
@@ -56,14 +57,14 @@ def test_the_names_survive_the_environment():
     assert InventoryNames.from_text(NAMES.as_text()) == NAMES
 
 
-def options(names, dns, **given):
+def options(names, dns, announced=(), **given):
     class Pool(FakePool):
-        def resolve(self, host):
-            return dns.get(host, host)
+        def ip_addresses(self, host):
+            return tuple(dns.get(host, host).split())
 
     world = World()
     params = {**{name: rules.get("default") for name, rules in CONNECTION.items()}, **given}
-    return with_addresses(params, InventoryNames(names), lambda it: Pool(world, it.sentinels))
+    return with_addresses(params, InventoryNames(names, {}, dict(announced)), lambda it: Pool(world, it.sentinels))
 
 
 @pytest.mark.parametrize("master_name", [NAME, None])
@@ -74,10 +75,33 @@ def test_the_sentinels_tell_which_address_is_meant(master_name):
     assert (found["sentinels"], found["avoid"], found["target"]) == ([str(L0)], [OM.host], "next")
 
 
+@pytest.mark.parametrize("option", ["hosts", "avoid", "prefer"])
+@pytest.mark.parametrize(
+    ("announced", "dns", "meant"),
+    [
+        ([OM.host, "203.0.113.9", R.host], {}, [OM.host, R.host]),
+        ([OM.host, R.host], {"two": R.host}, ["two", OM.host]),
+        ([OM.host, R.host], {"two": f"2001:db8::1 {OM.host} {R.host}"}, ["two"]),
+        ([OM.host], {}, [OM.host]),
+    ],
+    ids=["a list", "DNS has one", "DNS has all", "ansible_host is another host's"],
+)
+def test_a_host_stands_for_each_of_its_addresses_that_has_a_server(option, announced, dns, meant):
+    given = {"sentinels": [str(L0)], option: ["two"]}
+    assert options({"two": [*announced, S.host]}, dns, {"two": announced}, **given)[option] == meant
+
+
+def test_a_server_keeps_one_address():
+    names = {"two": [OM.host, R.host]}
+    assert (
+        options(names, {"two": f"2001:db8::1 {OM.host}"}, names, sentinels=[str(L0)], target="two")["target"] == OM.host
+    )
+
+
 def test_a_sentinel_is_named_as_the_others_list_it_if_dns_leads_to_another_network():
     class Pool(FakePool):
-        def resolve(self, host):
-            return "127.0.1.1" if host == "own" else host
+        def ip_addresses(self, host):
+            return ("127.0.1.1" if host == "own" else host,)
 
         def sentinel(self, address):
             return super().sentinel(L0 if address.host == "own" else address)

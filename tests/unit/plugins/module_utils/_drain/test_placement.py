@@ -263,7 +263,7 @@ def test_a_target_for_a_master_that_it_is_not_about_is_an_error() -> None:
 
 def test_a_host_is_known_by_its_name_and_by_its_address() -> None:
     snapshot = deployment("m-0", H1, H2)
-    named = replace(snapshot, hosts={"db-1": H1})
+    named = replace(snapshot, hosts={"db-1": (H1,)})
     assert where(planned([named], "db-1")) == {"m-0": H2}
 
 

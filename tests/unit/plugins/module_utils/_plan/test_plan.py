@@ -357,7 +357,7 @@ def test_a_sentinel_that_was_asked_on_the_loopback_interface_does_not_tell_which
     seen = snapshot(
         [sentinel_view(here), sentinel_view(L1)],
         identities={here: Address("127.0.0.1", 26379)},
-        hosts={"localhost": "127.0.0.1"},
+        hosts={"localhost": ("127.0.0.1",)},
     )
     for avoid in ("localhost", "127.0.0.1"):
         error = refusal(seen, avoid=(avoid,))
@@ -652,7 +652,7 @@ def test_combinations(request_of: dict[str, Any], action: str) -> None:
 
 
 def test_hosts_by_name() -> None:
-    seen = snapshot(hosts={"db1": OM.host, "db2": R.host})
+    seen = snapshot(hosts={"db1": (OM.host,), "db2": (R.host,)})
     assert plan(seen, avoid=("db2",)).action == "nothing"
     it = plan(seen, avoid=("db1", "db2"))
     assert (it.action, it.new_master) == ("move", S)

@@ -75,8 +75,8 @@ class WatchedPool(ScriptedFleet):
             raise LinkError(str(address), "it sends no events")
         self.listeners[address] = on_event
 
-    def resolve(self, host: str) -> str:
-        return {"redis-1": OM.host}.get(host, host)
+    def ip_addresses(self, host: str) -> tuple[str, ...]:
+        return ({"redis-1": OM.host}.get(host, host),)
 
 
 class Watch:

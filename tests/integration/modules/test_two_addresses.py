@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A host name with several IP addresses stands for all of them. The servers are real; only the name server is not."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from lab import Deployment
+from lab.modules import run_module
+
+A, B, C, D = HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5")
+UNUSED = "127.0.0.77"
+NAMES = {"both": (A, B), **{f"dual-{host[-1]}": (UNUSED, host) for host in HOSTS}, "named": (A, UNUSED)}
+
+
+@pytest.fixture(scope="module")
+def deployment() -> Iterator[Deployment]:
+    """The master `a` is on the first address, and `b` on the second."""
+    with Deployment("redis-7.0", host=HOSTS, masters=("a", "b"), replicas=3, mixed=True) as running:
+        yield running
+
+
+@pytest.fixture(autouse=True)
+def name_server(monkeypatch: pytest.MonkeyPatch) -> None:
+    resolve = socket.getaddrinfo
+
+    def answer(host: str, *more: Any, **options: Any) -> list[Any]:
+        return [row for ip in NAMES.get(host, (host,)) for row in resolve(ip, *more, **options)]
+
+    monkeypatch.setattr(socket, "getaddrinfo", answer)
+
+
+def plan(deployment: Deployment, module: str, **options: Any) -> dict[str, Any]:
+    return run_module(module, sentinels=deployment.sentinel_addresses, check_mode=True, **options)
+
+
+def test_no_master_goes_to_the_second_address_of_a_host_to_avoid(deployment: Deployment) -> None:
+    for free in (B, C, D):
+        avoid = [A, *(f"dual-{host[-1]}" for host in (B, C, D) if host != free)]
+        result = plan(deployment, "drain", hosts=avoid[:1], avoid=avoid[1:], master_names=["a"])
+        assert result["masters"][0]["planned_master"].startswith(f"{free}:")
+        assert plan(deployment, "failover", master_name="a", avoid=avoid)["plan"]["new_master"]["host"] == free
+
+
+def test_a_server_may_be_named_by_its_second_address(deployment: Deployment) -> None:
+    master, replica = deployment.master("a"), deployment.replicas("a")[-1]
+    target, expected = (f"dual-{node.host[-1]}:{node.port}" for node in (replica, master))
+    result = plan(deployment, "failover", master_name="a", target=target, expected_master=expected)
+    assert (result["outcome"], result["plan"]["new_master"]["host"]) == ("planned", replica.host)
+
+
+def test_a_server_that_is_reached_by_name_is_on_each_address_of_that_name(deployment: Deployment) -> None:
+    result = plan(deployment, "drain", hosts=[UNUSED], address_map={A: "named"})
+    assert [master["outcome"] for master in result["masters"]] == ["planned", "unchanged"]
+
+
+def test_a_drain_clears_both_addresses(deployment: Deployment) -> None:
+    assert [deployment.master(name).host for name in "ab"] == [A, B]
+    result = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=["both"])
+    assert result["counts"] == {"switched": 2}
+    assert {deployment.master(name).host for name in "ab"} == {C, D}
