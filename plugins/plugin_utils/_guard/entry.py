@@ -16,6 +16,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ...module_utils._ansible.connection_options import OPTIONS
+from ...module_utils._model.address import Address
 from .._common.variables import CHECK_ROLES, ROLE_RESULTS
 from . import catalog
 from .delegates import candidates, setting
@@ -163,10 +164,21 @@ class Entry:
             "route": hashlib.sha256(json.dumps(route, default=str).encode()).hexdigest(),
             "names_sentinels": bool(sentinels),
             "delegates": delegates,
-            "addresses": [name.lower() for name in (host, *Inventory(self._variables).addresses(host, self._templar))],
+            "addresses": self._addresses(host),
+            "sentinels": [
+                str(Address(address, port))
+                for place, port in sorted(OtherHosts(self._task, self._templar, self._variables).own_route().sentinels)
+                for address in self._addresses(place)
+            ],
             "run_once": admitted.run_once,
             "settings": {**settings, "check_mode": asked.check_mode},
         }
+
+    def _addresses(self, host: str) -> list[str]:
+        """The name of a host, and the addresses that the inventory has for it."""
+        is_known = host in self._variables["groups"]["all"] or host == self._variables["inventory_hostname"]
+        further = Inventory(self._variables).addresses(host, self._templar) if is_known else []
+        return [name.lower() for name in (host, *further)]
 
     def warnings(self, resolver: Resolver) -> Iterator[str]:
         """The warnings about the keywords of the play, and about the options of hosts for which this one acts."""

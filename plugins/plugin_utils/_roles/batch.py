@@ -30,6 +30,7 @@ _JOINED = (*JOINED_OPTIONS, "not_after", *_TIME_LIMITS)
 _OF_NO_CONSEQUENCE = ("report", "set_stats", "history_file", "align")
 _RISKS = {"accept_loss": True, "strategy": "plain", "keep_diverged": False, "allowed": True, "plan_only": False}
 """Values that may cost data. The first host cannot choose them for the others."""
+_LOGIN_ERRORS = ("sentinel_auth", "sentinel_tls", "sentinel_not_permitted")
 
 
 @dataclass(frozen=True)
@@ -40,6 +41,7 @@ class Member:
         route: A digest of how it reaches its deployment. Two routes may lead to the same one.
         addresses: Its name and its addresses.
         settings: Variable -> value, for the options of the role and of its checks.
+        sentinels: The Sentinels that it names, as ``host:port``, by each name and address that the inventory has for them.
         nameless: Why it cannot run the role by itself, if it names no master.
     """
 
@@ -50,6 +52,7 @@ class Member:
     addresses: list[str]
     run_once: bool
     settings: Result
+    sentinels: Sequence[str] = ()
     nameless: str = ""
 
     @property
@@ -119,16 +122,26 @@ def _by_route(members: Sequence[Member]) -> list[list[Member]]:
 
 
 def _by_servers(routes: Sequence[list[Member]], hostvars: HostVars) -> list[list[Member]]:
-    """Join the routes that lead to the same masters. A route without an answer counts as that of the servers on its host."""
+    """Join the routes that lead to the same masters. A route without an answer counts as that of the servers on its host.
+
+    Sentinels that reject the login are running, and may be those of a second deployment on that host. So their addresses must match, too.
+    """
     seen = [(hostvars[route[0].host]["__window_topology"].get("masters") or {}, route) for route in routes]
     groups: list[tuple[Result, list[Member]]] = []
     for masters, route in sorted(seen, key=lambda pair: (bool(pair[1][0].nameless), not pair[0])):
-        same = (members for others, members in groups if _is_same(others, masters, route[0]))
+        is_rejected = hostvars[route[0].host]["__window_topology"].get("error") in _LOGIN_ERRORS
+        candidates = (it for it in groups if not is_rejected or _names_a_sentinel_of(it[0], route[0]))
+        same = (members for others, members in candidates if _is_same(others, masters, route[0]))
         if (members := next(same, None)) is None:
             groups.append((masters, list(route)))
         else:
             members.extend(route)
     return [members for _masters, members in groups]
+
+
+def _names_a_sentinel_of(known: Result, member: Member) -> bool:
+    listed = (sentinel["address"] for master in known.values() for sentinel in master["sentinels"])
+    return any(address.lower() in member.sentinels for address in listed)
 
 
 def _is_same(known: Result, masters: Result, member: Member) -> bool:

@@ -128,6 +128,18 @@ def test_several_deployments_are_refused_and_the_remedy_moves_each_once(own):
 
 
 @exhaustive
+def test_a_failed_login_does_not_make_one_deployment_of_two_that_share_a_host(own):
+    stale = {"redis_ha_sentinel_username": "nobody", "redis_ha_sentinel_password": "stale-password"}
+    own.write("host_vars/east2", {**stale, "redis_ha_sentinels": f"east2:{own.east.sentinels[1].port}"})
+    west = own.west.sentinels[0]
+    shared = {"redis_ha_address": [west.host, own.east.sentinels[2].host]}
+    own.write("host_vars/west1", {**stale, **shared})
+    given = {"redis_ha_run_once": False, "failover_avoid": LEAVE}
+    ended = own.run(play(role_task("failover"), hosts="east1,east2,west1", vars=given))
+    assert (ended.status, ended.moves, ended.went_on) == (2, 1, REPLICAS)
+
+
+@exhaustive
 def test_hosts_that_disagree_are_refused_until_they_agree(own):
     ended = own.run(play(role_task("failover"), vars={"failover_target": "{{ inventory_hostname }}"}))
     assert (ended.status, ended.moves, ended.went_on) == (2, 0, {})

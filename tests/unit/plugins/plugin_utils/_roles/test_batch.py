@@ -11,7 +11,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import ba
 
 def host(role="failover", route="a", task="t", ids=None, names=("m",), address="", **more):
     """The variables of a host after the first task of a role. With `ids`, its Sentinels have answered."""
-    fields = {"names_sentinels": True, "delegates": ["localhost"], "run_once": True}
+    fields = {"names_sentinels": True, "delegates": ["localhost"], "run_once": True, "sentinels": []}
     fields |= {name: more.pop(name) for name in [*fields] if name in more}
     settings = {
         f"{role}_{name}": value
@@ -128,6 +128,16 @@ def test_two_routes_lead_to_one_deployment_only_if_the_servers_show_it(second, i
     assert errors(found) == ({} if is_same else dict.fromkeys("ab", "several_deployments"))
     each = plan(b=host(route="b", run_once=False, **second), a=host(ids="12", run_once=False))
     assert (errors(each), len(each["joined"])) == ({}, 1 if is_same else 2)
+
+
+@pytest.mark.parametrize("error", ["sentinel_auth", "sentinel_tls", "sentinel_not_permitted"])
+@pytest.mark.parametrize(("named", "leader"), [("h2:1", "a"), ("h2:2", "b"), ("h9:1", "b")])
+def test_a_host_whose_login_fails_goes_only_with_the_deployment_of_the_sentinels_that_it_names(error, named, leader):
+    rejected = {
+        **host(route="b", address="h2", sentinels=[named], run_once=False),
+        "__window_topology": {"error": error},
+    }
+    assert plan(b=rejected, a=host(ids="12", run_once=False))["leaders"] == {"a": "a", "b": leader}
 
 
 def test_a_host_without_sentinels_follows_and_is_left_too():
