@@ -67,6 +67,11 @@ def may(node: NodeView | None, commands: Sequence[str]) -> bool:
     return node is not None and node.reachable and not refusals(node, commands)
 
 
+def may_rewrite(node: NodeView | None) -> bool:
+    """Whether a node has a configuration file, and permits CONFIG REWRITE."""
+    return node is not None and node.info.get("config_file") != "" and may(node, ("CONFIG REWRITE",))
+
+
 def refusals(node: NodeView, commands: Sequence[str]) -> dict[str, str]:
     """What a node refuses of these commands and of a transaction, by name."""
     wanted = {*commands, *TRANSACTION_COMMANDS}

@@ -17,16 +17,17 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import Any, Callable
 
-from .._checks.commands import PROBED_COMMANDS
+from .._checks.commands import PROBED_COMMANDS, may_rewrite
 from .._checks.hosts import servers_on
 from .._client.clock import Clock
+from .._client.config_file import read_role_changes
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._client.snapshots import take_snapshots, watched_masters, with_hellos, with_settings
 from .._client.timeline import Timeline
 from .._model.address import Address
 from .._model.errors import LinkError
-from .._model.identity import unexplained_watchers
+from .._model.identity import own_nodes, unexplained_watchers
 from .._model.replies import Event
 from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
@@ -79,7 +80,7 @@ def drain(
     began_s = clock.now_s()
     snapshots = _snapshots_when_reconnected(pool, request, clock)
     asked_at_s = clock.now_s()
-    plan = plan_drain(snapshots, request)
+    plan = _with_unsaved_roles(pool, plan_drain(snapshots, request), snapshots)
     refused = any(row.refused for row in plan.rows)
     if check_mode or (refused and request.stop_on_failure):
         return plan, {}
@@ -88,8 +89,28 @@ def drain(
         request = replace(request, max_parallel=1)
     moves = Moves(pool, request, clock, stop_requested, snapshots, asked_at_s, began_s, on_ended)
     # Interrupted moves come first: they may have left no master, and then writes are refused until they are finished.
-    to_do = sorted((row for row in plan.rows if row.is_to_do), key=lambda row: row.moves)
+    to_do = sorted((row for row in plan.rows if row.is_to_do or row.unsaved), key=lambda row: row.moves)
     return plan, moves.make(to_do)
+
+
+def _with_unsaved_roles(pool: ConnectionPool, plan: DrainPlan, snapshots: Mapping[str, Snapshot]) -> DrainPlan:
+    """Find the unsaved roles of masters that may have left these hosts. A run that was killed at a promotion may leave no other sign."""
+
+    def is_unsaved(address: Address) -> bool:
+        with closing(pool.node(address)) as client:
+            return read_role_changes(client).is_unsaved
+
+    nodes = {
+        row.name: [node.address for node in own_nodes(snapshots[row.name]) if may_rewrite(node)]
+        for row in plan.rows
+        if row.plan and not row.is_to_do and row.request.rewrite_config
+        if servers_on(snapshots[row.name], row.request.avoid)
+    }
+    answers = pool.gather({address for them in nodes.values() for address in them}, is_unsaved)
+    rows = (
+        replace(row, unsaved=tuple(it for it in nodes.get(row.name, ()) if answers[it] is True)) for row in plan.rows
+    )
+    return replace(plan, rows=tuple(rows))
 
 
 def _snapshots_when_reconnected(pool: ConnectionPool, request: DrainRequest, clock: Clock) -> dict[str, Snapshot]:

@@ -74,6 +74,7 @@ class Row:
         plan: What that move would do; ``None`` if it is refused.
         refused: Why the move is refused.
         newer_nodes: The nodes with a newer version than the master, from which a failback could lose writes.
+        unsaved: If nothing else is to be done, the nodes that show a change of role that was never saved.
     """
 
     name: str
@@ -81,6 +82,7 @@ class Row:
     plan: Plan | None = None
     refused: RefusedError | None = None
     newer_nodes: tuple[Address, ...] = ()
+    unsaved: tuple[Address, ...] = ()
 
     @property
     def action(self) -> str:

@@ -15,6 +15,7 @@ from typing import Any
 
 from .._model.address import Address
 from .._model.outcome import Outcome
+from .._model.role_changes import would_save
 from .._model.text_enum import text_or_none
 from .._plan.plan import Plan
 from .placement import DrainPlan, DrainRequest, Row
@@ -172,6 +173,14 @@ def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, 
         }
     planned = {"phase": "plan", "strategy": text_or_none(plan.strategy), "promotion": text_or_none(plan.promotion)}
     notes = list(plan.notes)
+    if row.unsaved and check_mode:
+        # It is not ``planned``: callers take that for a master that is still on these hosts.
+        return {
+            **planned,
+            "outcome": str(Outcome.UNCHANGED),
+            "changed": True,
+            "notes": [*notes, would_save(row.unsaved)],
+        }
     if not row.is_to_do:
         return {**planned, "outcome": str(Outcome.UNCHANGED), "notes": notes}
     if check_mode:

@@ -8,8 +8,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
+from .address import Address
 from .replies import parse_info
 
 
@@ -34,6 +36,11 @@ class RoleChanges(NamedTuple):
     def is_unsaved(self) -> bool:
         """Whether it is shown that no change of role was saved. After one rewrite nothing is shown: the counts have no order."""
         return self.has_changed and self.rewrites == 0
+
+
+def would_save(nodes: Iterable[Address]) -> str:
+    """The note of check mode on nodes whose roles a real run would save."""
+    return f"{', '.join(map(str, nodes))} would be told to save its role with CONFIG REWRITE"
 
 
 def parse_role_changes(text: str) -> RoleChanges:

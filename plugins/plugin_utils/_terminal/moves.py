@@ -84,6 +84,8 @@ def drain_lines(result: Drain) -> list[str]:
     for master in masters:
         if master.outcome != "unchanged":
             lines += master_lines(master, actions.get(master.name, ""))
+        elif master.changed and not master.repaired:
+            lines.append(f"{master.name}  stays on {master.new_master}; unsaved roles would be saved")
     lines += [f"{master.name}: restored: {setting}" for master in masters for setting in master.repaired]
     lines += [_host_master_count_line(host, masters) for host in result.hosts]
     lines += client_lines(row for master in result.moves_with_outcome("planned") for row in master.clients)

@@ -44,7 +44,7 @@
         tasks_from: approve
       vars:
         __window: "{{ __drain_run }}"
-        __window_has_work: "{{ drain_plan.counts.planned | default(0) > 0 }}"
+        __window_has_work: "{{ drain_plan.masters | default([]) | map(attribute='changed') is any }}"
         __window_plans_again: true
       when: __drain_guard.approval.is_needed
 

@@ -10,9 +10,10 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.modules import run_module
+from lab.modules import RunningModule, run_module
 from lab.remedies import follow
 from lab.servers import specs_to_test
+from lab.tripwire import Tripwire
 from lab.unwritable import unwritable_files
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -74,6 +75,22 @@ def test_a_role_that_was_never_saved_is_saved_once_and_that_is_a_change(server: 
         assert ask(deployment, avoid=[HOSTS[0]], check_mode=True)["changed"]
         assert not are_roles_saved(deployment)
         assert [ask(deployment, avoid=[HOSTS[0]])["changed"] for _run in range(2)] == [True, False]
+        assert are_roles_saved(deployment)
+
+
+def test_the_rerun_of_a_drain_that_was_killed_at_the_promotion_of_the_only_replica_saves_its_role() -> None:
+    with Deployment("redis-7.0", replicas=1, host=HOSTS) as deployment:
+        (replica,) = deployment.replicas()
+        options = {"sentinels": deployment.sentinel_addresses, "hosts": [HOSTS[0]]}
+        with (
+            Tripwire(deployment.addresses, "REPLICAOF NO ONE", delivered=True) as tripwire,
+            RunningModule("drain", **options, address_map=tripwire.address_map, promotion="program") as killed,
+        ):
+            killed.process.communicate(timeout=60)
+        deployment.wait_ready()
+        assert (deployment.master(), are_roles_saved(deployment)) == (replica, False)
+        assert not run_module("drain", **options, rewrite_config=False)["changed"]
+        assert [run_module("drain", **options)["changed"] for _run in range(2)] == [True, False]
         assert are_roles_saved(deployment)
 
 

@@ -80,12 +80,6 @@ def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
             run.note(warning(f"{address} {ROLE_NOT_SAVED}: CONFIG REWRITE failed ({error.message}). {advice}"))
 
 
-def may_rewrite(run: Run, address: Address) -> bool:
-    """Whether a node has a configuration file, and permits CONFIG REWRITE."""
-    node = run.snapshot.node(address)
-    return node is not None and node.info.get("config_file") != "" and may(node, ("CONFIG REWRITE",))
-
-
 def _unsaved(run: Run, addresses: Iterable[Address]) -> list[Address]:
     done = run.record.saved | set(run.record.unwritable)
     unsaved = [it for it in addresses if not any(run.snapshot.same(it, other) for other in done)]

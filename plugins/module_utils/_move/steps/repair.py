@@ -10,16 +10,17 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from ..._checks.commands import may_rewrite
 from ..._client.config_file import read_role_changes
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError, failure
 from ..._model.identity import own_nodes
 from ..._model.replies import parse_role
-from ..._model.role_changes import RoleChanges
+from ..._model.role_changes import RoleChanges, would_save
 from ..._model.steps import REPAIR
 from ..._plan.plan import Repair
-from ..commands.config_files import may_rewrite, rewrite, try_to_save_roles
+from ..commands.config_files import rewrite, try_to_save_roles
 from ..commands.disconnect_clients import watch_old_master
 from ..context import Run
 
@@ -67,9 +68,9 @@ def complete_role_changes(run: Run) -> None:
 
 def would_save_roles(run: Run) -> bool:
     """For check mode: whether a run that moves and repairs nothing would rewrite a file. A note names the nodes."""
-    addresses = [address for address in _roles_in_doubt(run, _role_changes(run)) if may_rewrite(run, address)]
+    addresses = [it for it in _roles_in_doubt(run, _role_changes(run)) if may_rewrite(run.snapshot.node(it))]
     if addresses:
-        run.note(f"{', '.join(map(str, addresses))} would be told to save its role with CONFIG REWRITE")
+        run.note(would_save(addresses))
     return bool(addresses)
 
 

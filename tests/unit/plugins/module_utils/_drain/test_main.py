@@ -26,7 +26,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.main impo
     drain,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.placement import DrainPlan, DrainRequest, Row
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.result import Ended, drain_result
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError
@@ -38,7 +38,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan impor
 from unit.builders import L0, NAME, OM, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault
-from unit.runs import assert_never_split, late, masters, prefer
+from unit.runs import assert_never_split, late, masters, prefer, run
 from unit.world import World
 
 LONG_S = 20.0
@@ -332,6 +332,18 @@ def test_a_master_that_is_elsewhere_stays() -> None:
     assert [row.is_to_do for row in plan.rows] == [False]
     assert results == {}
     assert masters(world) == [OM]
+
+
+def test_roles_that_an_earlier_run_has_not_saved_are_saved_once() -> None:
+    world = World(1)
+    run(world, target=R, rewrite_config=False)
+    told = []
+    for check_mode in (True, False, True, False):
+        plan, results, _ended = drained(world, (OM.host,), check_mode)
+        result = drain_result(plan, DrainRequest((OM.host,), Request("")), results, check_mode)
+        told.append((result["changed"], result["counts"]))
+    assert told == [(changed, {"unchanged": 1}) for changed in (True, True, False, False)]
+    assert [node.rewritten_master for node in world.nodes.values()] == [R, None, R]
 
 
 @pytest.mark.parametrize(("since_s", "outcome"), [(0.0, "switched"), (15.0, "unchanged")], ids=["begins", "has ended"])
