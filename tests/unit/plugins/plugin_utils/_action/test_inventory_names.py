@@ -47,7 +47,7 @@ def _no_sentinels_in_the_environment(monkeypatch):
 @pytest.mark.parametrize(
     ("args", "wanted"),
     [
-        ({"sentinels": "a:26379"}, ["a=10.0.0.1,10.9.0.1"]),
+        ({"sentinels": "a:26379"}, ["a=10.0.0.1,10.9.0.1 +a=10.0.0.1"]),
         ({"avoid": ["nodes"]}, ["b=10.0.0.2 @nodes=b,bare,10.0.0.4"]),
         ({"targets": {"shop": "b:7"}}, ["b=10.0.0.2"]),
         ({"targets": "shop=b:7"}, ["b=10.0.0.2"]),
