@@ -55,12 +55,9 @@
   ignore_errors: false
   block:
     - name: Verify that the deployment has Sentinels
-      ansible.builtin.assert:
-        that:
-          - "'sentinels' in lookup('redis_ha.sentinel.connection_options')"
-          - not __fleet_wants_other_role
-        fail_msg: "{{ __fleet_other_role if __fleet_wants_other_role else __fleet_no_sentinels }}"
-        quiet: true
+      redis_ha.sentinel.say:
+        warning: "{{ __fleet_other_role if __fleet_wants_other_role and not __fleet_would_change else '' }}"
+        failure: "{{ __fleet_other_role if __fleet_wants_other_role and __fleet_would_change else __fleet_no_sentinels }}"
 
     - name: Run the role for this deployment
       ansible.builtin.include_role:

@@ -7,7 +7,7 @@ __fleet_options: "{{ __fleet_guard.options }}"
 # What was done with this deployment, and the results that the role has left. The filter makes of it what is exported.
 __fleet_seen:
   deployment: "{{ inventory_hostname }}"
-  role: "{{ fleet_role }}"
+  role: "{{ __fleet_options.role }}"
   # If it cannot be evaluated, the deployment's role has said so, and the others go on.
   master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name', errors='ignore') | default('', true) }}"
   failure: "{{ __fleet_failure.msg | default('') }}"
@@ -21,13 +21,17 @@ __fleet_artifact: "{{ __fleet_seen | redis_ha.sentinel.decide('fleet') }}"
 # What stands for a deployment until it has a result. If a hook's host is unreachable, no further task runs for it, not even a rescue.
 __fleet_begun:
   deployment: "{{ inventory_hostname }}"
-  role: "{{ fleet_role }}"
+  role: "{{ __fleet_options.role }}"
   failure: The run has begun, but left no result, as when the host of a hook is unreachable. See where the masters are before you repeat it.
 __fleet_unfinished: "{{ __fleet_begun | redis_ha.sentinel.decide('fleet') }}"
 __fleet_entries: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='fleet_result', default={}) }}"
 # The first host of the batch chooses the role. A deployment that asks only for a check must not be moved for that.
-__fleet_wants_other_role: "{{ lookup('redis_ha.sentinel.variable', 'fleet_role') | default('precheck', true) | trim | lower != __fleet_options.role }}"
+__fleet_wants_other_role: >-
+  {{ lookup('redis_ha.sentinel.variable', 'fleet_role', errors='ignore') | default('precheck', true) | trim | lower != __fleet_options.role }}
+__fleet_would_change: "{{ __fleet_options.role != 'precheck' and not __fleet_guard.check_mode }}"
 __fleet_other_role: >-
   {{ inventory_hostname }} has another fleet_role than the first deployment of its batch, which has {{ __fleet_options.role }}.
   Give fleet_role with -e, and choose the deployments with --limit.
-__fleet_no_sentinels: "{{ inventory_hostname }} has no Sentinels of its own. Give it the variable redis_ha_sentinels."
+__fleet_no_sentinels: >-
+  {{ '' if 'sentinels' in lookup('redis_ha.sentinel.connection_options')
+     else inventory_hostname ~ ' has no Sentinels of its own. Give it the variable redis_ha_sentinels.' }}

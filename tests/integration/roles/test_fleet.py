@@ -102,6 +102,21 @@ def test_a_deployment_that_asks_for_a_check_is_not_moved_for_the_first_one(fleet
     ran = run(workspace, hosts, fleet_role="")
     assert ran.message.startswith("wiki has another fleet_role than the first deployment"), ran.stdout
     assert [name for name in old if fleet[name].master() is not old[name]] == ["shop"]
+    assert ran.artifacts["redis_ha_fleet_of_shop"]["masters"][0]["outcome"] == "switched"
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("first", "second", "check"), [("precheck", "failover", False), ("failover", "drain", True)])
+def test_a_run_that_changes_nothing_only_warns_of_another_role(
+    fleet: Fleet, workspace: Workspace, first: str, second: str, check: bool
+) -> None:
+    old = {name: fleet[name].master() for name in ("search", "chat")}
+    hosts = inventory(fleet, tuple(old), search=f"fleet_role={first}", chat=f"fleet_role={second}")
+    ran = workspace.run("fleet.yml", {"fleet_role": ""}, project=PLAYBOOKS, inventory=hosts, check=check)
+    assert ran.succeeded, ran.stdout
+    assert "chat has another fleet_role" in ran.stdout
+    assert {name: fleet[name].master() for name in old} == old
+    assert [entry["role"] for name, entry in ran.artifacts.items() if "_fleet_of_" in name] == [first] * 2 * (not check)
 
 
 @pytest.mark.exhaustive
