@@ -31,6 +31,8 @@ READ_LATE = frozenset(
     {"delegate_to", "run_once", "python_interpreter", "baseline", "services", "packages", "reboot_timeout"}
 )
 """Options that the tasks read when they need them: Ansible's own keywords, and what may depend on facts that are gathered later."""
+_FROM_MODULE_DEFAULTS = frozenset({"failover_target", "failover_avoid", "failover_expected_master"})
+"""Variables that fall back on ``module_defaults``. Left to Ansible, an omitted option gets its default only up to ansible-core 2.18."""
 
 
 def _names(value: Any) -> list[str]:
@@ -117,7 +119,11 @@ class Reader:
         if option not in COMMON_ROLE_OPTIONS:
             if rules.get("required") and self.resolver.find(own).value is None:
                 raise OptionError(f"{own} is required: give it with -e {own}=..., in a survey or in the inventory")
-            return self._variable(own, role, option)
+            value = self._variable(own, role, option)
+            if value or own not in _FROM_MODULE_DEFAULTS:
+                return value
+            default = self.resolver.variables.module_default(role, option)
+            return self._converted(Found(f"module_defaults: {option}", default), role, option)
         if option == "waivers":
             return list(dict.fromkeys([*self._variable(shared, role, option), *self._variable(own, role, option)]))
         # A survey answers every question, if only with its default. Such an answer does not beat the role's own variable.

@@ -43,6 +43,9 @@ class Source(Protocol):
     def is_set_by_the_play(self, name: str) -> bool:
         """Whether the play sets a variable."""
 
+    def module_default(self, module: str, option: str) -> Any:
+        """An option in ``module_defaults``, evaluated."""
+
 
 class Found(NamedTuple):
     """A value, and the name by which it was given. The value is ``None`` if it was not given."""

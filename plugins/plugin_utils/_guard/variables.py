@@ -115,6 +115,21 @@ class Variables:
         """Whether the play sets a variable. ``import_playbook`` with ``vars`` adds to these."""
         return bool(self._task) and self._task.get_play().get_vars().get(name) not in (None, own_templates().get(name))
 
+    def module_default(self, module: str, option: str) -> Any:
+        """The value that ``module_defaults`` give to an option of a module of this collection; ``None`` if none.
+
+        Raises:
+            OptionError: It is set, but cannot be evaluated.
+        """
+        key, layers = f"redis_ha.sentinel.{module}", self._task and self._task.module_defaults
+        # The innermost entry for a module replaces the others whole. It may be one template for all options.
+        given = next((layer[key] for layer in reversed(layers or ()) if key in layer), None)
+        try:
+            options = evaluate(self._templar, given) if isinstance(given, str) else given
+            return evaluate(self._templar, options.get(option)) if isinstance(options, Mapping) else None
+        except AnsibleError as error:
+            raise OptionError(_why_not(f"{option} in module_defaults", given, error)) from None
+
 
 def _why_not(name: str, raw: Any, error: AnsibleError) -> str:
     """Why a variable has no value. Ansible's message may quote the template, so of a secret only the undefined name is taken from it."""

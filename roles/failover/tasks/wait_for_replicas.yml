@@ -17,6 +17,7 @@
   redis_ha.sentinel.failover:
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_next.new_master }}"
+    avoid: [] # In place of module_defaults, which failover_avoid may have overruled.
     expected_master: "{{ __failover_next.new_master }}"
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false

@@ -318,6 +318,34 @@ def test_module_defaults_for_a_move_are_followed_or_refused(own, defaults, moves
     assert (ended.moves, ended.status, said in ended.text) == (moves, 0 if moves else 2, True)
 
 
+def failover_with_defaults(defaults, hosts="east1", **keywords):
+    return play(
+        role_task("failover"), hosts=hosts, module_defaults={"redis_ha.sentinel.failover": defaults}, **keywords
+    )
+
+
+def test_the_master_leaves_every_host_that_module_defaults_avoid(own):
+    ended = own.run(failover_with_defaults({"avoid": LEAVE}, hosts="east1,east2"))
+    assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
+
+
+@exhaustive
+@pytest.mark.parametrize(
+    ("defaults", "variables", "status", "said"),
+    [
+        ({"target": "east3"}, {}, 0, "target east3;"),
+        ("{{ {'target': 'east3'} }}", {}, 0, "target east3;"),
+        ({"target": "{{ nowhere | default(omit) }}"}, {}, 0, "target not set;"),
+        ({"target": "east3"}, {"failover_target": "east1"}, 0, "target east1;"),
+        ({"expected_master": "127.0.0.31:1"}, {}, 2, "expected_master 127.0.0.31:1"),
+        ({"avoid": "{{ nowhere }}"}, {}, 2, "undefined"),
+    ],
+)
+def test_module_defaults_say_where_to_move_unless_a_variable_does(own, defaults, variables, status, said):
+    ended = own.run(failover_with_defaults(defaults, vars=variables), words="--check")
+    assert (ended.status, said in ended.text) == (status, True)
+
+
 @exhaustive
 def test_other_hosts_and_other_variables_of_the_site_do_not_disturb(own):
     address = (

@@ -37,6 +37,9 @@ class Plain:
     def is_set_by_the_play(self, name):
         return name in self.play
 
+    def module_default(self, _module, _option):
+        return None
+
 
 def admitted(playbook="failover", inventory=None, **extra):
     return admit(Plain(extra, inventory or {}), Asked(ROLES.get(playbook, playbook), playbook, began_s=1000.0))
