@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from ...module_utils._input.times import in_utc, time_s
 from ...module_utils._model.formats import PLAN_FORMAT, FormatError, require_format
+from .inventory import CONTROLLER
 from .resolver import OptionError, Resolver
 
 PLAN_PREFIX = "redis_ha_plan_of_"
@@ -29,6 +30,7 @@ BOUND_ROLES = {
 }
 """Role -> the options that identify its plan among several in one workflow. Their hash is part of the artifact's name."""
 _VARIABLE_SET_ONLY_IN_FLEET_RUNS = "__fleet_guard"
+_RESULT_OF_A_WINDOW = "__window_end"
 _OPTIONS_FROZEN_BY_APPROVAL = (
     "target",
     "targets",
@@ -66,19 +68,25 @@ class ApprovedPlan:
     changes: list[str] | None
 
 
-def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: bool) -> dict[str, dict[str, Any]]:
+def bind(
+    resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: bool, run_once: bool
+) -> dict[str, dict[str, Any]]:
     """Apply the approved plan of an earlier dry run, if any, to a role's options. Returns ``options`` and ``approval``.
 
     ``approval`` says whether this run ``is_dry_run``, and whether the task file ``approve`` of the role window ``is_needed``.
     With a plan it has its ``changes``, the ``masters``, which says where each master must be, and the ``target`` of a failover.
+    With ``is_per_host``, the plan is one of several in the job, and the role exports it in a task of its own.
     Its other keys are for :func:`artifacts`.
 
     Raises:
         OptionError: The run is not the one that was approved.
     """
     is_dry_run = check_mode or bool(options.get("plan_only"))
-    launch = _awx_launch_parameters_digest(resolver, role)
-    name = _plan_artifact_name(resolver, role, options)
+    in_fleet = _inventory_hostname_if_fleet_run(resolver)
+    is_per_host = role == "failover" and not (run_once or in_fleet) and _is_first_window_of_workflow_job(resolver)
+    host = str(resolver.variables.all["inventory_hostname"]) if is_per_host else in_fleet
+    launch = _awx_launch_parameters_digest(resolver, role, host)
+    name = _plan_artifact_name(resolver, role, options, host)
     name = name if is_dry_run else _find_plan_artifact(resolver, name, launch)
     plan = (
         _parse_plan(name, resolver.variables.value(name))
@@ -90,6 +98,7 @@ def bind(resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: 
         "launch": launch,
         "request": _options_digest(options),
         "is_dry_run": is_dry_run,
+        "is_per_host": is_per_host,
         "is_needed": not is_dry_run and bool(plan or options["confirm"]),
         "uses_exported_master": role == "failover" and _is_expected_master_from_earlier_job(resolver, options),
     }
@@ -125,13 +134,25 @@ def _inventory_hostname_if_fleet_run(resolver: Resolver) -> str:
     return str(variables.get("inventory_hostname")) if _VARIABLE_SET_ONLY_IN_FLEET_RUNS in variables else ""
 
 
-def _plan_artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any]) -> str:
-    deployment = _inventory_hostname_if_fleet_run(resolver)
-    subject = (deployment, resolver.find("redis_ha_sentinels").value, *map(options.get, BOUND_ROLES[role]))
-    return f"{PLAN_PREFIX}{'fleet_' * bool(deployment)}{role}_{_short_sha256(subject)}"
+def _is_first_window_of_workflow_job(resolver: Resolver) -> bool:
+    """Whether the job belongs to a workflow, and no role has ended a maintenance window in it yet.
+
+    A later window may find a master where an earlier one has put it. The dry run has not seen that, so its plan would refuse the job halfway.
+    """
+    variables = resolver.variables.all
+    if not (variables.get("awx_workflow_job_id") or variables.get("tower_workflow_job_id")):
+        return False
+    hosts = (CONTROLLER, *variables["groups"]["all"])
+    return not any(_RESULT_OF_A_WINDOW in variables["hostvars"].raw_get(host) for host in hosts)
 
 
-def _awx_launch_parameters_digest(resolver: Resolver, role: str) -> str:
+def _plan_artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any], host: str) -> str:
+    is_fleet = bool(_inventory_hostname_if_fleet_run(resolver))
+    subject = (host, resolver.find("redis_ha_sentinels").value, *map(options.get, BOUND_ROLES[role]))
+    return f"{PLAN_PREFIX}{'fleet_' * is_fleet}{role}_{_short_sha256(subject)}"
+
+
+def _awx_launch_parameters_digest(resolver: Resolver, role: str, host: str) -> str:
     """A hash of the job's launch parameters: playbook, inventory id, limit, and the variables that select servers.
 
     It finds the approved plan when an edit of the inventory has changed the artifact's name.
@@ -144,7 +165,7 @@ def _awx_launch_parameters_digest(resolver: Resolver, role: str) -> str:
     }
     playbook = resolver.playbook or variables.all.get("awx_job_template_id")
     scope = map(variables.all.get, ("awx_inventory_id", "ansible_limit"))
-    return f"sha256:{_short_sha256((_inventory_hostname_if_fleet_run(resolver), playbook, *scope, given))}"
+    return f"sha256:{_short_sha256((host, playbook, *scope, given))}"
 
 
 def _find_plan_artifact(resolver: Resolver, name: str, launch: str) -> str:

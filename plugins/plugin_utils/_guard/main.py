@@ -132,12 +132,11 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     if not asked.role:
         return Admitted(roles, warnings)
     roles |= {name: {**roles[name], **joined} for name, joined in (asked.joined or {}).items()}
+    run_once = reader.runs_once(asked.role)
     if asked.joined is not None and asked.role in BOUND_ROLES:
-        roles |= bind(resolver, asked.role, roles["options"], asked.check_mode)
+        roles |= bind(resolver, asked.role, roles["options"], asked.check_mode, run_once)
     roles["move"] = catalog.move_options(asked.role, roles["options"])
-    return Admitted(
-        roles, warnings, reader.runs_once(asked.role), {short: sentence for sentence, short in ignored.items() if short}
-    )
+    return Admitted(roles, warnings, run_once, {short: sentence for sentence, short in ignored.items() if short})
 
 
 def _origin_of_earlier_failover(variables: Source) -> dict[str, str]:

@@ -2,6 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# The window has exported it for its host only, and AWX does not pass that on.
+- name: Export the plan
+  ansible.builtin.set_stats:
+    data: "{{ __window_end.plan }}"
+    aggregate: false
+  when: __failover_exports_plan
+
 - name: Run the last hook
   when: __failover_runs_a_last_hook
   ignore_errors: false

@@ -87,4 +87,4 @@
 
 - name: Run the last hook, and fail if the run has failed
   ansible.builtin.include_tasks: end.yml
-  when: __failover_runs_a_last_hook or __window_end.failure | length > 0
+  when: __failover_runs_a_last_hook or __window_end.failure | length > 0 or __failover_exports_plan

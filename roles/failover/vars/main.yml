@@ -9,6 +9,7 @@ failover_failure: "{{ failover_result.failure | default({}) }}"
 __failover_later_hooks: "{{ [__failover_hooks.files.after_tasks, __failover_hooks.files.failure_tasks] | select | unique }}"
 __failover_runs_a_last_hook: "{{ not __failover_guard.check_mode and __failover_later_hooks | length > 0 }}"
 __failover_last_hook: "{{ 'failure_tasks' if __window_end.result.failure else 'after_tasks' }}"
+__failover_exports_plan: "{{ __failover_guard.approval.is_per_host and __window_end.plan | length > 0 }}"
 __failover_keeps_history: "{{ not __failover_guard.check_mode and __failover_options.history_file | length > 0 }}"
 
 # The deployment before the move.

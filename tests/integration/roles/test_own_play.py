@@ -346,6 +346,38 @@ def test_module_defaults_say_where_to_move_unless_a_variable_does(own, defaults,
     assert (ended.status, said in ended.text) == (status, True)
 
 
+def workflow_job(own, plays, artifacts=None, check=False):
+    own.write("site.yml", plays)
+    given = {"awx_job_id": 1, "awx_workflow_job_id": 1, "redis_ha_run_once": False, **(artifacts or {})}
+    hosts = (own.workspace.folder / "hosts").read_text()
+    return own.workspace.run("site.yml", given, project=own.workspace.folder, inventory=hosts, check=check)
+
+
+@exhaustive
+def test_each_deployment_of_a_play_is_bound_by_its_approved_plan(own):
+    plays = [play(role_task("failover"), hosts="east1,east2,west1")]
+    approved = workflow_job(own, plays, check=True).artifacts
+    moves = {plan["moves"][0]["master"]: plan["moves"][0] for plan in approved.values()}
+    east, west = own.east.master(), own.west.master()
+    assert set(moves) == {east.address, west.address}
+    assert own.run(play(role_task("failover"), hosts="west1")).moves == 1
+    west = own.west.master()
+    ran = workflow_job(own, plays, approved)
+    assert (ran.status, own.west.master()) == ("failed", west)
+    assert own.east.master().address == moves[east.address]["target"]
+    assert list(ran.artifacts.values()) == [{}], "only the plan that was carried out is used up"
+
+
+@exhaustive
+def test_an_approved_plan_does_not_refuse_a_later_batch_for_the_move_of_an_earlier_one(own):
+    plays = [play(role_task("failover"), hosts="east2,east1", serial=1, vars={"failover_avoid": LEAVE})]
+    approved = workflow_job(own, plays, check=True).artifacts
+    assert len(approved) == 1
+    ran = workflow_job(own, plays, approved)
+    assert ran.succeeded, ran.stdout
+    assert own.east.master() is not own.east.nodes()[0]
+
+
 @exhaustive
 def test_other_hosts_and_other_variables_of_the_site_do_not_disturb(own):
     address = (
