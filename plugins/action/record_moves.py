@@ -35,11 +35,11 @@ class ActionModule(WindowAction):
     def _store_pending(self) -> None:
         name, now = str(self.options.get("master_name") or ""), in_utc(time.time())
         planned = [read_move(row, name) for row in self._task.args.get("planned") or ()]
-        newer_than = parse(Health, self.description.get("before")).snapshot.newer_than
+        versions = parse(Health, self.description.get("before")).snapshot.server_versions
         intents = tuple(
-            intent(
-                move.name, move.old_master, now, move.planned_master, move.newer_nodes or newer_than(move.old_master)
-            ).with_run_id(self.run_id)
+            intent(move.name, move.old_master, now, move.planned_master, move.server_versions or versions).with_run_id(
+                self.run_id
+            )
             for move in planned
             if move.old_master and move.outcome not in ("unchanged", "refused")
         )

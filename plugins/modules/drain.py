@@ -152,10 +152,9 @@ masters:
     planned_master:
       description: The master that was planned, as C(host:port). Null where none was.
       type: str
-    newer_nodes:
-      description: If a move was planned, the nodes that run a newer version than the old master. A failback from them could lose writes.
-      type: list
-      elements: str
+    server_versions:
+      description: If a move was planned, product and version of each node, by address.
+      type: dict
       version_added: 1.2.0
     lossless:
       description: Whether no acknowledged write was lost. Null if it was not moved.

@@ -132,6 +132,12 @@ avoid:
   type: list
   elements: str
   sample: [192.0.2.24]
+server_versions:
+  description: Product and version of the nodes of each master that is on the old host, by address.
+  returned: always
+  type: dict
+  sample: {'192.0.2.21:6379': redis 7.0.15}
+  version_added: 1.2.0
 notes:
   description: Notes and warnings that do not fail the task.
   returned: always

@@ -19,7 +19,7 @@ from .._checks.result import refusal, refuse
 from .._model.address import Address
 from .._model.errors import RefusedError
 from .._model.request import Request
-from .._model.snapshot import Host, Snapshot, runs_older_version
+from .._model.snapshot import Host, Snapshot
 from .._plan.decide import decide
 from .._plan.plan import Action, Plan
 from .._plan.ranking import equally_suited
@@ -73,7 +73,7 @@ class Row:
         request: The request for its single move.
         plan: What that move would do; ``None`` if it is refused.
         refused: Why the move is refused.
-        newer_nodes: The nodes with a newer version than the master, from which a failback could lose writes.
+        server_versions: Product and version of each node, if the master is to be moved.
         unsaved: If nothing else is to be done, the nodes that show a change of role that was never saved.
     """
 
@@ -81,7 +81,7 @@ class Row:
     request: Request
     plan: Plan | None = None
     refused: RefusedError | None = None
-    newer_nodes: tuple[Address, ...] = ()
+    server_versions: Mapping[str, str] = field(default_factory=dict)
     unsaved: tuple[Address, ...] = ()
 
     @property
@@ -172,13 +172,11 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
         rows[name] = _first_that_may(snapshots[name], rows[name], order)
     after = Counter(others)
     after.update(_destinations(snapshots, rows).values())
-    whole = tuple(replace(row, newer_nodes=_newer_nodes(snapshots[name], row)) for name, row in rows.items())
+    whole = tuple(
+        replace(row, server_versions=snapshots[name].server_versions) if row.is_to_do else row
+        for name, row in rows.items()
+    )
     return DrainPlan(whole, load, after, _spelled(snapshots), unknown)
-
-
-def _newer_nodes(snapshot: Snapshot, row: Row) -> tuple[Address, ...]:
-    master = row.plan.old_master if row.plan and row.is_to_do else None
-    return tuple(node.address for node in snapshot.nodes if runs_older_version(snapshot, master, node.address))
 
 
 def _request_of(snapshot: Snapshot, request: DrainRequest) -> Request:

@@ -132,7 +132,7 @@ def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dict[str, Any]:
     """What became of one master."""
     planned = row.plan.new_master if row.plan and row.is_to_do else None
-    foreseen = {"planned_master": str(planned) if planned else None, "newer_nodes": list(map(str, row.newer_nodes))}
+    foreseen = {"planned_master": str(planned) if planned else None, "server_versions": dict(row.server_versions)}
     if result is not None:
         # A run that is refused before it has a plan names no new master.
         stayed = result["outcome"] == Outcome.ABORTED or (

@@ -50,6 +50,7 @@ def nothing_found() -> dict[str, Any]:
         "sentinel_runs": False,
         "prefer": [],
         "avoid": [],
+        "server_versions": {},
         "notes": [],
     }
 
@@ -151,6 +152,7 @@ def _add(found: dict[str, Any], snapshot: Snapshot, pairs: Sequence[Pair], reque
         found["nodes"].append({**names, "is_master": is_master})
         if is_master:
             found["has_master"] = True
+            found["server_versions"].update(snapshot.server_versions)
             _avoid_newer_hosts(found, snapshot, request)
 
 

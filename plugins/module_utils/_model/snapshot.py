@@ -315,6 +315,11 @@ class Snapshot:
         return named[0] if named and all(self.same(named[0], other) for other in named[1:]) else None
 
     @property
+    def server_versions(self) -> dict[str, str]:
+        """Product and version of each node that answers, by its address."""
+        return {str(node.address): f"{node.product} {node.dotted_version}" for node in self.nodes if node.reachable}
+
+    @property
     def master_is_down(self) -> bool:
         """Whether every Sentinel says that the master is down by quorum (``o_down``)."""
         return all(view.master is not None and view.master.objectively_down for view in self.monitoring_sentinels)

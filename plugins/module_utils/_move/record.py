@@ -144,9 +144,7 @@ class Record:
 
     def discovered(self, snapshot: Snapshot) -> None:
         self.old_master = snapshot.master_address
-        self.server_versions = {
-            str(node.address): f"{node.product} {node.dotted_version}" for node in snapshot.nodes if node.reachable
-        }
+        self.server_versions = snapshot.server_versions
 
     def planned(self, plan: Plan) -> None:
         """Take over a plan. Until a replica is promoted, ``new_master`` is the planned one."""

@@ -9,10 +9,8 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
-from ...module_utils._model.replies import parse_version
-from ...module_utils._model.versions import is_older
 from .._common.results import Result
 from .task import TaskResult
 
@@ -51,15 +49,6 @@ class NodeRow:
 
 
 @dataclass(frozen=True)
-class _Program:
-    """What a node runs, as ``is_older`` takes it. A snapshot has no ``INFO``."""
-
-    product: str
-    version: tuple[int, int, int]
-    info: Mapping[str, str] = field(default_factory=dict)
-
-
-@dataclass(frozen=True)
 class SentinelRow:
     """A Sentinel in a snapshot. ``sentinels`` are the others that it knows."""
 
@@ -79,14 +68,10 @@ class MasterView:
     nodes: tuple[NodeRow, ...]
     sentinels: tuple[SentinelRow, ...]
 
-    def newer_than(self, address: str) -> tuple[str, ...]:
-        """The nodes that are known to run a newer version than this one."""
-        runs = {
-            node.address: _Program(node.product, version)
-            for node in self.nodes
-            if any(version := parse_version(node.version))
-        }
-        return tuple(other for other in runs if address in runs and is_older(runs[address], runs[other]))
+    @property
+    def server_versions(self) -> dict[str, str]:
+        """Product and version of each node that has answered, as the module failover returns them."""
+        return {node.address: f"{node.product} {node.version}" for node in self.nodes if node.version}
 
 
 @dataclass(frozen=True)

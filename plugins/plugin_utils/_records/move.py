@@ -15,6 +15,7 @@ from typing import Any
 
 from .._common.results import Result
 from .parser import HostPort, parse
+from .versions import is_known_as_older
 
 BEGUN = "begun"
 """The outcome of an intent record, which is stored before a move so that an interrupted run leaves a trace."""
@@ -31,7 +32,8 @@ class Move:
         clients: Who was connected. Only the report of the run shows them; they are not stored.
         repaired: The leftover settings of an interrupted run that were restored. Not stored either.
         interrupted: Whether the run that moved the master left no result, so that a later run has found the move.
-        newer_nodes: The nodes with a newer version than the old master, for a move that no module has judged. Stored only if there are any.
+        server_versions: Address -> product and version of the node. Stored only for a move that no module has judged.
+        is_one_way: Whether the interrupted run would have offered no failback. Not stored.
         id: A unique id, which keeps the move from entering the history twice.
     """
 
@@ -58,7 +60,8 @@ class Move:
     remedy_commands: tuple[str, ...] = field(default=(), compare=False)
     interrupted: bool = False
     id: str = ""
-    newer_nodes: tuple[str, ...] = field(default=(), compare=False)
+    server_versions: Mapping[str, str] = field(default_factory=dict, compare=False)
+    is_one_way: bool = field(default=False, compare=False)
 
     @property
     def moved(self) -> bool:
@@ -72,8 +75,14 @@ class Move:
     @property
     def is_reversible(self) -> bool:
         """Whether a failback may be offered. None is to an older version, which could lose writes."""
-        is_unjudged = self.interrupted or self.outcome in ("drilled", "not_proven")
-        return bool(self.way_back) or (is_unjudged and self.new_master not in self.newer_nodes)
+        if not self._is_unjudged:
+            return bool(self.way_back)
+        return not (self.is_one_way or is_known_as_older(self.server_versions, self.old_master, self.new_master))
+
+    @property
+    def _is_unjudged(self) -> bool:
+        """Whether no module has seen the move to its end, and said in ``way_back`` whether it may be undone."""
+        return self.interrupted or self.outcome in (BEGUN, "drilled", "not_proven")
 
     @property
     def may_have_lost(self) -> bool:
@@ -103,7 +112,8 @@ class Move:
     def as_result(self) -> dict[str, Any]:
         """The move as it is stored and exported."""
         stored = {column.name: getattr(self, column.name) for column in fields(Move) if column.compare}
-        stored.update({"newer_nodes": list(self.newer_nodes)} if self.newer_nodes else {})
+        if self.server_versions and self._is_unjudged:
+            stored["server_versions"] = dict(self.server_versions)
         return {**{key: None if value == "" else value for key, value in stored.items()}, "notes": list(self.notes)}
 
 
@@ -123,10 +133,10 @@ def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
     return moves
 
 
-def intent(name: str, old_master: str, now: str, planned_master: str = "", newer_nodes: tuple[str, ...] = ()) -> Move:
+def intent(name: str, old_master: str, now: str, planned_master: str, versions: Mapping[str, str]) -> Move:
     """The record to store before a master is moved, by which a later run can detect an interrupted move."""
     return Move(
-        name, BEGUN, old_master=old_master, planned_master=planned_master, started_at=now, newer_nodes=newer_nodes
+        name, BEGUN, old_master=old_master, planned_master=planned_master, started_at=now, server_versions=versions
     )
 
 

@@ -21,6 +21,7 @@ from .._records.move import read_move
 from .._records.parser import Names, parse
 from .._records.switchover import Switchover
 from .._records.task import TaskResult
+from .._records.versions import is_known_as_older
 from .._terminal.moves import drill_lines
 from .checks import waived_for_a_move
 from .history import read_history
@@ -66,11 +67,6 @@ class DrillRun:
     def old_master(self) -> str:
         """``expected_master`` as Sentinel shows it, if the operator has named a host of the inventory."""
         return as_listed(self.expected_master, [self.precheck.snapshot.master], self.hosts)
-
-    @property
-    def newer_nodes(self) -> tuple[str, ...]:
-        """The nodes from which no failback is offered, because the old master runs an older version."""
-        return self.precheck.snapshot.newer_than(self.old_master)
 
     @property
     def host_to_stop(self) -> str:
@@ -170,7 +166,7 @@ def _failure_message(run: DrillRun) -> str:
     if new and run.give_back and not run.back:
         advice = (
             "The old master runs an older version"
-            if new in run.newer_nodes
+            if is_known_as_older(run.precheck.snapshot.server_versions, run.old_master, new)
             else "Fix the error, then run the failback command"
         )
         text += f" The master is on {new} and was not moved back. {advice}."
@@ -204,7 +200,7 @@ def window(run: DrillRun, result: Result) -> dict[str, Any]:
         return {**ended, "has_plan": True, **({} if result["msg"] else dry_run)}
     return {
         **ended,
-        "results": history_moves({**result, "newer_nodes": list(run.newer_nodes)}, run.back.raw),
+        "results": history_moves({**result, "server_versions": run.precheck.snapshot.server_versions}, run.back.raw),
         "drill": result,
         "result": run.back.raw or {"skipped": True},
         "before": waived_for_a_move(run.precheck, run.precheck_waivers),

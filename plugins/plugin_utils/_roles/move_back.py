@@ -13,6 +13,8 @@ from typing import Any
 
 from .._common.host_match import as_listed, host_part
 from .._common.results import Result
+from .._records.health import MasterView
+from .._records.parser import parse
 from .rolling.order import RefusalError
 from .rolling.state_file import read_record
 
@@ -45,7 +47,13 @@ def plan_failback(seen: Result) -> dict[str, Any]:
         return {**nothing, "refusal": f"{refusal} Nothing was done."}
     away = {name: str(target) for name, target in wanted.items() if masters[name]["master"] != target}
     planned = [
-        {"name": name, "old_master": masters[name]["master"], "planned_master": target} for name, target in away.items()
+        {
+            "name": name,
+            "old_master": masters[name]["master"],
+            "planned_master": target,
+            "server_versions": parse(MasterView, masters[name]).server_versions,
+        }
+        for name, target in away.items()
     ]
     within = [move for move in planned if host_part(str(move["old_master"])) == host_part(move["planned_master"])]
     left_by: dict[str, dict[str, str]] = {}

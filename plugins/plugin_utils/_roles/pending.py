@@ -68,7 +68,8 @@ class Pending:
             if move.outcome != BEGUN:
                 found.append(move)
             elif later and (made := completed(move, later.old_master)):
-                found.append(made)
+                # A recovery has no failback, and often cannot ask the old master for its version.
+                found.append(replace(made, is_one_way=self.author.role == "recover"))
             elif not later or (later.needs_attention and not later.moved):
                 # The move may be half done.
                 left.append(move)

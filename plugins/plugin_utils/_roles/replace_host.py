@@ -28,6 +28,7 @@ class Replacement(TaskResult):
     sentinel_runs: bool
     unfinished: tuple[str, ...]
     avoid: tuple[str, ...]
+    server_versions: Mapping[str, str]
 
 
 def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) -> dict[str, Any]:
@@ -53,9 +54,13 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
         "sentinels_left": list(plan.sentinels) if keeps_sentinel else [],
         "error": next((task.error for task in (plan, tasks["compared"], *taken) if task.error), None),
     }
-    nodes = plan.nodes
+    versions = parse(Replacement, results["compared"]).server_versions
     return {
-        "planned": [{"name": node["master_name"], "old_master": node["old"]} for node in nodes if node["is_master"]],
+        "planned": [
+            {"name": node["master_name"], "old_master": node["old"], "server_versions": versions}
+            for node in plan.nodes
+            if node["is_master"]
+        ],
         "has_work": bool(planned),
         "plan": [*planned, *plan.notes] or [plan.msg],
         "window": {

@@ -273,7 +273,7 @@ def _with_batch_started(record: Record, progress: Batch, to_do: Result) -> Recor
     """Mark the batch's hosts as in progress in the state, and store the moves that are about to be made as pending."""
     began_at, run = progress.began_at, progress.run
     intents = (
-        intent(name, old, began_at, to_do["targets"].get(name, ""), progress.topology.masters[name].newer_than(old))
+        intent(name, old, began_at, to_do["targets"].get(name, ""), progress.topology.masters[name].server_versions)
         for name, old in to_do["places"].items()
     )
     return replace(

@@ -92,8 +92,7 @@ def give_back(seen: Result) -> dict[str, Any]:
     away = [name for name, home in record.masters.items() if places.get(name) not in (None, "", home)]
     views = parse(Topology, seen).masters
     intents = [
-        intent(name, places[name], str(seen["now"]), record.masters[name], views[name].newer_than(places[name]))
-        for name in away
+        intent(name, places[name], str(seen["now"]), record.masters[name], views[name].server_versions) for name in away
     ]
     moved = read_moves((seen.get("moved") or {}).get("results") or ())
     hosts = (seen.get("edits") or {}).get("hosts") or ()

@@ -297,11 +297,11 @@ def test_a_master_whose_move_came_to_nothing_is_named_where_it_is(outcome: str) 
     assert result["diff"]["after"]["masters"] == {"m-0": f"{H1}:7000"}
 
 
-def test_the_plan_names_the_nodes_from_which_a_failback_could_lose_writes() -> None:
+def test_the_plan_has_the_versions_by_which_a_failback_is_judged() -> None:
     newer = {"version": (8, 0, 2), "compatible_version": (8, 0, 2)}
     plan = planned([deployment("m-0", H1, H2, H3, on_3=newer), deployment("m-1", H1, H2)], H1)
     masters = drain_result(plan, request(H1), {}, check_mode=True)["masters"]
-    assert [master["newer_nodes"] for master in masters] == [[f"{H3}:7000"], []]
+    assert [master["server_versions"].get(f"{H3}:7000") for master in masters] == ["redis 8.0.2", None]
 
 
 def test_the_result_tells_what_became_of_each() -> None:

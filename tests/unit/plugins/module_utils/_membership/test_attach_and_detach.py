@@ -194,6 +194,7 @@ def test_masters_stay_on_the_old_version_until_its_last_host(others, prefer, avo
     model = with_a_new_server(version="8.0.2")
     model.nodes[OTHER].version, model.nodes[OLD].version = others
     found = plan(model)
+    assert [found["server_versions"][str(it)] for it in (MASTER, NEW)] == ["redis 7.0.15", "redis 8.0.2"]
     assert (found["prefer"], found["avoid"]) == (prefer, avoid)
     assert found["nodes"] == [{"master_name": "m0", "old": str(MASTER), "new": str(NEW), "is_master": True}]
 

@@ -21,6 +21,9 @@ from ansible_collections.redis_ha.sentinel.plugins.action.record_moves import Ac
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.invocation import RUNNER
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.report import LONGEST_ARTIFACT_BYTES
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.delegates import note_failure
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.retry import finish
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.replace_host import outcome
 from unit.actions import Started
 
 A, B, C = "a:1", "b:1", "c:1"
@@ -264,9 +267,55 @@ def test_a_pending_move_remembers_that_the_old_master_is_older(version, is_offer
     assert bool(ended["artifact"]["way_back"]) == is_offered
 
 
-@pytest.mark.parametrize(("newer_nodes", "is_offered"), [([], True), ([B], False)])
-def test_an_interrupted_drain_offers_no_failback_to_an_older_version(newer_nodes, is_offered):
-    act(RecordMoves, planned=[{"name": "shop", "outcome": "planned", "old_master": A, "newer_nodes": newer_nodes}])
+def planned_by(role, versions):
+    """What a role records before it moves the master from A to B."""
+    if role == "move_back":
+        nodes = [
+            dict(zip(("address", "product", "version"), (at, *it.split()), strict=True)) for at, it in versions.items()
+        ]
+        return plan_failback({"targets": {"shop": B}, "masters": {"shop": {"master": A, "nodes": nodes}}})["planned"]
+    if role == "replace_host":
+        results = {name: {} for name in ("finished", "attached", "drained", "detached", "forgotten", "failure")}
+        results["plan"] = {"nodes": [{"master_name": "shop", "old": A, "new": B, "is_master": True}]}
+        results["compared"] = {"server_versions": versions}
+        return outcome(results, {"old": "a", "new": "b"}, False)["planned"]
+    return [{"name": "shop", "outcome": "planned", "old_master": A, "server_versions": versions}]
+
+
+def offers(ended):
+    """Whether the run offers a failback, and whether the first line of the history does."""
+    return bool(ended["artifact"]["way_back"]), bool(
+        json.loads(Path("moves.jsonl").read_text().splitlines()[0])["way_back"]
+    )
+
+
+NEW_MASTERS = pytest.mark.parametrize(
+    ("program", "is_offered"),
+    [("redis 7.0.15", True), ("redis 6.2.1", True), ("redis 8.0.2", False), ("valkey 9.0.0", False)],
+)
+
+
+@NEW_MASTERS
+@pytest.mark.parametrize("role", ["drain", "move_back", "replace_host"])
+def test_an_interrupted_run_offers_no_failback_to_an_older_version(role, program, is_offered):
+    act(RecordMoves, role, planned=planned_by(role, {A: "redis 7.0.1", B: program}))
     ended = drain(moved(old=B, outcome="unchanged", changed=False), run=2)
     assert history()[0] == ("shop", "switched", B, False)
-    assert bool(ended["artifact"]["way_back"]) == is_offered
+    assert offers(ended) == (is_offered, is_offered)
+
+
+def test_an_interrupted_recovery_offers_no_failback():
+    act(RecordMoves, "recover", planned=[{"name": "shop", "outcome": "planned", "old_master": A}])
+    ended = drain(moved(old=B, outcome="unchanged", changed=False), run=2)
+    assert history()[0] == ("shop", "switched", B, False)
+    assert offers(ended) == (False, False)
+
+
+@NEW_MASTERS
+def test_the_retry_after_a_killed_module_offers_no_failback_to_an_older_version(program, is_offered):
+    second = {"outcome": "unchanged", "new_master": B, "server_versions": {A: "redis 7.0.1", B: program}}
+    before, now = ({"snapshot": {"master": master}} for master in (A, B))
+    result = finish({"msg": "killed"}, {}, before, lambda: now, lambda _changes, _only_plans: second)
+    ended = act(CloseWindow, "failover", {"result": result, "before": before})
+    assert history() == [("shop", "switched", B, False)]
+    assert bool(ended["result"]["way_back"]) == is_offered

@@ -9,6 +9,7 @@ import json
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move, intent
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.history import Author
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.pending import Pending, recorded_moves
 
 SERVERS = ("a:1", "b:1", "c:1")
@@ -30,6 +31,8 @@ def test_the_next_recorded_move_tells_where_the_master_was_left(tmp_path, old_ma
     }
     history = tmp_path / "moves"
     history.write_text(json.dumps({**line, "started_at": f"2026-01-01T{hour:02}:00:00.637Z"}))
-    interrupted = Pending("run", None, SERVERS, "host:1", (intent("m", "a:1", "2026-01-01T10:00:00Z"),))
+    interrupted = Pending(
+        "run", Author("drain"), SERVERS, "host:1", (intent("m", "a:1", "2026-01-01T10:00:00Z", "", {}),)
+    )
     found, left = interrupted.settle([Move("m", "refused", old_master="c:1")], SERVERS, recorded_moves(str(history)))
     assert ([move.new_master for move in found], left.moves) == (credited, ())
