@@ -32,6 +32,7 @@ from .replacement import (
     ReplaceRequest,
     has_unfinished_move,
     pairs_of,
+    require_majority_despite_silent,
     require_quorum_without,
     sentinels_on,
     too_new_for_a_master,
@@ -114,6 +115,9 @@ def _with_successors(job: Job, snapshot: Snapshot, pairs: Sequence[Pair], reques
     running = [node for pair in pairs if (node := snapshot.node(pair.old)) is not None and node.reachable]
     if plan := plan_reset(snapshot, Selection(hosts=(request.old_host,)), [node.address for node in running]):
         prepare(job, [plan])
+    if not pairs:
+        # With a node to detach, the plan of the reset has refused any other Sentinel that is down.
+        require_majority_despite_silent(snapshot, request.old_host)
     for node in running:
         require_commands(job, node, COMMANDS)
     for pair in pairs:

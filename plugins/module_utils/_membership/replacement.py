@@ -73,6 +73,25 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
         )
 
 
+def require_majority_despite_silent(snapshot: Snapshot, host: str) -> None:
+    """Refuse if the Sentinels of a host must not stop, because others do not answer and still count for the majority.
+
+    Raises:
+        RefusedError: Too few Sentinels would be left.
+    """
+    running = snapshot.monitoring_sentinels
+    leaving = [view for view in sentinels_on(snapshot, host) if view.master]
+    staying = [view for view in running if view not in leaving]
+    majority = max((1 + len(view.peers) for view in staying), default=0) // 2 + 1
+    if leaving and len(staying) < majority:
+        silent = [view.address for view in snapshot.sentinels if view not in running and snapshot.listed(view)]
+        raise failure(
+            "server_away",
+            f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {len(staying)} of the"
+            f" {majority} Sentinels that a majority needs, because {joined(silent) or 'a Sentinel'} is down and still counts",
+        )
+
+
 def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
     """Whether an earlier run has attached the new server, and was killed while it moved the master. A dead master does not count."""
     deployment = deployment_state(snapshot)

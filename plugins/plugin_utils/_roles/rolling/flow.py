@@ -29,6 +29,7 @@ from .order import (
     read_groups,
     targets,
     why_not,
+    with_stopped_sentinels,
 )
 from .plan import failed_checks, too_late
 from .state_file import Record, finish, read_record
@@ -104,8 +105,9 @@ def step(progress: Batch) -> dict[str, Any]:
         groups, batch, record.done, {node for it in progress.takeover for node, _user in _lacking_users(it)}
     )
     back = expected(groups, batch, progress.min_sentinels)
+    obstacle = why_not(with_stopped_sentinels(groups, record.in_hand), batch, progress.min_replicas)
     return {
-        "refusal": why_not(groups, batch, progress.min_replicas) or _users_left_behind(progress, leaving, chosen),
+        "refusal": obstacle or _users_left_behind(progress, leaving, chosen),
         "leave": sorted({host_part(node.address) for group in groups for node in group.on(batch)}),
         "master_names": [group.name for group in leaving],
         "targets": chosen,

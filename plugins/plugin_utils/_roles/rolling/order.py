@@ -69,6 +69,10 @@ class MasterGroup:
         away = set(hosts)
         return bool(away & {*(node.host for node in self.nodes), *(sentinel.host for sentinel in self.sentinels)})
 
+    def without_sentinel(self, hosts: Iterable[str]) -> list[str]:
+        """Those of these hosts that no Sentinel matches."""
+        return [host for host in hosts if all(sentinel.host != host for sentinel in self.sentinels)]
+
     def master_on(self, hosts: Iterable[str]) -> bool:
         """Whether the master is on one of these hosts."""
         return any(node.address == self.master for node in self.on(hosts))
@@ -113,6 +117,17 @@ def _group(name: str, view: MasterView, hosts: Mapping[str, Iterable[str]]) -> M
     known = max((1 + len(row.sentinels) for row in rows), default=0)
     quorum = max((row.quorum for row in rows), default=0)
     return MasterGroup(name, view.master, nodes, sentinels, max(quorum, known // 2 + 1))
+
+
+def with_stopped_sentinels(groups: Sequence[MasterGroup], in_hand: Sequence[str]) -> list[MasterGroup]:
+    """The masters as a resumed run takes them: a silent Sentinel that matches no host was stopped with the host that is still down."""
+    down = [host for host in in_hand if any(group.is_down_on([host]) for group in groups)]
+    found = []
+    for group in groups:
+        hosts = iter(group.without_sentinel(down))
+        sentinels = (it if it.host or it.is_reachable else replace(it, host=next(hosts, "")) for it in group.sentinels)
+        found.append(replace(group, sentinels=tuple(sentinels)))
+    return found
 
 
 def _node(row: NodeRow, hosts: Mapping[str, Iterable[str]]) -> Node:
@@ -215,7 +230,11 @@ def why_not(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: i
             )
         if len({node.host for node in group.on(batch)}) > 1:
             return f"{together} cannot be taken down together: each of them has a node of {group.name}."
-        reason = _too_few_sentinels(group, batch) or _too_few_replicas(group, batch, min_replicas)
+        reason = (
+            _too_few_sentinels(group, batch)
+            or _too_few_matched_sentinels(group, batch)
+            or _too_few_replicas(group, batch, min_replicas)
+        )
         if reason:
             return f"{together} cannot be taken down: {reason}"
     return ""
@@ -228,6 +247,25 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     if left >= group.needed:
         return ""
     return f"{left} of {len(group.sentinels)} Sentinels of {group.name} would be left, and {group.needed} are needed."
+
+
+def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
+    """A Sentinel that matches no host may be on any host that has no other one.
+
+    While all answer, that is not assumed: Sentinels on machines outside the inventory are an ordinary set-up.
+    """
+    silent = [sentinel.address for sentinel in group.sentinels if not sentinel.is_reachable]
+    staying = [sentinel for sentinel in group.sentinels if sentinel.is_reachable and sentinel.host not in batch]
+    unmatched = [sentinel.address for sentinel in staying if not sentinel.host]
+    at_risk = min(len(unmatched), len(group.without_sentinel(batch)))
+    left = len(staying) - at_risk
+    if not (silent and at_risk) or left >= group.needed:
+        return ""
+    return (
+        f"{', '.join(silent)} does not answer, and the inventory has no host for {', '.join(unmatched)}, so only {left} of "
+        f"{len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
+        "Start the silent Sentinel. Or set redis_ha_address for the hosts that the others are on, or add those hosts."
+    )
 
 
 def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: int) -> str:

@@ -30,6 +30,7 @@ from .order import (
     read_groups,
     refuse_duplicate_addresses,
     wanted_hosts,
+    with_stopped_sentinels,
 )
 from .refused_writes import refused_writes
 from .state_file import Record, read_record, resume_or_begin, stored_sentinels, with_checksums
@@ -165,7 +166,9 @@ def _remaining_batches(
     health = [result for result in inputs.health if result.item not in unfinished]
     own_cordon = [group.name for group in groups if _has_cordoned_replica_in_sync(group, cordoned)]
     _refuse_unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], own_cordon)
-    restored = [group.restored(in_hand, moving.get(group.name, "")) for group in groups]
+    restored = [
+        group.restored(in_hand, moving.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)
+    ]
     others = [host for host in inputs.hosts if host in record.hosts and host not in (*record.done, *in_hand)]
     # No master can move to a host at which the run has stopped, until that host is done and its cordon is lifted.
     later = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first=cordoned)

@@ -4,6 +4,8 @@
 
 """Attaching and removing replicas, and the plan of a replacement, in a model with its own clock."""
 
+from copy import deepcopy
+
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.attach import AttachRequest, attach
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.detach import detach
@@ -214,6 +216,26 @@ def test_a_dead_host_can_be_replaced_but_no_other_one_meanwhile():
     assert (found["sentinels"], found["sentinel_runs"]) == ([f"{C}:26379"], False)
     with pytest.raises(FailoverError, match="1 of the 2 Sentinels"):
         plan(model, B)
+
+
+@pytest.mark.parametrize(
+    ("further", "is_one_dead", "is_refused"), [(1, False, False), (1, True, True), (2, True, False)]
+)
+def test_a_sentinel_that_is_alone_on_its_host_leaves_only_if_a_majority_stays(further, is_one_dead, is_refused):
+    model = Model()
+    alone = [Address(f"192.0.2.{100 + number}", 26379) for number in range(further)]
+    model.sentinels += alone
+    model.tables |= {it: deepcopy(model.tables[model.sentinels[0]]) for it in alone}
+    for sentinel, tables in model.tables.items():
+        tables["m0"].peers = set(model.sentinels) - {sentinel}
+    if is_one_dead:
+        del model.tables[Address(B, 26379)]
+    if is_refused:
+        with pytest.raises(FailoverError, match=f"2 of the 3 Sentinels .* because {B}:26379 is down") as refusal:
+            plan(model, alone[0].host)
+        assert refusal.value.code == "server_away"
+    else:
+        assert plan(model, alone[0].host)["sentinels"] == [str(alone[0])]
 
 
 def test_a_move_that_a_killed_run_left_half_done_is_named_and_a_dead_master_is_refused():

@@ -345,6 +345,50 @@ def at(batch: Sequence[str], done: Sequence[str] = (), **more: Any) -> dict[str,
     }
 
 
+def watched_by(numbers: Sequence[int], silent: int = 0, quorum: int = 2, **of_node: Any) -> dict[str, Any]:
+    """A master on the first three hosts. The inventory has no host for a Sentinel from 11 on."""
+    rows = [sentinel(it, len(numbers) - 1, quorum, error="refused" if it == silent else None) for it in numbers]
+    return {"shop": {**master(6379, (1, 2, 3), **of_node), "sentinels": rows}}
+
+
+@pytest.mark.parametrize(
+    ("masters", "host", "said"),
+    [
+        (watched_by((11, 12, 13), 13), "redis-2", "no host for 192.0.2.11:26379, 192.0.2.12:26379, so only 1 of 3"),
+        (watched_by((1, 12, 3), 3), "redis-2", "no host for 192.0.2.12:26379, so only 1 of 3"),
+        (watched_by((1, 2, 4), 1), "redis-4", "1 of 3 Sentinels of shop would be left"),
+        (watched_by((1, 12, 3), 3), "redis-3", ""),
+        (watched_by((1, 4, 13), 13), "redis-2", ""),
+        (watched_by((11, 12, 13, 14, 15), 13), "redis-2", ""),
+        (watched_by((11, 12, 13), quorum=3), "redis-2", ""),
+        (watched_by((11,), quorum=1), "redis-2", ""),
+    ],
+    ids=[
+        "none matches",
+        "one does not match",
+        "alone on its host",
+        "the silent one's host",
+        "matched",
+        "enough",
+        "healthy",
+        "only one",
+    ],
+)
+def test_a_host_stays_if_it_may_have_a_sentinel_that_is_needed(masters: Any, host: str, said: str) -> None:
+    planned = plan(asked(masters, wanted=[host]))["refusal"]
+    for refusal in (planned, flow(at([host], topology={"masters": masters}))["step"]["refusal"]):
+        assert said in refusal
+        assert bool(refusal) == bool(said)
+
+
+def test_a_run_resumes_at_a_host_on_which_it_has_stopped_a_sentinel_that_matches_no_host() -> None:
+    healthy, stopped = watched_by((11, 12, 13)), watched_by((11, 12, 13), 13, state="unreachable")
+    first = json.dumps(plan(asked(healthy))["state"])
+    begun = json.dumps(flow(at(["redis-3"], state=first, topology={"masters": healthy}))["begun"])
+    assert plan(asked(stopped, state=begun))["order"] == ["redis-3", "redis-2", "redis-1"]
+    assert flow(at(["redis-3"], state=begun, topology={"masters": stopped}))["step"]["refusal"] == ""
+
+
 def test_a_master_goes_to_a_host_that_is_done_so_that_it_moves_once() -> None:
     step = flow(at(["redis-1"], ["redis-3", "redis-4"]))["step"]
     assert step["leave"] == ["192.0.2.1"]
