@@ -24,7 +24,7 @@ from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind, LinkError
 from .._model.replies import MasterEntry
-from .._model.snapshot import SentinelView, Snapshot
+from .._model.snapshot import SentinelView, Snapshot, once_per_snapshot
 from .deadline import Deadline, Verdict, in_vain
 from .replicas import unsettled_master
 
@@ -128,7 +128,9 @@ def _of_node(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> list[M
 
 def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tuple[str, str]:
     """What is missing at a Sentinel, and what helps; two empty texts if all is well."""
-    view = next((view for view in snapshot.sentinels if snapshot.same(view.address, address)), None)
+    asked = [view for view in snapshot.sentinels if snapshot.same(view.address, address)]
+    announcing = [view for view in snapshot.sentinels if snapshot.same(_announced(snapshot)[view.address], address)]
+    view = next(iter(asked or announcing), None)
     if view is None:
         return "is a Sentinel that no other lists", TIME
     if not view.reachable:
@@ -157,16 +159,42 @@ def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> li
     """The expected servers that a Sentinel does not list, or does not see up."""
     up = [entry.address for entry in view.replicas if entry.is_linked]
     others = [entry.address for entry in view.peers if not entry.down]
-    # A Sentinel may have been asked at another address than it announces, such as its loopback.
-    run_ids = {entry.run_id for entry in view.peers if entry.run_id and not entry.down}
-    others += [other.address for other in snapshot.sentinels if other.run_id in run_ids]
+    others += [asked for asked, announced in _announced(snapshot).items() if _among(snapshot, announced, others)]
+    others += [view.address, _announced(snapshot)[view.address]]
     # No Sentinel ever lists a replica with ``replica-announced no``.
     up += [node.address for node in snapshot.nodes if node.info.get("replica_announced") == "0"]
     replicas = [address for address in expected.nodes if not snapshot.same(address, snapshot.master_address)]
-    sentinels = [address for address in expected.sentinels if not snapshot.same(address, view.address)]
     return [address for address in replicas if not _among(snapshot, address, up)] + [
-        address for address in sentinels if not _among(snapshot, address, others)
+        address for address in expected.sentinels if not _among(snapshot, address, others)
     ]
+
+
+@once_per_snapshot
+def _announced(snapshot: Snapshot) -> dict[Address, Address]:
+    """The address at which each Sentinel was asked, such as its loopback -> the one that it announces, or the same if that is not known."""
+    return {
+        view.address: snapshot.listed(view) or _listed_without_run_id(snapshot, view) or view.address
+        for view in snapshot.sentinels
+    }
+
+
+def _listed_without_run_id(snapshot: Snapshot, view: SentinelView) -> Address | None:
+    """The address at which the others list a Sentinel that does not tell its run id, as on Redis 6.0; ``None`` unless exactly one fits.
+
+    Every listed address was asked, so one without a view of its own has led to a process that had answered already. No Sentinel lists
+    itself, which rules out the addresses that this one lists.
+    """
+    if view.run_id or view.master is None:
+        return None
+    taken = [*(other.address for other in snapshot.sentinels), *(entry.address for entry in view.peers)]
+    run_ids = {other.run_id for other in snapshot.sentinels if other.run_id}
+    left = {
+        snapshot.identity(entry.address)
+        for other in snapshot.sentinels
+        for entry in other.peers
+        if entry.run_id not in run_ids and not _among(snapshot, entry.address, taken)
+    }
+    return left.pop() if len(left) == 1 else None
 
 
 def _among(snapshot: Snapshot, address: Address, others: Iterable[Address]) -> bool:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
@@ -79,6 +80,33 @@ def test_no_sentinel_has_to_list_a_hidden_replica(announced: str, waits: bool) -
 def test_nobody_waits_for_the_old_run_id_of_a_sentinel_that_came_back() -> None:
     seen = snapshot([*snapshot().sentinels, unasked(Address(L2.host, 0))])
     assert missing(seen, everything(seen), 0) == []
+
+
+LOOPBACKS = {L0: Address("127.0.0.1", 26379), L1: Address("127.0.0.1", 26380)}
+
+
+def asked_at_loopback(count: int, tells_run_id: bool, **changes_of_l2: Any) -> Snapshot:
+    """So many Sentinels were asked at an address that they do not announce."""
+    asked = dict(list(LOOPBACKS.items())[:count])
+    views = (sentinel_view(L0), sentinel_view(L1), sentinel_view(L2, **changes_of_l2))
+    return snapshot(
+        replace(it, address=asked.get(it.address, it.address), run_id=it.run_id if tells_run_id else "") for it in views
+    )
+
+
+@pytest.mark.parametrize("tells_run_id", [True, False])
+@pytest.mark.parametrize("count", [1, 2])
+def test_a_sentinel_is_known_at_an_address_that_it_does_not_announce(count: int, tells_run_id: bool) -> None:
+    seen = asked_at_loopback(count, tells_run_id)
+    assert missing(seen, everything(seen), 0) == missing(seen, ALL, 0) == []
+
+
+@pytest.mark.parametrize("count", [1, 2])
+@pytest.mark.parametrize("row", [(), (peer_entry(L0, flags=frozenset({"sentinel", "s_down"})),)], ids=["none", "down"])
+def test_such_a_sentinel_is_waited_for_until_every_other_sees_it(count: int, row: tuple[Any, ...]) -> None:
+    seen = asked_at_loopback(count, False, peers=(*row, peer_entry(L1)))
+    (found,) = missing(seen, everything(seen), 0)
+    assert found.sentence == f"{NAME}: {L2} is a Sentinel that does not see {LOOPBACKS[L0]} up yet"
 
 
 CASES: dict[str, tuple[Snapshot, str]] = {

@@ -1,0 +1,21 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""`wait_for_servers` recognizes a Sentinel that does not tell its run id."""
+
+from __future__ import annotations
+
+import pytest
+
+from lab import Deployment
+from lab.modules import run_module
+
+
+@pytest.mark.exhaustive
+def test_a_sentinel_of_redis_6_0_may_be_named_by_an_address_that_it_does_not_announce() -> None:
+    with Deployment("redis-6.0", sentinel_config=["bind 127.0.0.1 127.0.0.2"]) as deployment:
+        announced = deployment.sentinel_addresses
+        named = [f"127.0.0.2:{deployment.sentinels[0].port}", *announced[1:]]
+        for expected in ({}, {"mymaster": {"sentinels": named}}, {"mymaster": {"sentinels": announced}}):
+            result = run_module("wait_for_servers", sentinels=named, expected=expected)
+            assert result["settled"], result["missing"]
