@@ -14,7 +14,7 @@ from functools import cached_property
 
 from .._checks.commands import SETTING_COMMANDS, is_asked, may
 from .._checks.difference import Weight, described
-from .._checks.eligibility import Eligibility, assess_replicas, reason_remedy, skipped_writes
+from .._checks.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, reason_remedy, skipped_writes
 from .._checks.hosts import require_known_hosts
 from .._checks.min_replicas import too_few_after
 from .._checks.permissions import check_failover_permitted
@@ -32,6 +32,9 @@ from .plan import PriorityOverride
 from .preference import preference_notes
 from .promoter import find_promoter
 from .ranking import best_suited, obstacles
+
+HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
+"""The codes of replicas to which a handover succeeds, and that evict keys or refuse writes afterwards."""
 
 
 @dataclass(frozen=True)
@@ -89,9 +92,19 @@ class Move:
         return tuple(it for it in self.electable if it.priority <= self.target.priority)
 
     @property
-    def risks_unsuited(self) -> bool:
-        """Whether Sentinel, left alone, may choose a replica that cannot take over."""
-        return any(it.address in self.unsuited for it in self.outranking)
+    def harmful_rivals(self) -> tuple[Address, ...]:
+        """The replicas that cannot take over, and that Sentinel may choose if it is left alone."""
+        return tuple(
+            it.address
+            for it in self.outranking
+            if it.address in self.unsuited
+            or (not it.hidden and any(code in HARMS_AS_MASTER for code, _text in it.own_reasons))
+        )
+
+    @property
+    def risks_ineligible(self) -> bool:
+        """Whether Sentinel, left alone, may choose a replica that the module would not promote, such as one that lags."""
+        return any(it.own_reasons and not it.hidden for it in self.outranking)
 
     @property
     def priority_overrides(self) -> tuple[PriorityOverride, ...]:

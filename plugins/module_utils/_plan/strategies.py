@@ -143,9 +143,9 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
         _require_master_recently_seen(move)
     not_overridable = _not_overridable(move)
     # With plain, a loss is accepted, or the master is dead and any replica is better than none.
-    must_avoid = move.risks_unsuited and asked == Strategy.COORDINATED and not move.request.accept_loss
+    must_avoid = bool(move.harmful_rivals) and asked == Strategy.COORDINATED and not move.request.accept_loss
     if not_overridable and (move.chosen_by_caller or must_avoid):
-        unsuited = ", ".join(str(it.address) for it in move.outranking if it.address in move.unsuited)
+        unsuited = ", ".join(map(str, move.harmful_rivals))
         way_out = (
             f"set replica-priority 0 on what cannot take over: {unsuited}" if must_avoid else "omit target and avoid"
         )
@@ -288,7 +288,9 @@ def _fence_notes(master: NodeView) -> list[str]:
 
 def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], blockers: list[Check]) -> Plan:
     """The part of the plan that both strategies without a fence share."""
-    overridable = (move.wanted or move.risks_unsuited) and not _not_overridable(move)
+    # With plain the master may be dead. Then the state of a link says little, and Sentinel's choice by offset loses the least.
+    risks_unfit = bool(move.harmful_rivals) or (strategy == Strategy.COORDINATED and move.risks_ineligible)
+    overridable = (move.wanted or risks_unfit) and not _not_overridable(move)
     node = move.snapshot.node(move.old_master)
     return Plan(
         Action.MOVE,

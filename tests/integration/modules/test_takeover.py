@@ -182,6 +182,20 @@ def test_a_coordinated_move_leaves_out_a_replica_that_cannot_take_over(may_set: 
         assert small.client().config_get("replica-priority") == {"replica-priority": "1" if may_set else "0"}
 
 
+@pytest.mark.exhaustive
+def test_a_fallback_to_coordinated_leaves_out_a_replica_that_is_too_small() -> None:
+    users = ["user ops on >secret ~* &* +@all -client|pause"]
+    lines = by_node(users, [*users, "maxmemory 2mb", "replica-priority 1"], users)
+    with Deployment("valkey-9.1", node_config=lines) as deployment:
+        master, small, other = deployment.nodes()
+        deployment.ask_every_second()
+        master.command("SETRANGE", "large", 4_000_000, "x")
+        result = move(deployment, redis_username="ops", redis_password="secret")
+        assert (result["outcome"], result["strategy"]) == ("switched", "coordinated"), result
+        assert deployment.master() is other
+        assert small.client().config_get("replica-priority") == {"replica-priority": "1"}
+
+
 def test_secrets_are_compared_and_never_shown() -> None:
     secrets = [f"{what}-of-node-{index}" for what in ("password", "phrase", "login") for index in (0, 1)]
 

@@ -795,6 +795,42 @@ def test_sentinel_is_steered_away_from_a_replica_that_would_refuse_writes(strate
     assert R not in it.other_candidates
 
 
+UNFIT: dict[str, dict[str, Any]] = {
+    "too small": {"config": {"maxmemory": "1000"}},
+    "nearly full": {"config": {"maxmemory": "2100"}},
+    "lagging": {"link": {"applied_offset": 1}},
+}
+
+
+def without_a_pause(unfit: str, **changes_of_r: Any) -> Snapshot:
+    """A deployment of Valkey 9 whose master the module may not pause, and in which Sentinel may choose the unfit R."""
+    info = {"loading": "0", "used_memory": "2000", "maxmemory_policy": "allkeys-lru"}
+    master = master_node(info=info, refused={"CLIENT PAUSE": "NOPERM"})
+    seen = views(lambda view: replace(view, coordinated=True))
+    return replace(seen, nodes=(master, replica_node(R, **UNFIT[unfit], **changes_of_r), replica_node(S)))
+
+
+@pytest.mark.parametrize("unfit", UNFIT)
+def test_a_fallback_to_coordinated_steers_sentinel_away_from_an_unfit_replica(unfit: str) -> None:
+    it = plan(without_a_pause(unfit), max_lag_bytes=10)
+    assert (it.strategy, it.new_master, it.priority_overrides) == ("coordinated", S, (PriorityOverride(R, 100),))
+
+
+@pytest.mark.parametrize("unfit", ["too small", "nearly full"])
+def test_a_fallback_that_cannot_steer_risks_a_harmful_master_only_if_asked(unfit: str) -> None:
+    seen = without_a_pause(unfit, refused={"CONFIG SET": "NOPERM"})
+    refused = refusal(seen)
+    assert refused.code == "target_not_steerable"
+    assert f"set replica-priority 0 on what cannot take over: {R}" in refused.remedy
+    assert plan(seen, accept_loss=True).strategy == "coordinated"
+
+
+def test_a_lagging_replica_that_cannot_be_steered_does_not_prevent_a_handover() -> None:
+    """The master waits for the replica to catch up, so no data are at risk."""
+    it = plan(without_a_pause("lagging", refused={"CONFIG SET": "NOPERM"}), max_lag_bytes=10)
+    assert (it.strategy, it.priority_overrides) == ("coordinated", ())
+
+
 def test_a_replica_that_would_refuse_writes_and_cannot_be_steered_does_not_prevent_the_move() -> None:
     it = plan(demanding(3, 1, refused={"CONFIG SET": "NOPERM"}))
     assert (it.new_master, it.priority_overrides) == (S, ())
