@@ -78,6 +78,19 @@ def test_the_result_of_a_marker_shows_which_replica_lacks_the_key(deployment: De
     assert run_module("replication_marker", sentinels=deployment.sentinel_addresses, master_name="mymaster")["arrived"]
 
 
+def test_a_marker_for_a_master_that_does_not_run_is_written_once_it_runs() -> None:
+    # Sentinel must not replace the master meanwhile.
+    with Deployment("redis-7.0", down_after_ms=60_000) as deployment:
+        master = deployment.master()
+        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        master.stop()
+        result = run_module("replication_marker", **asked)
+        assert (result["error"], result["changed"]) == ("marker_not_written", False)
+        assert result["remedy"] == "The master does not answer: check that it runs, and the network."
+        master.start()
+        assert run_module("replication_marker", **asked, timeout=30, ttl=60)["arrived"]
+
+
 def test_a_replica_that_has_not_come_in_time_is_named_with_what_to_do(
     deployment: Deployment, workspace: Workspace
 ) -> None:
