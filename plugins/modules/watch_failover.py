@@ -14,6 +14,8 @@ version_added: 1.0.0
 description:
   - Polls every node and every Sentinel many times a second, until the master has stopped responding, Sentinel has promoted a replica, and all other replicas
     follow it.
+  - If C(min-replicas-to-write) is still unmet then, it goes on until the new master accepts writes, O(timeout) expires, or the old master has stayed away for
+    another 20 seconds. None of these is a failure.
   - All times are measured from the last reply of the old master, by the clock of the host that runs the module.
   - Sends only read-only commands. To see a failover, stop the master while the module is running, as the role P(redis_ha.sentinel.drill#role) does.
 author:
@@ -48,8 +50,8 @@ options:
     default: 300.0
   ready_file:
     description:
-      - A file on the host that runs the module. The module writes C(watching) to it when it is ready, and C(over) when it ends, even on failure. Its
-        directory should be private to the user.
+      - A file on the host that runs the module. The module writes C(watching) to it when it is ready, and C(over) when the failover is complete or the
+        module fails. The old master may be started then. The file's directory should be private to the user.
       - In check mode, the file is not written.
     type: path
 seealso:
@@ -130,7 +132,7 @@ figures_ms:
       type: float
   sample: {detected: 5120.3, agreed: 5180.0, elected: 5290.1, promoted: 5510.7, named: 6530.2, followed: 6610.9}
 write_gap_ms:
-  description: The write pause, until a replica was promoted and every Sentinel reported it. Null if that has not happened.
+  description: The write pause, until every Sentinel reported the new master and it accepted writes. Null if that was not seen.
   returned: always
   type: float
   sample: 6530.2
@@ -211,11 +213,13 @@ from ..module_utils._watch.timing import (
     Watched,
     WatchState,
     figures_ms,
+    is_write_pause_worth_watching,
     missing_bytes,
     new_master,
     stopped_s,
     timeline_of,
     verdict,
+    writable_s,
     write_gap_ms,
 )
 
@@ -255,8 +259,8 @@ def master_to_watch(snapshot: Snapshot, expected: tuple[Address, ...]) -> Addres
     return master
 
 
-def shown(seen: Watched) -> dict[str, Any]:
-    """What was seen, in the form of the result."""
+def shown(seen: Watched, later: Watched) -> dict[str, Any]:
+    """What was seen until the end of the failover, and ``later`` until the end of the write pause, in the form of the result."""
     new = new_master(seen)
     result = {**NOTHING, "changed": False, "old_master": seen.old_master.as_result()}
     result["new_master"] = new.as_result() if new else None
@@ -268,9 +272,9 @@ def shown(seen: Watched) -> dict[str, Any]:
         **result,
         "stopped_at": utc(time.time() - (time.monotonic() - since_s)),
         "figures_ms": {**dict.fromkeys(STAGES), **figures},
-        "write_gap_ms": write_gap_ms(figures),
+        "write_gap_ms": write_gap_ms(figures, since_s, writable_s(later, new)),
         "missing_bytes": missing_bytes(seen),
-        "timeline": timeline_of(seen, since_s),
+        "timeline": timeline_of(later, since_s),
     }
 
 
@@ -316,10 +320,21 @@ def telling(path: str | None) -> Iterator[Any]:
             say("over")
 
 
+def watch_write_pause(poller: Poller, seen: Watched, timeout_s: float) -> Watched:
+    """Watch on after a complete failover while the new master lacks replicas, and return all that was seen."""
+    new, later = new_master(seen), seen
+    for waited_s in polling_loop(Clock(), POLL_S, deadline_s=(stopped_s(seen) or seen.began_s) + timeout_s):
+        later = poller.watched()
+        if not is_write_pause_worth_watching(later, new, waited_s):
+            break
+    return later
+
+
 def watch(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Watch until the failover is complete, or until it is clear that it will not be."""
     params = module.params
-    with telling(None if module.check_mode else params["ready_file"]) as say_ready:
+    with contextlib.ExitStack() as until_over:
+        say_ready = until_over.enter_context(telling(None if module.check_mode else params["ready_file"]))
         name = master_name(params)
         expected = addresses("expected_master", [params["expected_master"] or ""])
         snapshot = take_snapshot(pool, name, also=expected)
@@ -334,10 +349,16 @@ def watch(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
                 how = verdict(seen, time.monotonic(), params["stop_timeout"], params["timeout"])
                 if how != WatchState.WAIT:
                     break
-            notes = list(poller.unsubscribed.values())
+            notes, later = list(poller.unsubscribed.values()), seen
+            if how == WatchState.DONE:
+                # The caller starts the old master when it reads "over", and writes may not resume without that replica.
+                until_over.close()
+                later = watch_write_pause(poller, seen, params["timeout"])
+                if writable_s(later, new_master(seen)) is None:
+                    notes.append(f"{new_master(seen)} still refuses writes: its min-replicas-to-write is not met")
         if how == WatchState.NOT_STOPPED and new_master(seen) is None and poller.has_old_master_restarted():
             how = WatchState.CAME_BACK
-        return {**shown(seen), "notes": notes, **conclusion(how, seen, params)}
+        return {**shown(seen, later), "notes": notes, **conclusion(how, seen, params)}
 
 
 def main() -> None:

@@ -10,12 +10,14 @@ from __future__ import annotations
 
 import threading
 import time
+from dataclasses import replace
 from typing import Any, Callable
 
+from .._checks.min_replicas import wanted_replicas
 from .._client.pool import ConnectionPool
 from .._model.address import Address
 from .._model.errors import LinkError, ServerError
-from .._model.replies import Event, parse_info, parse_replication
+from .._model.replies import Event, Replication, parse_info, parse_replication
 from .._model.snapshot import Snapshot
 from .timing import SILENT_S, LastAnswer, NodeSample, Watched, replicas_to_wait_for
 
@@ -128,9 +130,15 @@ class Poller:
             if found.is_master and found.second_offset >= 0:
                 # ``second_offset`` is the first offset of the new replid.
                 self._ended_at[address] = found.second_offset - 1
-        self._note_node(
-            address, NodeSample(answered_s, True, found.is_master, self._known(found.master), found.link_up)
-        )
+        follows, lacks_replicas = self._known(found.master), self._lacks_replicas(address, found)
+        self._note_node(address, NodeSample(answered_s, True, found.is_master, follows, found.link_up, lacks_replicas))
+
+    def _lacks_replicas(self, address: Address, found: Replication) -> bool:
+        if not found.is_master or found.good_replicas is None:
+            return False
+        node = self._snapshot.node(address)
+        # A node counts good replicas only if it demands some. So it demands at least one, even if its settings could not be read.
+        return found.good_replicas < max(1, wanted_replicas(node) if node else 0)
 
     def _silent_since_s(self, address: Address) -> float | None:
         """When a server answered last, in monotonic seconds. ``None`` if that is less than ``SILENT_S`` ago."""
@@ -169,9 +177,4 @@ class Poller:
 
 
 def _differ(one: NodeSample, other: NodeSample) -> bool:
-    return (one.answers, one.is_master, one.follows, one.link_up) != (
-        other.answers,
-        other.is_master,
-        other.follows,
-        other.link_up,
-    )
+    return replace(one, at_s=other.at_s) != other

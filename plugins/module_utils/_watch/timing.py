@@ -19,6 +19,9 @@ from .._model.text_enum import TextEnum
 SILENT_S = 1.0
 """How long a master must be silent before it counts as stopped, in seconds. A machine under load pauses for less."""
 
+RETURN_WITHIN_S = 20.0
+"""How long to wait for the old master if the new one refuses writes without it, in seconds. The caller may not mean to start it yet."""
+
 STAGES: dict[str, str] = {
     "detected": "the first Sentinel marks it as down (+sdown)",
     "agreed": "the Sentinels agree that it is down (+odown)",
@@ -53,13 +56,17 @@ class WatchState(TextEnum):
 
 @dataclass(frozen=True)
 class NodeSample:
-    """What a node said at ``at_s``, in monotonic seconds. If ``answers`` is false, the node was silent from then on, for at least ``SILENT_S``."""
+    """What a node said at ``at_s``, in monotonic seconds. If ``answers`` is false, the node was silent from then on, for at least ``SILENT_S``.
+
+    ``lacks_replicas`` is true for a master that refuses writes because its ``min-replicas-to-write`` is not met.
+    """
 
     at_s: float
     answers: bool
     is_master: bool = False
     follows: Address | None = None
     link_up: bool = False
+    lacks_replicas: bool = False
 
 
 @dataclass(frozen=True)
@@ -190,10 +197,29 @@ def _is_ours(watched: Watched, event: Event) -> bool:
     )
 
 
-def write_gap_ms(figures: Mapping[str, float]) -> float | None:
-    """The write pause, as clients feel it: until the replica is promoted and every Sentinel reports it."""
-    ends = [figures.get(stage) for stage in ("promoted", "named")]
-    return None if None in ends else max(end for end in ends if end is not None)
+def writable_s(watched: Watched, new: Address | None) -> float | None:
+    """When the new master first accepted writes, in monotonic seconds; ``None`` if it has not."""
+    states = watched.states.get(new, ()) if new else ()
+    return next((state.at_s for state in states if state.is_master and not state.lacks_replicas), None)
+
+
+def is_write_pause_worth_watching(watched: Watched, new: Address | None, waited_s: float) -> bool:
+    """Whether the new master still refuses writes ``waited_s`` after the failover, and the old one may yet become the replica that it lacks."""
+    has_returned = any(state.answers for state in watched.states[watched.old_master][1:])
+    return writable_s(watched, new) is None and (has_returned or waited_s < RETURN_WITHIN_S)
+
+
+def write_gap_ms(figures: Mapping[str, float], since_s: float, accepted_s: float | None) -> float | None:
+    """The write pause, as clients feel it: until every Sentinel reports the new master, and it accepts writes.
+
+    Args:
+        figures: The result of :func:`figures_ms`.
+        since_s: When the old master gave its last answer, in monotonic seconds.
+        accepted_s: The result of :func:`writable_s`.
+    """
+    if accepted_s is None or "named" not in figures:
+        return None
+    return max(figures["named"], round((accepted_s - since_s) * 1000, 1))
 
 
 def missing_bytes(watched: Watched) -> int | None:
@@ -228,7 +254,9 @@ def _state_text(state: NodeSample) -> str:
     if not state.answers:
         return "does not answer"
     if state.is_master:
-        return "is master"
+        return (
+            "is master, and refuses writes: min-replicas-to-write is not met" if state.lacks_replicas else "is master"
+        )
     return f"follows {state.follows}, its link is {'up' if state.link_up else 'down'}"
 
 

@@ -125,7 +125,9 @@ def _key_figures(drill: Drill) -> tuple[Fact, ...]:
     automatic_ms, planned_ms = drill.write_gap_ms, drill.planned.write_gap_ms
     facts = []
     if automatic_ms is not None:
-        since = "from the last answer of the old master until every Sentinel reported the new one"
+        since = (
+            "from the last answer of the old master until every Sentinel reported the new one and it accepted writes"
+        )
         facts.append(Fact("Automatic failover: write pause", duration(automatic_ms), since, NEUTRAL))
     if planned_ms is not None:
         facts.append(Fact("Switchover: write pause", duration(planned_ms), drill.planned.what, NEUTRAL))

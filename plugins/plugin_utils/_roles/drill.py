@@ -108,7 +108,9 @@ def plan_lines(run: DrillRun) -> list[str]:
         f"start     {run.start_command}, whatever happens",
     ]
     if down_after_s:
-        lines.append(f"writes    pause for some {down_after_s + 1:.0f} to {down_after_s + 4:.0f} s")
+        demands = any(row.min_replicas_to_write and row.min_replicas_max_lag_s for row in run.precheck.snapshot.nodes)
+        longer = ", and until min-replicas-to-write is met" if demands else ""
+        lines.append(f"writes    pause for some {down_after_s + 1:.0f} to {down_after_s + 4:.0f} s{longer}")
     lines.append(
         "loss      writes that the master has not replicated when it stops, and writes that still reach it after its restart"
     )

@@ -107,7 +107,8 @@
       register: __drill_watch
       ignore_errors: true
       until: __drill_watch is finished
-      retries: 30
+      # The watch goes on while the new master waits for the old one to meet min-replicas-to-write.
+      retries: "{{ (__drill_options.timeout + 30) | int }}"
       delay: 1
       when: __drill_job.ansible_job_id is defined
 

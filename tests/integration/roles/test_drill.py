@@ -7,10 +7,14 @@ from __future__ import annotations
 
 import os
 import re
+import time
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
 import pytest
+import redis
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.drill import PARTS as DRILL_PARTS
 
 from lab import Deployment, Process
@@ -88,6 +92,33 @@ def test_it_times_every_part_and_gives_everything_back(
     assert [label for label, *_figures in rows[:3]] == [text for _part, text in DRILL_PARTS[:3]]
     assert [planned for _label, _automatic, planned in rows[:3]] == ["none is needed"] * 3
     assert all(planned.endswith(" ms") for _label, _automatic, planned in rows[3:]), rows
+
+
+@pytest.mark.exhaustive
+def test_the_write_pause_includes_the_wait_for_min_replicas_to_write(workspace: Workspace) -> None:
+    """The only replica is promoted, and takes no write until the old master has returned and follows it."""
+    with Deployment("redis-7.0", replicas=1, down_after_ms=2000, node_config=["min-replicas-to-write 1"]) as deployment:
+        old, (new,) = deployment.master(), deployment.replicas()
+        with ThreadPoolExecutor(1) as pool:
+            running = pool.submit(drill, workspace, deployment, old, drill_give_back=False)
+            refused_at = accepted_at = None
+            while accepted_at is None and not running.done():
+                sent_at = datetime.now(UTC)
+                try:
+                    new.command("SET", "key", "value")
+                    accepted_at = datetime.now(UTC)
+                except redis.ResponseError:
+                    refused_at = sent_at
+                    time.sleep(0.05)
+            run = running.result()
+    assert run.succeeded, run.stdout
+    assert refused_at
+    assert accepted_at
+    assert "and until min-replicas-to-write is met" in run.stdout
+    found = run.artifacts["redis_ha_drill"]
+    assert found["write_gap_ms"] > found["figures_ms"]["followed"]
+    resumed_at = datetime.fromisoformat(found["stopped_at"]) + timedelta(milliseconds=found["write_gap_ms"])
+    assert refused_at - timedelta(seconds=0.1) < resumed_at < accepted_at + timedelta(seconds=2)
 
 
 @pytest.mark.exhaustive

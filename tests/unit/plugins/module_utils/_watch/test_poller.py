@@ -26,7 +26,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing im
     verdict,
 )
 from ansible_collections.redis_ha.sentinel.plugins.modules import watch_failover
-from unit.builders import L0, L1, L2, NAME, OM, R, S, master_node, snapshot
+from unit.builders import L0, L1, L2, NAME, OM, R, S, master_node, replica_node, snapshot
 from unit.scripted import Answer, ScriptedFleet
 from unit.situations import dead, nodes, unreachable, views
 
@@ -221,6 +221,17 @@ def test_a_promotion_is_noted_with_the_end_of_the_old_replid(watch: Watch) -> No
         NodeSample(BEGAN_S + 2.0, True, follows=R, link_up=False),
         NodeSample(BEGAN_S + 3.0, True, follows=R, link_up=True),
     )
+
+
+@pytest.mark.parametrize(
+    ("wanted", "good", "lacks"), [("2", 1, True), ("2", 2, False), (None, 0, True), (None, 1, False)]
+)
+def test_a_master_with_too_few_good_replicas_is_noted(watch: Watch, wanted: str | None, good: int, lacks: bool) -> None:
+    config = {"min-replicas-to-write": wanted, "min-replicas-max-lag": "10"} if wanted else {}
+    watch.pool.servers[R] = lambda command: f"{as_node(None)(command)}\r\nmin_slaves_good_slaves:{good}"
+    with watch.of(snapshot(nodes=nodes(replica_node(R, config=config)))) as poller:
+        watch.poll(R)
+        assert poller.watched().states[R] == (NodeSample(BEGAN_S, True, is_master=True, lacks_replicas=lacks),)
 
 
 def test_two_new_masters_have_no_replid_in_common_to_be_compared(watch: Watch) -> None:

@@ -11,16 +11,19 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_event
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._watch.timing import (
+    RETURN_WITHIN_S,
     LastAnswer,
     NodeSample,
     Watched,
     WatchState,
     figures_ms,
+    is_write_pause_worth_watching,
     missing_bytes,
     new_master,
     stopped_s,
     timeline_of,
     verdict,
+    writable_s,
     write_gap_ms,
 )
 
@@ -60,6 +63,36 @@ def whole() -> Watched:
     )
 
 
+def pause_ms(seen: Watched) -> float | None:
+    return write_gap_ms(figures_ms(seen, 10.0), 10.0, writable_s(seen, new_master(seen)))
+
+
+def lacking_replicas(*later: NodeSample) -> Watched:
+    """A whole failover to a master whose ``min-replicas-to-write`` is not met at first."""
+    rows = (follows(9.0, OLD), NodeSample(15.5, True, True, lacks_replicas=True), *later)
+    return replace(whole(), states={**whole().states, NEW: rows})
+
+
+@pytest.mark.parametrize(("met_s", "expected_ms"), [(16.0, 6400.0), (26.0, 16000.0)])
+def test_the_write_pause_lasts_until_the_new_master_accepts_writes(met_s: float, expected_ms: float) -> None:
+    seen = lacking_replicas(NodeSample(met_s, True, True))
+    assert pause_ms(seen) == expected_ms
+    assert not is_write_pause_worth_watching(seen, NEW, 0.0)
+
+
+def test_a_write_pause_that_goes_on_has_no_figure_and_does_not_delay_the_start_of_the_old_master() -> None:
+    assert pause_ms(lacking_replicas()) is None
+    assert verdict(lacking_replicas(), 17.0, 60, 300) == WatchState.DONE
+
+
+def test_a_write_pause_is_watched_for_long_only_if_the_old_master_returns() -> None:
+    away = lacking_replicas()
+    back = replace(away, states={**away.states, OLD: (*away.states[OLD], follows(18.0, NEW, False))})
+    assert is_write_pause_worth_watching(away, NEW, RETURN_WITHIN_S - 1)
+    assert not is_write_pause_worth_watching(away, NEW, RETURN_WITHIN_S)
+    assert is_write_pause_worth_watching(back, NEW, RETURN_WITHIN_S)
+
+
 def test_each_part_counts_from_the_last_answer() -> None:
     assert figures_ms(whole(), 10.0) == {
         "detected": 5100.0,
@@ -69,7 +102,7 @@ def test_each_part_counts_from_the_last_answer() -> None:
         "named": 6400.0,
         "followed": 6600.0,
     }
-    assert write_gap_ms(figures_ms(whole(), 10.0)) == 6400.0
+    assert pause_ms(whole()) == 6400.0
     assert verdict(whole(), 17.0, 60, 300) == WatchState.DONE
 
 
@@ -77,7 +110,7 @@ def test_what_has_not_come_about_has_no_figure() -> None:
     late = replace(whole(), named={S1: ((9.0, OLD), (16.0, NEW)), S2: ((9.0, OLD),)})
     assert set(figures_ms(late, 10.0)) == {"detected", "agreed", "elected"}
     assert new_master(late) is None
-    assert write_gap_ms(figures_ms(late, 10.0)) is None
+    assert pause_ms(late) is None
 
 
 def test_a_link_that_goes_down_again_does_not_count_as_following() -> None:
