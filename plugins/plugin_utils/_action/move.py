@@ -20,6 +20,7 @@ from ansible import constants
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils._ansible.connection_options import CONNECTION
+from ...module_utils._input.lists import InputError, words
 from ...module_utils._model.move_options import MOVE_OPTIONS
 from .._common.results import server_ids
 from .._common.text import address
@@ -119,7 +120,7 @@ class MoveOnceAction(MoveAction):
         return {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_INFO_OPTION_NAMES}
 
     def _could_move_twice(self, task_vars: Mapping[str, Any]) -> bool:
-        is_guarded = any(self._task.args.get(option) for option in _OPTIONS_MAKING_MOVE_IDEMPOTENT)
+        is_guarded = any(_names_a_server(self._task.args.get(option)) for option in _OPTIONS_MAKING_MOVE_IDEMPOTENT)
         return not (is_guarded or self._task.check_mode or runs_once(self._task, self._templar, task_vars))
 
     def _lock_file_paths(self, task_vars: dict[str, Any]) -> list[Path]:
@@ -168,6 +169,15 @@ class MoveOnceAction(MoveAction):
             return super().run_module(name, task_vars)
         finally:
             self._task.args = before
+
+
+def _names_a_server(value: Any) -> bool:
+    """Whether a guard has an entry. The module ignores a blank one, such as a list of one unset variable."""
+    try:
+        return bool(words(value))
+    except InputError:
+        # A server may be given as a mapping.
+        return bool(value)
 
 
 @contextmanager

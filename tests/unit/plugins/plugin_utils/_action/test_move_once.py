@@ -19,7 +19,7 @@ def run():
     """Runs one task on a host, and returns its result and the options of each call of failover outside check mode."""
     task_id = uuid.uuid4().hex
 
-    def on(host, batch="ab", run_ids="12", nodes=(), result=MOVED):
+    def on(host, batch="ab", run_ids="12", nodes=(), result=MOVED, **options):
         calls = []
 
         def module(task):
@@ -30,7 +30,7 @@ def run():
             calls.append(dict(task.args))
             return dict(result)
 
-        started = Started(ActionModule, {}, module, _uuid=task_id)
+        started = Started(ActionModule, options, module, _uuid=task_id)
         return started.run(
             inventory_hostname=host, ansible_play_batch=list(batch), ansible_play_hosts_all=list("abcd")
         ), calls
@@ -47,6 +47,18 @@ def test_a_host_that_shares_a_sentinel_only_verifies(run):
 def test_a_loop_another_batch_and_another_deployment_move_again(run, second):
     run("a")
     assert run(**second)[1] == [{}]
+
+
+@pytest.mark.parametrize("blank", [{"avoid": [""]}, {"avoid": "[]"}, {"target": " "}, {"expected_master": " "}])
+def test_a_blank_guard_does_not_let_each_host_move(run, blank):
+    run("a", **blank)
+    assert run("b", **blank)[1] == [{**blank, "target": "192.0.2.22:6379", "expected_master": "192.0.2.22:6379"}]
+
+
+@pytest.mark.parametrize("guard", [{"avoid": ["192.0.2.21"]}, {"target": {"host": "192.0.2.23", "port": 6379}}])
+def test_with_a_guard_each_host_runs_its_own_options(run, guard):
+    run("a", **guard)
+    assert run("b", **guard)[1] == [guard]
 
 
 def test_after_a_failure_no_other_host_tries(run):
