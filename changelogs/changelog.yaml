@@ -415,13 +415,28 @@ releases:
           later to a server before Redis 8 or Valkey 9 needs ``accept_loss``. That held
           only from Redis 8.2 on.
         - failover, drain - a ``coordinated`` move is refused if Sentinel might promote
-          a replica that cannot take over, and its priority cannot be set. Allow ``CONFIG
+          a replica that cannot take over, is too small or would refuse writes, and its priority cannot be set. Allow ``CONFIG
           SET``, give that replica the priority 0, or set ``accept_loss``.
         - fleet playbook - no further batch begins after a deployment has become unreachable.
           Rerun the rest with ``--limit``.
-        - fleet role - a deployment fails if its ``fleet_role`` differs from that of the
-          first one in its batch. It got the first one's role, and could be moved unasked.
-          Give ``fleet_role`` with ``-e``.
+        - failover role - ``target``, ``avoid`` and ``expected_master`` in ``module_defaults``
+          apply unless the role's variable is set. They were ignored, so the master could
+          go to a host that was ruled out. Remove those that the role is not to follow.
+        - failover role - in a workflow, an approved plan now binds the job's first batch
+          also if ``redis_ha_run_once`` is false. If a master or an option has changed
+          since the dry run, launch the workflow again.
+        - fleet role - a deployment fails if the ``fleet_role`` of the first one in its
+          batch would change it, and is not its own. It was moved unasked. Give ``fleet_role``
+          with ``-e``.
+        - recover - from Redis 7.0 on, it holds a replica for deletions that the snapshot
+          of its restarted master lacks, and refuses with ``target_needed``. Choose the ``target``.
+        - replace_host and rolling roles - while a Sentinel is dead, they refuse to stop
+          another that the majority needs, also one that is alone on its host or matches
+          no host. Start the dead Sentinel, or forget it.
+        - replace_host role - two names that share an IP address count as one host, and
+          are refused. Give the addresses.
+        - roles - a host whose login the Sentinels reject counts as another deployment,
+          unless it names a Sentinel that the others list. Correct its password.
         - precheck - it may warn of ``persistence`` or ``sentinel_placement``. A play
           of your own that demands only ``ok`` checks must allow those.
         - recover - a refusal leaves one of several equal nodes held, none while no
@@ -501,8 +516,25 @@ releases:
           batch. All but the first failed as not confirmed.
         - recover - without a quorum, a master that its replica lost a few seconds earlier
           gets time to restart, even if the Sentinels have not read that yet.
-        - drain, drill, failover and rolling roles - a drill or an interrupted move offers
-          no failback to an older version.
+        - roles - a drill or an interrupted move offers no failback to a version that
+          is known to be older, and an interrupted recovery offers none.
+        - modules - in ``hosts``, ``avoid`` and ``prefer``, a name covers all its IP addresses
+          and every ``redis_ha_address``. A drain could leave a master on such a host, and succeed.
+        - drain - a rerun saves the roles that a killed run has left unsaved, where the
+          statistics of a node show them.
+        - drill role, watch_failover - the write pause includes the wait for ``min-replicas-to-write``,
+          and is null if its end was not seen.
+        - failover - a task with a blank guard, such as ``avoid`` from an unset variable,
+          moves the master once. It moved it once for each host.
+        - failover, drain - a ``coordinated`` move steers Sentinel away from replicas that
+          are seen to be unfit.
+        - failover, status_info - they notice a replica that was cut off just before its
+          master died, even if the Sentinels have not read that yet.
+        - fleet role - an entry names the role that ran.
+        - recover - with a single Sentinel, too, an old master that returns during the
+          run is demoted, and keeps its writes.
+        - wait_for_servers - on Redis 6.0 it settles if a Sentinel is named by an address
+          that it does not announce.
         - failover and replace_host roles - the message of a hook's task with ``no_log``
           stays out of the result and the report.
         - failover, drain - where Sentinel promotes, a crash of the replica just after its
@@ -598,6 +630,8 @@ releases:
         - The folder ``examples`` has a site to copy, with plays that configure, patch,
           and change the password and the certificates.
         - The manual has a list of all variables, and a glossary.
+        - drain, replace_host_info - the rows of the former and the result of the latter
+          have ``server_versions``.
         - failover, drain - if only Lettuce is in use, the write pause is up to 45
           ms shorter.
         - failover, drain - the plan warns if Redisson seems to wait for a blocking

@@ -181,7 +181,7 @@ def _replicas(result: Result, params: Result) -> str:
 
 def _servers(result: Result, _params: Result) -> str:
     if result["settled"]:
-        return "Every server is up, in sync, and seen by every Sentinel"
+        return "Every expected server is up, in sync, and seen by every Sentinel"
     first = next((f"{it['detail']}. " for it in result["missing"] if it["master_name"] and not it["server"]), "")
     servers = list(dict.fromkeys(f"{it['server']} {it['detail']}" for it in result["missing"] if it["server"]))
     return f"{first}Not every server is back" + (f": {abridged(servers, MOST_NAMED)}" if servers else "")
