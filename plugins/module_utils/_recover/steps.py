@@ -11,6 +11,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -32,6 +33,7 @@ from .._model.snapshot import NodeView, Snapshot
 from .advice import Advice
 from .announce import announce
 from .choice import Choice, choose, endangered, evaluate_candidate
+from .hellos import hello_sender
 from .holds import Holds, accepts_config_set, lock
 from .members import (
     follows_itself,
@@ -130,11 +132,31 @@ class Recovery:
             raise
         self._promote(order)
         if not is_agreed_master(self._snapshot, self.choice.master):
-            self.unfinished.update(announce(self.job, self._snapshot, self.choice.master.address))
+            snapshot = self._snapshot
+            if any(hello_sender(snapshot, view) is None for view in snapshot.monitoring_sentinels):
+                self._repoint_before_reset()
+            self.unfinished.update(announce(self.job, snapshot, self.choice.master.address))
         self._close_the_rest(order)
         self._repoint_and_wait()
         if self._take_in_returned_masters():
             self._repoint_and_wait()
+
+    def _repoint_before_reset(self) -> None:
+        """Repoint the nodes that may sync, before the announcement resets a lone Sentinel.
+
+        From then on only the master leads to them, so after a kill the next run would not find one that follows itself.
+        """
+        self._refresh_and_list_unreachable_nodes()
+        nodes, reported = self._evidence.nodes, set(self._reported_as_master)
+        master = next((node for node in nodes if node.run_id == self.choice.master.run_id and node.is_master), None)
+        if master is None:
+            return
+        allowed = [node for node in nodes if node.run_id in self._run_ids_allowed_to_sync]
+        # No replica may hold up the announcement. What fails here is tried again after it.
+        with suppress(ServerError):
+            self._repoint_replicas(replace(self.choice, master=master, nodes=(master, *allowed)))
+        # Until the announcement, Sentinel sends the clients of a former master back there.
+        self._reported_as_master = reported
 
     def _take_in_returned_masters(self) -> bool:
         """Add to the choice the nodes that were silent before the promotion, and now answer as masters. Return whether there are any."""
