@@ -293,7 +293,8 @@ class Advice:
         if master and (starved := self.too_few_replicas(master, held)):
             return starved
         # Without a master, Sentinel promotes a free node, and the next failover needs another.
-        first = master or next(iter(free), None)
+        promotable = [node for node in self.evidence.nodes if not node.is_master and own_priority(node)]
+        first = master or next(iter(free or promotable), None)
         if first is None:
             # A master does not show its priority, so Sentinel may still take a held one.
             has_master = any(node.is_master for node in self.evidence.nodes)

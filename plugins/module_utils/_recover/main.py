@@ -72,6 +72,7 @@ class _RecoverRun:
         self._name = triage.request.master_name
         self._detached: set[Address] = set()
         self._returned: set[Address] = set()
+        self._would_hold = False
         self._silent_at_first = silent_master(triage.evidence.snapshot, triage.members)
 
     def run(self) -> str:
@@ -261,19 +262,21 @@ class _RecoverRun:
             return [node for node in triage.endangered(not is_undecided) if not (is_master_alive and is_linked(node))]
 
         with suppress(FailoverError):
-            triage.update_holds(find(), is_lasting=True)
+            triage.leave_holds(find())
             triage.reattach(self._detached)
         with suppress(FailoverError):
             triage.lift_fences()
         held, safe = sorted(triage.holds.held), triage.holds.held - triage.holds.failed.keys()
-        exposed = [node.address for node in find() if node.address not in safe]
+        to_hold = find()
+        exposed = [node.address for node in (*to_hold, *triage.best_to_keep()) if node.address not in safe]
+        self._would_hold = bool(to_hold and exposed)
         self._result["endangered"] = _address_strings(exposed)
         self._record_holds()
         return held_and_exposed(held, exposed)
 
     def _check_mode_remedy(self) -> str:
-        """In check mode, advice to run for real, so that nodes at risk of being overwritten get held. Empty if none is at risk."""
-        if not (self._job.check_mode and self._result["endangered"]):
+        """In check mode, advice to run for real, so that nodes at risk of being overwritten get held. Empty if none would be."""
+        if not (self._job.check_mode and self._would_hold):
             return ""
         return Remedy("Check mode holds nothing. This holds them, or recovers:", self._triage.advice.rerun_command())
 

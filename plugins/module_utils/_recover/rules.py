@@ -196,6 +196,16 @@ def _endangered_beside(evidence: Evidence, best: NodeView | None) -> list[NodeVi
     ]
 
 
+def left_for_sentinel(evidence: Evidence, choice: Choice | None) -> list[NodeView]:
+    """The best replica of a silent master. It is safe if Sentinel promotes it, but not if that master returns empty first."""
+    others = _endangered_beside(evidence, _best(choice))
+    return [
+        node
+        for node in endangered(evidence)
+        if node not in others and not node.is_master and not _masters_to_copy(evidence, node)
+    ]
+
+
 def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) -> list[NodeView]:
     """The nodes that stay held when the run ends without a recovery.
 

@@ -44,7 +44,7 @@ from .members import (
     replication_groups,
 )
 from .plan import require_inspectable_nodes, require_own_nodes, why_failing_over, why_stalled, why_still_alive
-from .rules import healing, lasting_holds, momentary_holds
+from .rules import healing, lasting_holds, left_for_sentinel, momentary_holds
 from .settings import fence_commands, has_leftovers, is_fenced, postpones_syncs, unfence_commands
 from .survey import any_finished_loading, refresh_snapshot, survey
 from .turn import is_sentinels_turn, needs_hold_meanwhile, refuses_connections, silent_master
@@ -178,15 +178,41 @@ class Triage:
 
     def endangered(self, is_lasting: bool = False) -> list[NodeView]:
         """The nodes of this deployment to hold for now or, with ``is_lasting``, beyond the end of the run."""
-        unrelated = self.unrelated_nodes()
-        own = replace(self.evidence, nodes=[node for node in self.evidence.nodes if node.address not in unrelated])
-        choice = choose(own, self.request, given_up(own, bool(self.request.target)))
+        own, choice = self._own_nodes_and_choice()
         return lasting_holds(own, choice, self.request.keep_diverged) if is_lasting else momentary_holds(own, choice)
 
-    def update_holds(self, nodes: Sequence[NodeView], is_lasting: bool = False) -> None:
+    def best_to_keep(self) -> list[NodeView]:
+        """With ``keep_diverged``, the best replica of a silent master, which :meth:`endangered` leaves for Sentinel."""
+        return left_for_sentinel(*self._own_nodes_and_choice()) if self.request.keep_diverged else []
+
+    def _own_nodes_and_choice(self) -> tuple[Evidence, Choice | None]:
+        unrelated = self.unrelated_nodes()
+        own = replace(self.evidence, nodes=[node for node in self.evidence.nodes if node.address not in unrelated])
+        return own, choose(own, self.request, given_up(own, bool(self.request.target)))
+
+    def leave_holds(self, nodes: Sequence[NodeView]) -> None:
+        """Hold these nodes beyond the end of the run, and beside them :meth:`best_to_keep`, which keeps its priority.
+
+        That one is never held alone: its data could grow old and be promoted, in a deployment that would have healed by itself.
+        """
+        best = [node.address for node in self.best_to_keep() if nodes]
+        self.update_holds(nodes, is_lasting=True, keep_priority=best)
+        if self.job.check_mode or not best:
+            return
+        self.holds.hold(self.evidence, [it for it in self.evidence.nodes if it.address in best], is_promotable=True)
+        self.refresh()
+        for node in self.evidence.nodes:
+            if node.address in best and is_held(node) and own_priority(node):
+                text = f"{node.address} is held, but Sentinel may promote it, even when its data have grown old"
+                self.job.note(warning(f"{text}: rerun as soon as there is a master"))
+
+    def update_holds(
+        self, nodes: Sequence[NodeView], is_lasting: bool = False, keep_priority: Collection[Address] = ()
+    ) -> None:
         """Hold these nodes so that they cannot resync, and release held replicas whose writes the current master has.
 
-        With ``is_lasting``, this run's other holds end, too, and earlier ones that stay get priority 0.
+        With ``is_lasting``, this run's other holds end, too, and earlier ones that stay get priority 0, unless they are
+        in ``keep_priority``.
 
         Raises:
             RefusedError: Another run is at work.
@@ -200,7 +226,8 @@ class Triage:
             for node in others
             if not is_held_as_diverged(node) and (node in ending or self._is_needlessly_held(node))
         ]
-        promotable = [node for node in others if is_lasting and node not in needless and own_priority(node)]
+        staying = [node for node in others if is_lasting and node not in needless]
+        promotable = [node for node in staying if own_priority(node) and node.address not in keep_priority]
         if self.job.check_mode or not (nodes or needless or promotable):
             return
         lock(self.job, evidence.nodes)

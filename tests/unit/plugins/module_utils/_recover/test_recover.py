@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ReplyError
 from unit.faults import Killed
-from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node, sentinel_id
+from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node, Sentinel, sentinel_id
 
 from lab.mishaps import break_down, recover_and_judge
 from lab.sickness import all_printed, pastes_unsaid_loss, words_besides_commands
@@ -961,15 +961,74 @@ def test_a_hold_of_an_earlier_run_stays_after_an_event_that_heals_and_gets_prior
 
 @pytest.mark.parametrize(
     ("keys", "keep_diverged", "held"),
-    [({"first", "b"}, False, []), ({"first"}, False, []), ({"first", "b"}, True, [B, C]), ({"first"}, True, [B])],
+    [({"first", "b"}, False, []), ({"first"}, False, []), ({"first", "b"}, True, [B, C]), ({"first"}, True, [B, C])],
 )
-def test_without_a_master_replicas_stay_held_only_on_request_and_never_the_likely_best(keys, keep_diverged, held):
+def test_without_a_master_replicas_stay_held_only_on_request(keys, keep_diverged, held):
+    model = restarted_replicas(keys)
+    result = model.recover(keep_diverged=keep_diverged)
+    is_stuck = keep_diverged and "b" in keys
+    assert (result["held"], result["msg"].startswith("Sentinel can promote no replica")) == (held, is_stuck)
+
+
+def restarted_replicas(keys_of_b):
     model = dead_master()
     for node in (1, 2):
         restart_as_replica(model, node)
-    model.node(1).keys = keys
-    result = model.recover(keep_diverged=keep_diverged)
-    assert (result["held"], result["msg"].startswith("Sentinel can promote no replica")) == (held, C in held)
+    model.node(1).keys = keys_of_b
+    return model
+
+
+def test_keep_diverged_keeps_the_best_replica_promotable_and_safe_from_an_empty_master():
+    model = restarted_replicas({"first"})
+    assert model.recover(check_mode=True, keep_diverged=True)["endangered"] == [B, C]
+    for is_first in (True, False):
+        result = model.recover(keep_diverged=True)
+        assert (ending(result), result["endangered"]) == (("refused", "target_needed", is_first), [])
+        assert (model.node(1).settings, model.node(2).file[1]) == (BARRED, HELD)
+        assert any(f"{C} is held, but Sentinel may promote it" in note for note in result["notes"])
+    model.start(0, True, "empty")
+    model.sleep(1)
+    assert model.keys()[2] == {"first", "second"}
+    assert model.recover(target=C, accept_loss=True)["outcome"] == "switched"
+    assert [(node.keys, node.settings) for node in model.nodes.values()] == [({"first", "second"}, USUAL)] * 3
+
+
+def test_the_hold_of_the_best_replica_ends_after_sentinel_has_promoted_it():
+    model = restarted_replicas({"first"})
+    model.recover(keep_diverged=True)
+    model.promote(2)
+    for sentinel in model.sentinels.values():
+        sentinel.master, sentinel.replicas, sentinel.epoch = NODES[2], NODES[:2], 1
+    assert model.recover(target=C, keep_diverged=True)["held"] == [B]
+    assert model.node(2).settings == USUAL
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_keep_diverged_reports_the_best_replica_if_no_other_node_stays_held(check_mode):
+    model = dead_master()
+    model.kill(2)
+    restart_as_replica(model, 1)
+    result = model.recover(check_mode, keep_diverged=True)
+    assert (result["error"], result["held"], result["endangered"]) == ("loss_not_accepted", [], [B])
+    assert "This holds them" not in result["msg"]
+
+
+@pytest.mark.parametrize("mishap", ["dead master", "two masters"])
+def test_a_killed_run_is_finished_although_it_has_reset_a_lone_sentinel(mishap):
+    model = dead_master() if mishap == "dead master" else split_brain()
+    model.sentinels = {SENTINELS[0]: Sentinel()}
+    options = {"target": C if mishap == "dead master" else B, "accept_loss": True}
+    whole = copy.deepcopy(model)
+    assert whole.recover(**options)["outcome"] == "switched"
+    for number in range(len(whole.orders)):
+        killed = copy.deepcopy(model)
+        killed.kill_the_module_at(number)
+        with pytest.raises(Killed):
+            killed.recover(**options)
+        assert not killed.recover(**options).get("failed"), whole.orders[number]
+        assert [(node.master, node.keys, node.settings) for node in killed.nodes.values()] == [
+            (node.master, node.keys, USUAL) for node in whole.nodes.values()
+        ], whole.orders[number]
 
 
 def test_beside_a_second_master_the_replica_of_a_silent_one_is_left_for_sentinel():
