@@ -114,7 +114,7 @@ masters:
     outcome:
       description:
         - V(switched), it was moved.
-        - V(unchanged), it is on none of the hosts, or only what an interrupted run had left was restored.
+        - V(unchanged), it is on none of the hosts, O(targets) keeps it there, or only what an interrupted run had left was restored.
         - V(planned), check mode.
         - V(refused), its move did not begin. V(aborted), the move began and was rolled back.
         - V(incomplete), something is left to do; usually it was moved.

@@ -75,6 +75,7 @@ class Row:
         refused: Why the move is refused.
         server_versions: Product and version of each node, if the master is to be moved.
         unsaved: If nothing else is to be done, the nodes that show a change of role that was never saved.
+        is_pinned: Whether the master is on a host to leave, and is its own target.
     """
 
     name: str
@@ -83,6 +84,7 @@ class Row:
     refused: RefusedError | None = None
     server_versions: Mapping[str, str] = field(default_factory=dict)
     unsaved: tuple[Address, ...] = ()
+    is_pinned: bool = False
 
     @property
     def action(self) -> str:
@@ -188,16 +190,17 @@ def _request_of(snapshot: Snapshot, request: DrainRequest) -> Request:
 
 def _row(snapshot: Snapshot, request: Request) -> Row:
     """What a single move would do for this master."""
+    master = snapshot.master_address
     if not servers_on(snapshot, request.avoid):
-        master = snapshot.master_address
         note = f"no server of {request.master_name} is on a host to avoid"
         if master is not None:
             return Row(request.master_name, request, Plan(Action.NOTHING, master, notes=(note,)))
+    is_pinned = master is not None and snapshot.same(request.target, master) and snapshot.on_host(master, request.avoid)
     try:
-        return Row(request.master_name, request, decide(snapshot, request))
+        return Row(request.master_name, request, decide(snapshot, request), is_pinned=is_pinned)
     except RefusedError as refused:
         row = Row(request.master_name, request, refused=refused)
-        if request.target is not None or snapshot.master_address is None:
+        if request.target is not None or master is None:
             return row
         # The reason may concern the first replica alone, for example if it takes no more connections.
         tried = _first_that_may(snapshot, row, equally_suited(snapshot, request))

@@ -83,6 +83,7 @@ def drain_result(
     counts = Counter(str(master["outcome"]) for master in masters)
     gaps = [master["write_gap_ms"] for master in masters if master["write_gap_ms"] is not None]
     failed = [master for master in masters if master["outcome"] in FAILED]
+    pinned = sum(row.is_pinned and master["outcome"] == Outcome.UNCHANGED for row, master in zip(plan.rows, masters))
     result = {
         "changed": any(master["changed"] for master in masters),
         "masters": masters,
@@ -91,7 +92,7 @@ def drain_result(
         "hosts": plan.hosts_as_result(),
         "unknown_hosts": list(plan.unknown_hosts),
         "longest_write_gap_ms": max(gaps, default=None),
-        "msg": headline(counts, request.hosts),
+        "msg": headline(counts, request.hosts, pinned),
         "error": None,
         "remedy": None,
         "diff": {
@@ -106,15 +107,17 @@ def _after(master: Mapping[str, Any]) -> Any:
     return master["planned_master"] if master["outcome"] == Outcome.PLANNED else master["new_master"]
 
 
-def headline(counts: Mapping[str, int], hosts: Sequence[str]) -> str:
-    """Say in one sentence what became of all masters."""
+def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int) -> str:
+    """Say in one sentence what became of all masters. Of the unchanged ones, ``pinned`` stay on the hosts."""
     words: dict[str, str] = {
         Outcome.SWITCHED: "moved",
         Outcome.PLANNED: "to be moved",
         Outcome.UNCHANGED: "not on these hosts",
         NOT_BEGUN: "not begun",
     }
-    parts = [f"{counts[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if counts.get(outcome)]
+    rest = Counter(counts) - Counter({str(Outcome.UNCHANGED): pinned})
+    parts = [f"{rest[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if rest[outcome]]
+    parts += [f"{pinned} kept on these hosts by targets"] if pinned else []
     return f"Masters on {', '.join(hosts)}: {', '.join(parts) or 'none'}."
 
 

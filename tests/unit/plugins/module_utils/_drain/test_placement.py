@@ -359,6 +359,15 @@ def test_one_whose_turn_did_not_come_fails_the_task() -> None:
     assert result["masters"][0]["error"] == "not_begun"
 
 
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_master_that_is_its_own_target_is_said_to_stay_on_the_hosts(check_mode: bool) -> None:
+    targets = {"m-0": Address(H1, 7000), "m-1": Address(H2, 7001)}
+    plan = planned([deployment("m-0", H1, H2), deployment("m-1", H2, H1)], H1, targets=targets)
+    result = drain_result(plan, request(H1), {}, check_mode)
+    assert result["msg"] == f"Masters on {H1}: 1 not on these hosts, 1 kept on these hosts by targets."
+    assert (result.get("failed"), result["counts"]) == (None, {"unchanged": 2})
+
+
 def test_nothing_to_do_is_no_change() -> None:
     plan = planned([deployment("m-0", H2, H1)], H1)
     result = drain_result(plan, request(H1), {}, check_mode=False)
