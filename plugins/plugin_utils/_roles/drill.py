@@ -13,7 +13,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ...module_utils._input.secrets import Mask
-from .._common.host_match import as_listed, host_of, hosts_of
+from ...module_utils._model.address import Address
+from ...module_utils._model.identity import is_name
+from .._common.host_match import as_listed, host_of, host_part, hosts_of
 from .._common.results import Result, waive
 from .._records.drill import Drill
 from .._records.health import Health
@@ -88,6 +90,11 @@ def refusal(run: DrillRun) -> str:
         return f"It is past not_after ({run.not_after}). Run again in the next window. Nothing was done."
     master = run.precheck.snapshot.master
     if master and master != run.old_master:
+        if _may_be_the_same(master, expected):
+            return (
+                f"Sentinel shows the master as {master}, and a drill does not ask DNS whether that is {expected}. "
+                f"If it is, set expected_master to {master}. If not, find out what moved the master. Nothing was done."
+            )
         return f"The master is {master}, not {expected} as expected. Find out what moved it. Nothing was done."
     if not run.host and len(names := hosts_of(expected, run.hosts)) > 1:
         return f"In the inventory {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. Nothing was done."
@@ -97,6 +104,12 @@ def refusal(run: DrillRun) -> str:
             "redis_ha_address. Nothing was done."
         )
     return ""
+
+
+def _may_be_the_same(one: str, other: str) -> bool:
+    """Whether only DNS can tell two ``host:port`` apart."""
+    has_name = any(is_name(Address(host_part(address), 0)) for address in (one, other))
+    return has_name and one.rpartition(":")[2] == other.rpartition(":")[2]
 
 
 def plan_lines(run: DrillRun) -> list[str]:
