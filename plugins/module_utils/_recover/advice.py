@@ -43,7 +43,7 @@ def hold_config_lines(sibling: NodeView) -> str:
     Its ``masteruser`` is assumed to be that of ``sibling``.
     """
     user = f"`masteruser {Hold(current_or_new_hold(sibling).user).marker}`"
-    return f"{user} and, if it has neither masterauth nor primaryauth, `masterauth {PLACEHOLDER_AUTH}`"
+    return f"{user} and, without masterauth or primaryauth, `masterauth {PLACEHOLDER_AUTH}`"
 
 
 @dataclass(frozen=True)
