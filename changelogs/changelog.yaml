@@ -530,6 +530,13 @@ releases:
           are seen to be unfit.
         - failover, status_info - they notice a replica that was cut off just before its
           master died, even if the Sentinels have not read that yet.
+        - recover - with ``keep_diverged``, a refusal also holds the best replica of a dead
+          master, or reports it as ``endangered``.
+        - recover - a run that is killed after it has reset a single Sentinel leaves no
+          replica following itself.
+        - drain - the message says so if ``targets`` keeps a master on the hosts.
+        - drill role - an ``expected_master`` that only DNS resolves is refused with the
+          address to use. The run said that the master had moved.
         - fleet role - an entry names the role that ran.
         - recover - with a single Sentinel, too, an old master that returns during the
           run is demoted, and keeps its writes.
