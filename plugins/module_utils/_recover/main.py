@@ -70,7 +70,7 @@ class _RecoverRun:
     def __init__(self, triage: Triage, result: dict[str, Any]) -> None:
         self._triage, self._job, self._result = triage, triage.job, result
         self._name = triage.request.master_name
-        self._detached: set[Address] = set()
+        self._detached: dict[Address, Address] = {}
         self._returned: set[Address] = set()
         self._would_hold = False
         self._silent_at_first = silent_master(triage.evidence.snapshot, triage.members)
@@ -204,7 +204,7 @@ class _RecoverRun:
         if not triage.evidence.snapshot.monitoring_sentinels:
             raise no_sentinel_answers(triage.advice, triage.unrelated_nodes())
         if choice is None and request.target is not None:
-            raise unfit_target(request.target)
+            raise unfit_target(triage.advice, "it is silent, loading, or in use as a replica")
         if choice is None:
             raise failure("no_node", f"no node of {self._name} answers and has loaded its data")
         return choice

@@ -236,6 +236,17 @@ def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) ->
     return held
 
 
+def master_to_return_to(evidence: Evidence, former: Address) -> Address | None:
+    """Whom a detached replica follows after a rollback: the Sentinels' master, or else its ``former`` one if that is silent.
+
+    A silent master may return and take writes. ``None`` while Sentinel may be promoting that replica.
+    """
+    if evidence.agreed_master is not None:
+        return evidence.agreed_master.address
+    answers = any(evidence.snapshot.same(node.address, former) for node in evidence.nodes)
+    return None if answers or why_failing_over(evidence.snapshot) else former
+
+
 def targets_to_offer(evidence: Evidence, choice: Choice) -> list[NodeView]:
     """The nodes to offer as ``target``: the one that something speaks for, or else every different one, the working master first."""
     if choice.certainty != "unknown":

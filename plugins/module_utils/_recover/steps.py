@@ -77,7 +77,7 @@ class Recovery:
         should_stop: Says whether the run was cancelled. That ends only the wait for the other nodes.
         is_committed: Whether the promotion may have been sent. From then on nothing is undone.
         has_changed_roles: Whether a node was told to follow another.
-        detached: The replicas without a link that were told to follow themselves.
+        detached: The replicas without a link that were told to follow themselves, each with the master that it had.
         unfinished: The servers that are not fully reconfigured, each with a message.
         kept: The nodes that stay held, because they may have writes that the master lacks; each with the reason.
         overwritten: The nodes that ``accept_loss`` lets be overwritten, each with the reason.
@@ -90,7 +90,7 @@ class Recovery:
     should_stop: Callable[[], bool]
     is_committed: bool = False
     has_changed_roles: bool = False
-    detached: set[Address] = field(default_factory=set)
+    detached: dict[Address, Address] = field(default_factory=dict)
     unfinished: dict[Address, str] = field(default_factory=dict)
     kept: dict[Address, str] = field(default_factory=dict)
     overwritten: dict[Address, str] = field(default_factory=dict)
@@ -198,7 +198,7 @@ class Recovery:
             return master is not None and is_linked(node) and not is_loading(master)
 
         nodes = [node for node in self._nodes_to_detach() if not node.is_master and not has_live_master(node)]
-        self.detached.update(node.address for node in nodes)
+        self.detached.update({node.address: master for node in nodes if (master := master_address_of(node))})
         self._make_replicas_of_themselves("detach", nodes)
 
     def _fence_masters(self) -> None:

@@ -15,11 +15,13 @@ from .._checks.result import joined
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.errors import FailoverError, failure
+from .._model.hold import is_held, is_held_as_diverged
 from .._model.notes import KEPT, warning
 from .._model.snapshot import NodeView, Snapshot
 from .advice import Advice
 from .choice import Choice
 from .plan import no_sentinel
+from .settings import has_leftovers
 
 
 def fate_of_silent_master(snapshot: Snapshot, silent: NodeView | None, master: NodeView) -> str:
@@ -125,10 +127,15 @@ def with_holds(error: FailoverError, holds: str, cost: FailoverError | None, rea
     return FailoverError(error.code, message, remedy)
 
 
-def unfit_target(target: Address) -> FailoverError:
-    """The error if ``target`` is not among the nodes that can be chosen."""
-    text = f"the target {target} cannot be made the master: it is silent, loading, or in use as a replica"
-    return failure("target_unfit", text)
+def unfit_target(advice: Advice, why: str) -> FailoverError:
+    """The error if ``target`` cannot be chosen. If an earlier run is unfinished, it has the command that goes on without one."""
+    request, nodes = advice.request, advice.evidence.nodes
+    error = failure("target_unfit", f"the target {request.target} cannot be made the master: {why}")
+    if not any(has_leftovers(node) or (is_held(node) and not is_held_as_diverged(node)) for node in nodes):
+        return error
+    rerun = advice.rerun_command(keep_diverged=request.keep_diverged or "")
+    remedy = Remedy(error.remedy, "An earlier run is unfinished. To go on without this target:", rerun)
+    return FailoverError(error.code, error.message, remedy)
 
 
 def no_sentinel_answers(advice: Advice, unrelated: Sequence[Address]) -> FailoverError:

@@ -12,7 +12,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -44,8 +44,9 @@ from .members import (
     replication_groups,
 )
 from .plan import require_inspectable_nodes, require_own_nodes, why_failing_over, why_stalled, why_still_alive
-from .rules import healing, lasting_holds, left_for_sentinel, momentary_holds
+from .rules import healing, lasting_holds, left_for_sentinel, master_to_return_to, momentary_holds
 from .settings import fence_commands, has_leftovers, is_fenced, postpones_syncs, unfence_commands
+from .summary import unfit_target
 from .survey import any_finished_loading, refresh_snapshot, survey
 from .turn import is_sentinels_turn, needs_hold_meanwhile, refuses_connections, silent_master
 
@@ -155,7 +156,10 @@ class Triage:
             text = f"the target {target.host} has no port, and {len(there)} of the nodes ({answering}) are there"
             raise failure("target_unfit", text)
         if why := why_unfit(self.evidence, there[0] if there else None):
-            raise failure("target_unfit", f"the target {target} cannot be made the master: {why}")
+            if there:
+                # Sentinel may have demoted the target of a killed run, which has left the master fenced.
+                self.lift_fences()
+            raise unfit_target(self.advice, why)
         self.request = replace(self.request, target=there[0].address)
 
     def unrelated_nodes(self) -> list[Address]:
@@ -245,20 +249,24 @@ class Triage:
         self.update_holds([], is_lasting=True)
         return self.choice() or choice
 
-    def reattach(self, detached: Collection[Address]) -> None:
-        """Lead the free ones of these replicas back to the Sentinels' master, which could not fail over without them."""
-        evidence, master = self.evidence, self.evidence.agreed_master
-        if master is None or self.holds.failed:
+    def reattach(self, detached: Mapping[Address, Address]) -> None:
+        """Lead the free ones of these replicas back to a master, which could not fail over without them.
+
+        ``detached`` has the master that each followed before.
+        """
+        evidence = self.evidence
+        if self.holds.failed:
             return
         for node in evidence.loaded:
-            if node.address in detached and follows_itself(evidence.snapshot, node) and not is_held(node):
+            is_free = node.address in detached and follows_itself(evidence.snapshot, node) and not is_held(node)
+            if is_free and (master := master_to_return_to(evidence, detached[node.address])):
                 try:
-                    point_to(self.job.pool.node(node.address), master.address, is_master=False)
+                    point_to(self.job.pool.node(node.address), master, is_master=False)
                 except ServerError as error:
                     self.job.note(warning(f"{node.address} still follows itself ({error.message}): rerun"))
                 else:
-                    self.job.record(str(node.address), "follows itself", f"replica of {master.address}")
-                    self.job.say("follow", f"{node.address} follows {master.address}")
+                    self.job.record(str(node.address), "follows itself", f"replica of {master}")
+                    self.job.say("follow", f"{node.address} follows {master}")
                     self.holds.save(node.address, "its role")
 
     def _is_needlessly_held(self, node: NodeView) -> bool:

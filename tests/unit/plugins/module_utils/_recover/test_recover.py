@@ -1047,6 +1047,43 @@ def test_a_run_that_is_rolled_back_gives_the_master_its_free_replica_back():
     assert (model.node(2).master, model.keys()[2], model.keys()[1]) == (NODES[0], {"late"}, set("abc"))
 
 
+@pytest.mark.parametrize("fault", ["a node dies", "the Sentinels fall silent"])
+def test_a_run_that_is_rolled_back_gives_a_silent_master_its_replica_back(fault):
+    model = Model()
+    model.write(0, "first")
+    model.kill(0, replicas_wait=True)
+    once(model, "REPLICAOF", lambda: model.kill(2) if fault == "a node dies" else model.cut_off.update(SENTINELS))
+    result = model.recover(target=B)
+    assert (result["outcome"], result["held"], model.node(1).file) == ("aborted", [], (NODES[0], USUAL))
+    model.start(0, True, "append-only")
+    model.write(0, "after its return")
+    assert model.keys()[1] == {"first", "after its return"}
+
+
+def test_a_rollback_leads_no_replica_to_a_silent_master_while_sentinel_may_promote_it():
+    model = dead_master()
+    once(model, "REPLICAOF", lambda: setattr(model.sentinels[SENTINELS[0]], "failover_state", "wait_promotion"))
+    assert (model.recover()["outcome"], model.node(2).master) == ("aborted", NODES[2])
+
+
+def test_a_killed_run_whose_target_sentinel_has_demoted_is_finished_by_the_printed_command():
+    model = Model()
+    model.write(0, "first")
+    model.promote(1)
+    options = {"target": B, "accept_loss": True}
+    kill_at(model, "REPLICAOF", **options)
+    model.follow(1, 0)
+    assert ending(model.recover(check_mode=True, **options)) == ("refused", "target_unfit", False)
+    assert model.node(0).settings != USUAL
+    result = model.recover(**options)
+    assert (*ending(result), model.node(0).settings) == ("refused", "target_unfit", True, USUAL)
+    assert re.search(r"sentinel\.recover -a 'sentinels=\S+ master_name=mymaster'$", result["remedy"])
+    assert (model.recover()["outcome"], model.masters()) == ("switched", [0])
+    assert [node.settings for node in model.nodes.values()] == [USUAL] * 3
+    result = model.recover(**options)
+    assert (*ending(result), "sentinel.recover" in result["remedy"]) == ("refused", "target_unfit", False, False)
+
+
 def test_a_replica_that_is_given_back_has_its_blocking_reads_closed():
     model = restarted_master_in_use((), "get", "empty", before="abc")
 
