@@ -537,6 +537,10 @@ releases:
         - drain - the message says so if ``targets`` keeps a master on the hosts.
         - drill role - an ``expected_master`` that only DNS resolves is refused with the
           address to use. The run said that the master had moved.
+        - recover - an aborted run leads the replicas back to their silent master. They
+          followed themselves, so the next failover lost that master's later writes.
+        - recover - if Sentinel has demoted the target of a killed run, the rerun lifts
+          the master's fence, and prints the command that finishes.
         - fleet role - an entry names the role that ran.
         - recover - with a single Sentinel, too, an old master that returns during the
           run is demoted, and keeps its writes.

@@ -168,7 +168,7 @@ SECTIONS = (
                 "If not, follow `remedy`.",
             ),
             "master_loading": Row(
-                "The master has restarted, and the replicas will copy its files.",
+                "The master has restarted, and the replicas may copy its files.",
                 "Follow `remedy` at once.",
             ),
             "last_copy": Row(
