@@ -60,7 +60,7 @@ def choose_promoter(
     by_sentinel = (*leaders[1:], *leaders[:1]) if leaders[:1] == [snapshot.sentinels[0].address] else tuple(leaders)
     if wish == PromotedBy.SENTINEL:
         return Promoter(PromotedBy.SENTINEL, "promotion: sentinel is set", by_sentinel)
-    scripted = [v.address for v in snapshot.monitoring_sentinels if v.master and v.master.client_reconfig_script]
+    scripted = scripted_sentinels(snapshot)
     if scripted and wish != PromotedBy.MODULE:
         reason = (
             f"Sentinel {scripted[0]} has a client-reconfig-script, which is called as leader only if Sentinel promotes"
@@ -74,6 +74,11 @@ def choose_promoter(
             eligible = tuple(other for other in first if not _closed(snapshot, candidate, other, unsubscribed))
             return Promoter(PromotedBy.MODULE, f"the module can notify Sentinel {leader} and the others", eligible)
     return Promoter(PromotedBy.SENTINEL, closed or "no Sentinel is eligible to lead", by_sentinel)
+
+
+def scripted_sentinels(snapshot: Snapshot) -> list[Address]:
+    """The Sentinels that have a ``client-reconfig-script`` for this master."""
+    return [v.address for v in snapshot.monitoring_sentinels if v.master and v.master.client_reconfig_script]
 
 
 def _closed(snapshot: Snapshot, candidate: Address, leader: Address, unsubscribed: Collection[Address]) -> str:

@@ -22,7 +22,7 @@ from .._model.snapshot import SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .leader import eligible_leaders
 from .plan import Action, Plan, Repair, self_recovery_within_ms
-from .promoter import choose_promoter, find_promoter
+from .promoter import choose_promoter, find_promoter, scripted_sentinels
 
 BEFORE_THE_PROMOTION = ("wait_start", "select_slave", "send_slaveof_noone", "wait_promotion")
 """The states of a failover whose leader has not yet seen the promoted replica become a master."""
@@ -347,15 +347,19 @@ def plan_to_finish_move(
         return None
     _require_unfinished_move_matches_request(snapshot, request, old_master, promoted)
     shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)
-    has_other_names = bool(other_names(snapshot))
-    who = "a failover under another name" if has_other_names else "an interrupted run"
+    who = "a failover under another name" if other_names(snapshot) else "an interrupted run"
     if node.was_never_followed:
         who = "somebody"
     leaders = eligible_leaders(snapshot, shown)
     promoter = find_promoter(snapshot, request, shown, leaders, unsubscribed)
-    if has_other_names and candidate.is_master and request.promotion != PromotedBy.SENTINEL:
+    notes = [f"{who} had demoted {old_master} to make {shown} the master; this run finishes that move"]
+    if candidate.is_master and request.promotion != PromotedBy.SENTINEL:
         # That master takes writes. A failover for the sake of a script could promote a third node, and lose them.
         promoter = choose_promoter(snapshot, shown, [it.address for it in leaders], PromotedBy.MODULE, unsubscribed)
+        if promoter.by == PromotedBy.MODULE and scripted_sentinels(snapshot):
+            notes.append(
+                f"{shown} is a master already; telling the Sentinels so calls no client-reconfig-script as leader"
+            )
     return Plan(
         Action.FINISH,
         old_master,
@@ -369,5 +373,5 @@ def plan_to_finish_move(
         down_after_ms=snapshot.down_after_ms,
         self_recovery_ms=self_recovery_within_ms(node, snapshot.down_after_ms),
         repairs=repairs,
-        notes=(f"{who} had demoted {old_master} to make {shown} the master; this run finishes that move",),
+        notes=tuple(notes),
     )

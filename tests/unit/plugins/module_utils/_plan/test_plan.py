@@ -716,6 +716,18 @@ def test_a_name_that_was_left_behind_is_only_told_although_it_has_a_script() -> 
     assert (it.action, it.promoted, it.promotion) == ("finish", True, "program")
 
 
+@pytest.mark.parametrize(
+    ("is_master", "wish", "by"),
+    [(True, "auto", "program"), (True, "sentinel", "sentinel"), (False, "auto", "sentinel")],
+)
+def test_no_failover_is_risked_for_a_script_if_the_replica_is_the_master(is_master: bool, wish: str, by: str) -> None:
+    told = [sentinel_view(it, master=master_entry(client_reconfig_script=True)) for it in (L0, L1, L2)]
+    candidate = master_node(R) if is_master else replica_node(R)
+    it = plan(snapshot(told, nodes=(DEMOTED, candidate, replica_node(S))), promotion=wish)
+    assert (it.action, it.promotion) == ("finish", by)
+    assert ("no client-reconfig-script as leader" in it.notes[-1]) == (by == "program")
+
+
 def test_it_is_finished_whatever_else_is_asked_for() -> None:
     assert plan(nodes(DEMOTED), target=S).new_master == R
     assert plan(nodes(DEMOTED), expected_master=OM).action == "finish"
