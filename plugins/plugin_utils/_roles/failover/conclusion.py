@@ -13,6 +13,7 @@ from typing import Any
 
 from ....module_utils._model.error_table import ERRORS
 from ....module_utils._model.no_log import is_masked
+from ....module_utils._model.notes import warning
 from ..._common.results import NOT_KNOWN_WHY, Result
 from ..._records.switchover import Switchover
 from ..._records.task import TaskResult
@@ -26,6 +27,9 @@ CRASH: dict[str, Any] = {
     "remedy": ERRORS["module_failed"].remedy,
 }
 """The result of a run in which the module ended without a result."""
+
+FOLLOWING_CHECKS = ("replica_in_sync", "replica_follows")
+"""The checks that fail if a replica does not follow: that of the wait, and that of the post-check."""
 
 
 @dataclass(frozen=True)
@@ -51,7 +55,7 @@ def conclude(results: TaskResults, failed: bool) -> Conclusion:
     result = results.move
     if not failed and (result.outcome in DONE or results.postcheck_started):
         if result.awaits_replicas:
-            result = result.updated(**_late_sync_overrides(result, results.finish))
+            result = result.updated(**_late_sync_overrides(results))
         return Conclusion({**EMPTY_RESULT, **result.raw, "failed": False}, {})
     stage = stage_of(results)
     messages = _failure_messages(results, result, failed)
@@ -134,21 +138,42 @@ def _refusal_result(phase: str, error: str, remedy: str) -> dict[str, Any]:
     return {"changed": False, "outcome": "refused", "phase": phase, "error": error, "remedy": remedy}
 
 
-def _late_sync_overrides(result: Switchover, restore: Switchover) -> dict[str, Any]:
-    """The result keys that turn ``incomplete`` into ``switched`` when the replicas caught up after the module's timeout."""
-    replicas = [
-        row if row.get("excused") else {**row, "following": True, "detail": "follows after a delay"}
-        for row in result.raw.get("replicas", ())
-    ]
-    note = f"the module timed out with steps left: {result.msg} The post-check found it done"
+def _late_sync_overrides(results: TaskResults) -> dict[str, Any]:
+    """The result keys that turn ``incomplete`` into ``switched`` when the post-check has passed after the module's timeout.
+
+    It may have passed only because of waivers. Then the result names what is still missing.
+    """
+    result = results.move
+    failed = [row["name"] for row in results.wait.raw.get("unsettled") or ()]
+    failed += [check.name for check in results.postcheck.problems if check.name in FOLLOWING_CHECKS]
+    in_doubt = any(name in FOLLOWING_CHECKS for name in failed)
+    in_sync = {node.address for node in results.postcheck.snapshot.nodes if node.in_sync}
+    replicas, missing = [], []
+    for row, replica in zip(result.raw.get("replicas", ()), result.replicas):
+        if replica.excused or replica.following:
+            replicas.append(row)
+        elif in_doubt and replica.address not in in_sync:
+            replicas.append(row)
+            missing.append(replica.address)
+        else:
+            replicas.append({**row, "following": True, "detail": "follows after a delay"})
+    msg = f"The master is {result.new_master}, and the replicas have followed after a delay."
+    note = f"the module timed out with steps left: {result.msg}"
+    if failed:
+        waived = ", ".join(dict.fromkeys(failed))
+        unseen = f" Not seen to follow it: {', '.join(missing)}." if missing else ""
+        msg = f"The master is {result.new_master}.{unseen} Failed and waived: {waived}."
+        note = warning(f"{note} The post-check passed only because of the waiver of {waived}")
+    else:
+        note = f"{note} The post-check found it done"
     return {
         "outcome": "switched",
-        "msg": f"The master is {result.new_master}, and the replicas have followed after a delay.",
+        "msg": msg,
         "error": None,
         "remedy": None,
         "seen": {},
         "replicas": replicas,
-        "repaired": [*result.repaired, *restore.repaired],
+        "repaired": [*result.repaired, *results.finish.repaired],
         "notes": [*result.notes, note],
     }
 

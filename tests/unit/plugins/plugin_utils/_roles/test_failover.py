@@ -414,6 +414,43 @@ def test_replicas_that_came_late_have_come() -> None:
     assert found["excused"] == ["[fd00::4]:6379"]
 
 
+def failed_check(name: str) -> dict[str, str]:
+    return {"name": name, "status": "critical", "detail": "it is not so", "remedy": ""}
+
+
+def late_with_waivers(move: dict[str, Any], unsettled: str, postcheck: dict[str, Any]) -> dict[str, Any]:
+    registered = {
+        "master_name": "mymaster",
+        "move": move,
+        "wait": {"settled": False, "unsettled": [failed_check(unsettled)]},
+        "postcheck": postcheck,
+        "postcheck_waivers": [unsettled, "replica_follows"],
+    }
+    result: dict[str, Any] = flow(registered)["window"]["result"]
+    assert (result["outcome"], result["failed"], result["error"]) == ("switched", False, None)
+    return result
+
+
+def test_a_waiver_does_not_make_a_replica_follow() -> None:
+    stuck = LATE["replicas"][0]
+    move = {**LATE, "replicas": [stuck, {**stuck, "port": 6380}, {**stuck, "port": 6381, "following": True}]}
+    nodes = [{"address": "192.0.2.23:6379", "in_sync": False}, {"address": "192.0.2.23:6380", "in_sync": True}]
+    postcheck = {"checks": [failed_check("replica_follows")], "snapshot": {"nodes": nodes}}
+    result = late_with_waivers(move, "replica_in_sync", postcheck)
+    assert [row["following"] for row in result["replicas"]] == [False, True, True]
+    assert result["replicas"][0] == stuck
+    assert result["msg"].endswith(
+        "Not seen to follow it: 192.0.2.23:6379. Failed and waived: replica_in_sync, replica_follows."
+    )
+    assert result["notes"][-1].startswith("warning: ")
+
+
+def test_a_sentinel_that_is_waived_is_not_told_as_done() -> None:
+    result = late_with_waivers(LATE, "sentinel_agrees", {"checks": []})
+    assert result["replicas"][0]["following"] is True
+    assert result["notes"][-1].endswith("only because of the waiver of sentinel_agrees")
+
+
 def test_the_second_run_has_the_last_word_and_a_note() -> None:
     result = run(first=KILLED, move=SWITCHED, wait={"settled": True}, postcheck={"checks": []})["result"]
     assert (result["outcome"], result["lossless"], result["failure"]) == ("switched", True, {})
