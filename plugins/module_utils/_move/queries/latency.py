@@ -8,6 +8,9 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from ..._model.address import Address
 from ..._model.errors import failure
 from ..._model.hello import POLL_FRESH_MS
 from ..._model.replies import Replication
@@ -56,7 +59,7 @@ def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
     tries = []
     for _attempt in range(MEASUREMENTS):
         if (trips_s := _round_trips_s(run, plan)) is None:
-            return  # A later step names the server that is silent.
+            return  # A later step names the silent master.
         tries.append(trips_s)
         master_s, replicas_s, sentinels_s = map(min, zip(*tries))
         needed_s = 2 * master_s + replicas_s + sentinels_s
@@ -71,12 +74,21 @@ def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
 
 
 def _round_trips_s(run: Run, plan: Plan) -> list[float] | None:
-    """How long the master, the candidates and the Sentinels need to answer. ``None`` if one of them does not."""
-    trips_s = []
-    for nodes in ((plan.old_master,), (plan.replica_to_promote, *plan.other_candidates)):
-        began_s = run.clock.now_s()
-        if not all(isinstance(it, Replication) for it in replications(run, nodes, SENTINEL_ANSWER_S).values()):
-            return None
-        trips_s.append(run.clock.now_s() - began_s)
+    """How long the master, the candidates and the Sentinels need to answer. ``None`` if the master does not.
+
+    The master gets as much time as in the discovery, so that a slow one is not taken for a silent one. If another server is silent, its
+    group counts as 0: waiting for it measures no distance, and the master may be too slow all the same.
+    """
+    master_s = _nodes_trip_s(run, (plan.old_master,), run.pool.options.connect_timeout_s)
+    if master_s is None:
+        return None
+    replicas_s = _nodes_trip_s(run, (plan.replica_to_promote, *plan.other_candidates), SENTINEL_ANSWER_S)
     poll = poll_sentinels(run)
-    return None if poll.unreachable else [*trips_s, run.clock.now_s() - poll.sent_at_s]
+    return [master_s, replicas_s or 0.0, 0.0 if poll.unreachable else run.clock.now_s() - poll.sent_at_s]
+
+
+def _nodes_trip_s(run: Run, nodes: Sequence[Address], timeout_s: float) -> float | None:
+    """How long these nodes need to answer. ``None`` if one of them does not."""
+    began_s = run.clock.now_s()
+    answers = replications(run, nodes, timeout_s).values()
+    return run.clock.now_s() - began_s if all(isinstance(it, Replication) for it in answers) else None

@@ -14,7 +14,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switcho
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
 from unit.builders import L0, L1, NAME, OM, R, S
-from unit.faults import Fault
+from unit.fake_connection import FakeConnection
+from unit.faults import Command, Fault
 from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, run, world_with_quick_copies
 from unit.world import World
 
@@ -70,6 +71,36 @@ def test_a_host_that_is_too_far_for_the_lease_stops_no_write(check_mode: bool) -
     result = run(world, check_mode)
     assert (result["outcome"], result["error"], result["fenced_at"]) == ("refused", "too_far", None)
     assert "needs 1200 ms from pausing writes to the demotion, and the write pause allows 1125 ms" in result["msg"]
+
+
+def answer_slowly(monkeypatch: pytest.MonkeyPatch, world: World, delay_s: float) -> None:
+    """Let each answer of the master take this long, while the other servers are quick."""
+    send = FakeConnection.send_packed_command
+
+    def slowly(self: FakeConnection, commands: list[Command], check_health: bool = True) -> None:
+        world.latency_s = delay_s if self._address == OM else 0.001
+        send(self, commands, check_health)
+
+    monkeypatch.setattr(FakeConnection, "send_packed_command", slowly)
+
+
+@pytest.mark.parametrize("delay_s", [0.95, 2.5])
+def test_a_master_that_alone_is_too_slow_is_not_touched(monkeypatch: pytest.MonkeyPatch, delay_s: float) -> None:
+    world = World(1, bytes_per_s=100, down_after_ms=30_000)
+    settings = [dict(node.settings) for node in world.nodes.values()]
+    answer_slowly(monkeypatch, world, delay_s)
+    result = run(world, target=R)
+    assert (result["outcome"], result["error"], result["changed"]) == ("refused", "too_far", False)
+    assert (masters(world), result["fenced_at"], len(world.demotions)) == ([OM], None, 0)
+    assert [node.settings for node in world.nodes.values()] == settings
+
+
+def test_one_slow_answer_of_the_master_is_no_distance(monkeypatch: pytest.MonkeyPatch) -> None:
+    world = World(1)
+    slow = Fault("run", "INFO replication", OM, alone=True, action=lambda: setattr(world, "latency_s", 0.95))
+    world.faults += [Fault("stall", "CKQUORUM", delay_s=PAST_THE_LEASE_S), slow]
+    answer_slowly(monkeypatch, world, 0.001)
+    assert (run(world, target=R)["outcome"], slow.struck) == ("switched", 1)
 
 
 def test_a_few_slow_answers_are_no_distance() -> None:
