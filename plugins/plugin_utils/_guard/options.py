@@ -16,6 +16,7 @@ from typing import Any, Callable
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ...module_utils._ansible.connection_options import CONNECTION
+from ...module_utils._ansible.ranges import RANGES
 from ...module_utils._ansible.read_move import library_entries
 from ...module_utils._ansible.read_options import checks
 from ...module_utils._checks.takeover_data import DATA
@@ -23,6 +24,7 @@ from ...module_utils._input import addresses
 from ...module_utils._input.lists import InputError, is_blank, names, require_entries, trimmed
 from ...module_utils._input.secrets import Mask, shown
 from ...module_utils._input.times import deadline_s, in_utc
+from .._common.text import listed
 from .._common.variables import CHECK_ROLES
 from .catalog import COMMON_ROLE_OPTIONS, ROLES, own_specs, specs
 from .resolver import Found, OptionError, Resolver, is_secret
@@ -33,6 +35,8 @@ READ_LATE = frozenset(
 """Options that the tasks read when they need them: Ansible's own keywords, and what may depend on facts that are gathered later."""
 _FROM_MODULE_DEFAULTS = frozenset({"failover_target", "failover_avoid", "failover_expected_master"})
 """Variables that fall back on ``module_defaults``. Left to Ansible, an omitted option gets its default only up to ansible-core 2.18."""
+_SHARED_LIMITS = ("min_sentinels", "max_lag_bytes")
+"""The limits that a role hands on to the roles that check for it."""
 
 
 def _names(value: Any) -> list[str]:
@@ -105,6 +109,10 @@ class Reader:
             # What is accepted before the move does not stop the move.
             options["waivers"] = found["precheck"]["waivers"]
             found["precheck"]["waivers"] = [*options["waivers"], *([DATA] if options.get("accept_loss") else [])]
+        if "postcheck" in found and options.get("postcheck", True):
+            _refuse_out_of_range(found["postcheck"])
+        if "report" in ROLES[role].runs and options.get("report", True):
+            self._check_report_formats()
         hidden = [option for option in own_specs("report") if f"report_{option}" in self.resolver.variables.blank]
         report = {option: self._variable(f"report_{option}", "report", option) for option in hidden}
         return {**found, "options": options, "report": report}
@@ -167,13 +175,23 @@ class Reader:
         options = {"master_name": outer["master_name"]}
         for option in own_specs(role).keys() - READ_LATE - {"master_name"}:
             options[option] = self._option(role, option)
-        for option in ("min_sentinels", "max_lag_bytes"):
+        for option in _SHARED_LIMITS:
             if (
                 not self.resolver.is_extra(f"{role}_{option}")
                 and outer[option] != own_specs(outer_role)[option]["default"]
             ):
                 options[option] = outer[option]
         return {**options, "waivers": list(dict.fromkeys([*options["waivers"], *outer["waivers"]]))}
+
+    def _check_report_formats(self) -> None:
+        """Refuse a format now that would fail the run only after its work."""
+        try:
+            name, value = self.resolver.find("report_formats")
+        except OptionError:
+            return  # It may be made of the result.
+        choices = own_specs("report")["formats"]["choices"]
+        if not set(listed(value)) <= set(choices):
+            raise OptionError(f"{name}={shown(value)}: write {' or '.join(choices)}, or both")
 
     def _check_read_late(self, role: str) -> None:
         """Refuse what the tasks would not follow of the options that they read themselves."""
@@ -190,6 +208,16 @@ class Reader:
                 raise OptionError(f"{shared} would be ignored, because {own} is set: give {own} instead")
             if option == "reboot_timeout":
                 self._option(role, option)
+
+
+def _refuse_out_of_range(postcheck: Mapping[str, Any]) -> None:
+    """Refuse a number of the post-check now that its modules would refuse only after the move."""
+    for option, value in sorted(postcheck.items()):
+        if option in _SHARED_LIMITS or (option.startswith("marker_") and not postcheck["marker"]):
+            continue
+        limits = RANGES.get(option.removeprefix("marker_"))
+        if limits and not limits[0] <= value <= limits[1]:
+            raise OptionError(f"postcheck_{option}={value:g}: write a number from {limits[0]:g} to {limits[1]}")
 
 
 def _hides(name: str) -> str:

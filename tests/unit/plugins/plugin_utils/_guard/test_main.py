@@ -368,3 +368,23 @@ def test_a_failback_node_undoes_the_earlier_move_whatever_the_workflow_was_told(
     assert (found.roles["options"]["targets"], found.warnings) == ({"m": "a:1"}, ())
     assert options("move_back", move_back_targets={"n": "c:1"}, **moved)["targets"] == {"n": "c:1"}
     assert "target is not an option" in refusal("move_back", **answers)
+
+
+@pytest.mark.parametrize(
+    ("given", "unused", "remedy"),
+    [
+        ({"report_formats": "md"}, {"failover_report": False}, "write html or markdown, or both"),
+        ({"postcheck_patience": -1}, {"failover_postcheck": False}, "write a number from 0 to 600"),
+        ({"postcheck_marker_ttl": 0, "postcheck_marker": True}, {"postcheck_marker": False}, "from 1 to 3600"),
+    ],
+)
+def test_a_value_that_would_fail_after_the_move_is_refused_before_it(given, unused, remedy):
+    said = refusal(master_name="m", **given)
+    assert said.startswith(f"option_invalid No server was contacted: {next(iter(given))}=")
+    assert remedy in said
+    assert options(master_name="m", **{**given, **unused})["master_name"] == "m"
+
+
+@pytest.mark.parametrize("formats", ["html, markdown", ["markdown"], [], UNDEFINED])
+def test_report_formats_that_may_work_are_admitted(formats):
+    assert options(inventory={"report_formats": formats}, master_name="m")["master_name"] == "m"
