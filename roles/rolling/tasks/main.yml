@@ -20,7 +20,9 @@
   ignore_errors: false
   ignore_unreachable: false
   module_defaults:
-    group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') | redis_ha.sentinel.decide('rolling_connection', __rolling_state) }}"
+    group/redis_ha.sentinel.all: >-
+      {{ lookup('redis_ha.sentinel.connection_options')
+      | redis_ha.sentinel.decide('rolling_connection', __rolling_state, hostvars | redis_ha.sentinel.host_addresses) }}
   block:
     - name: Query the Sentinels and the nodes
       redis_ha.sentinel.topology_info:

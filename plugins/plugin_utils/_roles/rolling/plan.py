@@ -33,7 +33,7 @@ from .order import (
     with_stopped_sentinels,
 )
 from .refused_writes import refused_writes
-from .state_file import Record, read_record, resume_or_begin, stored_sentinels, with_checksums
+from .state_file import Record, read_record, refuse_other_deployment, resume_or_begin, stored_sentinels, with_checksums
 
 STALE_STATE_AGE_S = 7 * 86_400
 """The age from which a state file is resumed only with ``rolling_resume``. A maintenance may continue in next week's window."""
@@ -97,6 +97,8 @@ def plan(results: Result) -> dict[str, Any]:
         stored = record
         record = resume_or_begin(record, inputs.maintenance, wanted, groups, inputs.now, inputs.give_back)
         is_resumed = record is stored
+        if is_resumed:
+            refuse_other_deployment(record, groups, inputs.hosts)
         description = _state_file_lines(inputs, record, is_resumed)
         record, again = _with_edited_hosts_again(inputs, record)
         _refuse_after_deadline(inputs, inputs.now)
@@ -131,9 +133,9 @@ def plan(results: Result) -> dict[str, Any]:
     }
 
 
-def connection(options: Result, state: object) -> dict[str, Any]:
+def connection(options: Result, state: object, hosts: Mapping[str, Sequence[str]]) -> dict[str, Any]:
     """The options of the connection for the plan. A run that resumes asks every Sentinel, because the named one may be stopped."""
-    sentinels = stored_sentinels(state, _normalize_sentinels(options.get("sentinels")))
+    sentinels = stored_sentinels(state, _normalize_sentinels(options.get("sentinels")), hosts)
     return {**options, **({"sentinels": sentinels} if sentinels else {})}
 
 

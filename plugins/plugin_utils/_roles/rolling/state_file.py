@@ -8,12 +8,15 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import ipaddress
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ....module_utils._model.abridged import abridged
 from ....module_utils._model.formats import STATE_FORMAT, FormatError, require_format
+from ..._common.host_match import host_of, host_part
 from ..._records.move import Move, read_move
 from .order import MasterGroup, RefusalError
 
@@ -28,6 +31,7 @@ _KEYS: Mapping[str, tuple[type, str]] = {
     "ended_at": (str, 'a time as text, or ""'),
 }
 _OPTIONAL_LISTS = ("in_hand", "sentinels", "asked_sentinels")
+_REMEDY = "Finish it, name another file, or remove this one."
 
 
 @dataclass(frozen=True)
@@ -91,6 +95,12 @@ class Record:
     @property
     def hosts_are_done(self) -> bool:
         return set(self.hosts) <= set(self.done)
+
+    @property
+    def servers(self) -> set[str]:
+        """The addresses that tell the deployment. A name that the operator has given a Sentinel, such as ``localhost``, may fit any."""
+        sentinels = (it for it in self.sentinels if it not in self.asked_sentinels or _is_remote_ip(it))
+        return {*self.masters.values(), *(move.new_master for move in self.moves if move.new_master), *sentinels}
 
     @property
     def worked_on_at(self) -> str:
@@ -203,9 +213,30 @@ def resume_or_begin(
     if not is_same:
         raise RefusalError(
             f"rolling_state_file belongs to a maintenance of {', '.join(record.hosts)} that was begun at {record.began_at} "
-            f"with rolling_maintenance_tasks={record.maintenance} and is not done. Finish it, name another file, or remove this one."
+            f"with rolling_maintenance_tasks={record.maintenance} and is not done. {_REMEDY}"
         )
     return record
+
+
+def refuse_other_deployment(record: Record, groups: Sequence[MasterGroup], hosts: Mapping[str, Iterable[str]]) -> None:
+    """Refuse to resume a record that shares no server with these masters. Two inventories may have the same host names.
+
+    Sentinel lists an old master and a stopped server, too. A server may have changed to another address of its inventory host.
+
+    Raises:
+        RefusalError: The record is about another deployment.
+    """
+
+    def places(addresses: Iterable[str]) -> set[tuple[str, str]]:
+        return {(host_of(address, hosts) or host_part(address), address.rpartition(":")[2]) for address in addresses}
+
+    found = [node.address for group in groups for node in group.nodes]
+    found += [sentinel.address for group in groups for sentinel in group.sentinels]
+    if record.servers and places(record.servers).isdisjoint(places(found)):
+        raise RefusalError(
+            f"rolling_state_file belongs to a maintenance of another deployment, with {abridged(sorted(record.servers))}, "
+            f"that was begun at {record.began_at} and is not done. {_REMEDY}"
+        )
 
 
 def with_checksums(record: Record, checksums: Mapping[str, str]) -> Record:
@@ -220,10 +251,23 @@ def finish(record: Record, done: Iterable[str]) -> Record:
     return replace(record, done=tuple(dict.fromkeys([*record.done, *done])), in_hand=(), is_drained=False)
 
 
-def stored_sentinels(state: object, asked: Sequence[str]) -> list[str]:
-    """All Sentinels, if a host is in hand and the operator names the same ones as when it was begun; otherwise none."""
+def stored_sentinels(state: object, asked: Sequence[str], hosts: Mapping[str, Iterable[str]]) -> list[str]:
+    """All Sentinels, if a host is in hand and the operator names the same ones as when it was begun; otherwise none.
+
+    The same name may mean another deployment's Sentinel. So it must be an IP address, or a stored server must be on one of ``hosts``.
+    """
     try:
         record = read_record(state)
     except RefusalError:
         return []
-    return list(record.sentinels) if record.in_hand and tuple(asked) == record.asked_sentinels else []
+    if not record.in_hand or tuple(asked) != record.asked_sentinels:
+        return []
+    is_ours = any(map(_is_remote_ip, asked)) or any(host_of(address, hosts) for address in record.servers)
+    return list(record.sentinels) if is_ours else []
+
+
+def _is_remote_ip(address: str) -> bool:
+    try:
+        return not ipaddress.ip_address(host_part(address)).is_loopback
+    except ValueError:
+        return False

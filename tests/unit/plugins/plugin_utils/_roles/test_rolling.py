@@ -590,9 +590,58 @@ def test_a_host_whose_servers_are_stopped_is_named_and_comes_first() -> None:
     assert found["order"] == ["redis-1", "redis-3", "redis-2"]
     assert "not finished: redis-1. The run resumes there, and repeats its tasks." in found["lines"]
     assert visit(stored, "two", topology={"masters": masters})["step"]["is_down"]
-    assert len(connection({"sentinels": ["192.0.2.1:26379"]}, stored)["sentinels"]) == 3
+    assert len(connection({"sentinels": ["192.0.2.1:26379"]}, stored, HOSTS)["sentinels"]) == 3
     for other, text in (("198.51.100.1", stored), ("192.0.2.1", begun), ("192.0.2.1", "{")):
-        assert connection({"sentinels": other}, text) == {"sentinels": other}
+        assert connection({"sentinels": other}, text, HOSTS) == {"sentinels": other}
+
+
+SHOP = {"shop": master(6379, (1, 2, 3))}
+OTHER_HOSTS = {f"redis-{number}": [f"192.0.2.1{number}", f"redis-{number}"] for number in (1, 2, 3)}
+
+
+def stopped_at_redis_3(sentinels: str = "", **more: Any) -> dict[str, Any]:
+    return {**plan(asked(SHOP, sentinels=sentinels))["state"], "done": ["redis-2"], "in_hand": ["redis-3"], **more}
+
+
+@pytest.mark.parametrize("more", [{}, {"sentinels": []}, {"done": list(OTHER_HOSTS), "in_hand": []}])
+def test_the_state_file_of_another_deployment_with_the_same_host_names_is_refused(more: dict[str, Any]) -> None:
+    other = asked({"shop": master(6379, (11, 12, 13), (11, 12, 13))}, hosts=OTHER_HOSTS)
+    refusal = plan({**other, "state": stopped_at_redis_3(**more)})["refusal"]
+    assert "belongs to a maintenance of another deployment, with 192.0.2.1:" in refusal
+    assert refusal.endswith("Finish it, name another file, or remove this one. Nothing was done.")
+    for usable in ("", stopped_at_redis_3(ended_at=NOW)):
+        assert len(plan({**other, "state": usable})["order"]) == 3
+
+
+@pytest.mark.parametrize(
+    "more",
+    [
+        {},
+        {"sentinels": []},
+        {"masters": {"shop": "192.0.2.9:6379"}},
+        {"sentinels": [], "masters": {"shop": "redis-1:6379"}},
+    ],
+    ids=["all", "only the old master", "only the Sentinels", "another address of the host"],
+)
+def test_one_shared_server_is_enough_to_resume(more: dict[str, Any]) -> None:
+    found = plan(asked({"shop": master(6379, (2, 1, 3))}, state=stopped_at_redis_3(**more)))
+    assert (found["refusal"], found["order"]) == ("", ["redis-3", "redis-1"])
+
+
+def test_sentinels_that_are_named_alike_do_not_make_two_deployments_one() -> None:
+    named = [f"{host}:26379" for host in OTHER_HOSTS]
+    view = {**master(6379, (11, 12, 13)), "sentinels": [sentinel(1, 2, 2, address=address) for address in named]}
+    stored = stopped_at_redis_3(asked_sentinels=named) | {"sentinels": named}
+    other = asked({"shop": view}, hosts=OTHER_HOSTS, sentinels=named)
+    assert "another deployment" in plan({**other, "state": stored})["refusal"]
+    assert plan({**other, "state": {**stored, "moves": [row("shop", "switched", 1, 11)]}})["refusal"] == ""
+
+
+@pytest.mark.parametrize("named", ["", "redis-1:26379", "127.0.0.1:26379"])
+def test_the_sentinels_of_another_deployment_are_not_asked(named: str) -> None:
+    stored = stopped_at_redis_3(named)
+    assert connection({"sentinels": named}, stored, OTHER_HOSTS) == {"sentinels": named}
+    assert connection({"sentinels": named}, stored, HOSTS) == {"sentinels": stored["sentinels"]}
 
 
 def test_a_cause_that_masters_share_is_named_once() -> None:
