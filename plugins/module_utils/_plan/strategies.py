@@ -33,7 +33,7 @@ from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
 from .._model.address import Address
 from .._model.command_line import Remedy
-from .._model.errors import RefusedError
+from .._model.errors import ErrorKind, RefusedError
 from .._model.libraries import with_libraries
 from .._model.move_options import AUTO, LATE
 from .._model.release import ClosingCost, Release, plan_release, release_warnings
@@ -54,6 +54,9 @@ OUT_OF_OUR_REACH = (
     "command_unavailable",
 )
 """Codes of obstacles that keep only the module from fencing. The servers can still hand over by themselves."""
+
+_OUT_OF_DATE = (ErrorKind.CERTIFICATE_EXPIRED, ErrorKind.CERTIFICATE_NOT_YET_VALID)
+"""Causes of ``node_tls`` that the other servers meet too."""
 
 
 def is_down(snapshot: Snapshot) -> bool:
@@ -117,8 +120,21 @@ def _automatic(move: Move) -> Strategy:
     if is_down(move.snapshot):
         return Strategy.PLAIN
     if any(view.coordinated for view in move.leaders):
+        _require_certificates_in_date(move, blockers)
         return Strategy.COORDINATED
     raise _no_lossless_way(move.snapshot, blockers)
+
+
+def _require_certificates_in_date(move: Move, blockers: list[Check]) -> None:
+    """Refuse a handover if the certificate of the master, or of a replica that Sentinel may choose, is outside its period of validity.
+
+    The master demotes itself first, and then needs a new connection to the replica. If that handshake fails, no node is a master.
+    """
+    addresses = (move.old_master, move.target.address, *(it.address for it in move.electable))
+    nodes = (move.snapshot.node(address) for address in addresses)
+    failed = [access_check(node) for node in nodes if node is not None and node.error_kind in _OUT_OF_DATE]
+    if failed:
+        raise refuse([*failed, *(check for check in blockers if check not in failed)])
 
 
 def _require_master_recently_seen(move: Move) -> None:

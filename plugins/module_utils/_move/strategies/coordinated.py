@@ -9,23 +9,28 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._model.address import Address
-from ..._model.errors import failure
+from ..._model.command_line import Remedy
+from ..._model.errors import AbortedError, FailoverError, UnknownOutcomeError, failure
 from ..._plan.plan import Plan
 from ..._plan.unfinished import COORDINATED_MS
 from ..commands.failover_timeout import lowered_failover_timeout
 from ..commands.replica_priority import priority_overrides
 from ..context import Run
+from ..queries.nodes import role
+from ..queries.sentinels import SENTINEL_POLL_S, poll_sentinels
 from ..steps.lock import lock_new_master
 from ..steps.override_priorities import override_priorities
 from ..steps.recheck import refuse_if_disturbed
 from ..steps.settle import settle
-from ..values import SentinelPoll
+from ..values import Promotion, SentinelPoll
 from .completion import establish
 from .promotion import by_sentinel
 
 HEARD_WAIT_S = 3.0
 """A Sentinel that hears a master gets an answer every second (``SENTINEL_PING_PERIOD``)."""
 HEARD_POLL_S = 0.1
+ROLE_WAIT_S = 11.0
+"""A Sentinel asks a master for its role every ten seconds (``SENTINEL_INFO_PERIOD``)."""
 
 
 def coordinated(run: Run, plan: Plan) -> None:
@@ -36,10 +41,54 @@ def coordinated(run: Run, plan: Plan) -> None:
         poll = _wait_until_heard(run, plan, leader)
         usual_ms = poll.replies[leader].entry.failover_timeout_ms
         with lowered_failover_timeout(run, leader, usual_ms, COORDINATED_MS):
-            promotion = by_sentinel(run, plan, (leader,), poll)
+            promotion = _hand_over(run, plan, leader, poll)
             promotion = establish(run, promotion, None)
         lock_new_master(run, promotion.master)
         settle(run, plan, raised)
+
+
+def _hand_over(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> Promotion:
+    """Let the leader make the servers hand over. A master that cannot connect to the replica stays demoted, also after the leader has given up.
+
+    Raises:
+        AbortedError: No Sentinel took the order, or the old master was seen to be a master afterwards.
+        UnknownOutcomeError: There may be no master.
+    """
+    try:
+        return by_sentinel(run, plan, (leader,), poll)
+    except AbortedError as error:
+        if run.record.leader is None or _is_still_master(run, plan.old_master):
+            raise
+        raise _in_doubt(run, plan, failure("promotion_in_doubt", error.message)) from error
+    except UnknownOutcomeError as error:
+        raise _in_doubt(run, plan, error) from error
+
+
+def _is_still_master(run: Run, master: Address) -> bool:
+    """Whether the node says that it is a master: to this run, or from now on to a Sentinel. A Sentinel that has lost contact keeps the last role."""
+    began_s = run.clock.now_s()
+    for wait in run.polling_loop(SENTINEL_POLL_S, ROLE_WAIT_S):
+        if (said := role(run, master)) is not None:
+            return said == "master"
+        poll = poll_sentinels(run)
+        entries = [reply.entry for reply in poll.replies.values()]
+        if any(it.role_reported != "master" or not run.same_now(it.address, master) for it in entries):
+            return False
+        if any(it.info_age_ms < 1000 * (poll.sent_at_s - began_s) for it in entries):
+            return True
+        wait.pending = f"the failover was given up, and no Sentinel has heard the role of {master} since"
+    return False
+
+
+def _in_doubt(run: Run, plan: Plan, error: FailoverError) -> UnknownOutcomeError:
+    """The error, with the news that there may be no master, and the way to get one back."""
+    doubt = run.record.may_have_lost(f"it is not known whether {plan.old_master} is still a master, or any node is one")
+    way_back = (
+        f"If no node is a master, and INFO replication on {plan.old_master} still shows failover-in-progress after a short wait,"
+        " send it FAILOVER ABORT: that makes it the master again. Its log says why it could not hand over."
+    )
+    remedy = Remedy(way_back, error.remedy)
+    return UnknownOutcomeError(error.code, f"{error.message}; {doubt}", remedy, error.phase, error.seen)
 
 
 def _wait_until_heard(run: Run, plan: Plan, leader: Address) -> SentinelPoll:

@@ -187,6 +187,44 @@ def test_a_master_that_has_just_died_is_left_to_sentinel(coordinated: bool, erro
     assert masters(world) != []
 
 
+def failing_handover(reaches_master: bool) -> World:
+    """A deployment in which a Sentinel takes the order for a coordinated failover, and no replica is promoted."""
+    world = World(1)
+    for sentinel in world.sentinels.values():
+        sentinel.coordinated = sentinel.powerless = True
+    world.cut_off |= set() if reaches_master else {OM}
+    return world
+
+
+@pytest.mark.parametrize("reaches_master", [True, False])
+def test_a_failed_handover_is_aborted_if_the_master_is_seen_to_be_one(reaches_master: bool) -> None:
+    world = failing_handover(reaches_master)
+    result = run(world, strategy="coordinated")
+    assert (result["outcome"], result["error"], result["changed"]) == ("aborted", "trigger_refused", False)
+    assert masters(world) == [OM]
+
+
+@pytest.mark.parametrize("case", ["seen as a replica", "reported as a replica", "unheard", "no node answers"])
+def test_a_handover_that_may_have_left_no_master_says_so(case: str) -> None:
+    world = failing_handover(reaches_master=case == "seen as a replica")
+    world.cut_off |= {R, S} if case == "no node answers" else set()
+
+    def demote() -> None:
+        if case == "unheard":
+            # The Sentinels go on showing the role that they heard last.
+            world.nodes[OM].alive = False
+            world.down_after_ms = 600_000
+        else:
+            world.follow(world.nodes[OM], R)
+
+    world.faults.append(Fault("run", f"{TRIGGER} COORDINATED", action=demote))
+    result = run(world, strategy="coordinated")
+    assert (result["outcome"], result["error"], result["changed"]) == ("unknown", "promotion_in_doubt", True)
+    assert f"not known whether {OM} is still a master" in result["msg"]
+    assert "FAILOVER ABORT" in result["remedy"]
+    assert "nothing was moved" not in (result["msg"] + result["lossless_reason"]).lower()
+
+
 def test_a_failover_timeout_that_stays_lowered_is_named_where_nothing_was_moved() -> None:
     world = World(1)
     for sentinel in world.sentinels.values():

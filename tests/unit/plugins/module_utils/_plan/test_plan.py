@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import OVERRIDE_PRIORITY
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
@@ -223,6 +223,33 @@ def test_what_no_demotion_survives_is_not_left_to_coordinated(row: str, strategy
     seen = broken()
     seen = replace(seen, sentinels=tuple(replace(view, coordinated=True) for view in seen.sentinels))
     assert refusal(seen, strategy=strategy).code == code
+
+
+def failed_handshake(address: Address, kind: ErrorKind) -> Snapshot:
+    """A deployment of Valkey 9 whose master the module may not pause, and in which the handshake with one node fails."""
+    seen = nodes(master_node(refused={"CLIENT PAUSE": "NOPERM"}))
+    failed = replace(gone(address, "tls"), error_kind=kind)
+    return replace(
+        seen,
+        sentinels=tuple(replace(view, coordinated=True) for view in seen.sentinels),
+        nodes=tuple(failed if node.address == address else node for node in seen.nodes),
+    )
+
+
+@pytest.mark.parametrize("address", [OM, R, S], ids=str)
+@pytest.mark.parametrize(
+    ("kind", "remedy"), [(ErrorKind.CERTIFICATE_EXPIRED, "Renew"), (ErrorKind.CERTIFICATE_NOT_YET_VALID, "clock")]
+)
+def test_no_fallback_with_a_certificate_that_the_servers_reject(address: Address, kind: ErrorKind, remedy: str) -> None:
+    error = refusal(failed_handshake(address, kind))
+    assert error.code == "node_tls"
+    assert str(address) in error.message
+    assert remedy in error.remedy
+
+
+@pytest.mark.parametrize("kind", [ErrorKind.OTHER, ErrorKind.CERTIFICATE_NONCONFORMING])
+def test_a_handshake_that_fails_only_for_the_module_is_left_to_coordinated(kind: ErrorKind) -> None:
+    assert plan(failed_handshake(OM, kind)).strategy == "coordinated"
 
 
 def test_who_one_sentinel_sees_down_may_be_chosen_by_another_and_is_overridden() -> None:
