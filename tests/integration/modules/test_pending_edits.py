@@ -78,6 +78,7 @@ def test_a_role_that_was_never_saved_is_saved_once_and_that_is_a_change(server: 
         assert are_roles_saved(deployment)
 
 
+@pytest.mark.timed
 def test_the_rerun_of_a_drain_that_was_killed_at_the_promotion_of_the_only_replica_saves_its_role() -> None:
     with Deployment("redis-7.0", replicas=1, host=HOSTS) as deployment:
         (replica,) = deployment.replicas()
