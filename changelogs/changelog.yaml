@@ -433,6 +433,13 @@ releases:
         - replace_host and rolling roles - while a Sentinel is dead, they refuse to stop
           another that the majority needs, also one that is alone on its host or matches
           no host. Start the dead Sentinel, or forget it.
+        - failover, drain - ``auto`` refuses with ``node_tls`` if a node's certificate is out of
+          date. It fell back to ``coordinated``, which left no master. Renew the certificate.
+        - failover, drain - a failed ``coordinated`` move is ``aborted`` only if the old master
+          is seen to be a master afterwards. Otherwise it is ``unknown``. Follow the remedy.
+        - rolling role - it refuses the unfinished state file of another deployment with the
+          same host names. It skipped hosts, and called them done. Give each deployment its
+          own ``rolling_state_file``.
         - replace_host role - two names that share an IP address count as one host, and
           are refused. Give the addresses.
         - roles - a host whose login the Sentinels reject counts as another deployment,
@@ -541,6 +548,13 @@ releases:
           followed themselves, so the next failover lost that master's later writes.
         - recover - if Sentinel has demoted the target of a killed run, the rerun lifts
           the master's fence, and prints the command that finishes.
+        - failover - if a replica is the master already, a ``client-reconfig-script`` no longer
+          makes the run trigger a failover. That could promote a third node, and lose writes.
+        - failover role - a replica whose checks are waived is no longer reported as following.
+        - failover, drain - a master that alone answers too slowly is refused with ``too_far``.
+          It was demoted, and the run ended without a master.
+        - playbooks - an unknown format in ``report_formats``, and most numbers of the post-check
+          that are out of range, are refused before the move. They failed the run after it.
         - fleet role - an entry names the role that ran.
         - recover - with a single Sentinel, too, an old master that returns during the
           run is demoted, and keeps its writes.
