@@ -75,6 +75,7 @@ class Run:
         shared: What this run shares with runs that move other masters.
         unsubscribed: The Sentinels that send no events. ``None`` before the run has subscribed.
         clients: The connections of the old master right before the fence.
+        checked_replid: Its replication id then. A master draws a new one whenever it starts, or is promoted.
         prepared_orders: The order that promotes a replica, with the connections that it had right before the fence.
         sent_order: The last order to promote, until the connections that it left open are closed.
         end_held_pause: Ends the pause on the old master if it is held beyond the demotion, and returns whether it was. Before that it does nothing.
@@ -95,6 +96,7 @@ class Run:
     shared: Shared = field(default_factory=Shared)
     unsubscribed: tuple[Address, ...] | None = None
     clients: Sequence[ClientRow] = ()
+    checked_replid: str = ""
     prepared_orders: dict[Address, PromotionOrder] = field(default_factory=dict)
     sent_order: PromotionOrder | None = None
     end_held_pause: Callable[[], bool] = lambda: False

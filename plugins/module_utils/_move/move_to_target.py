@@ -74,7 +74,8 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         record=Record(asked=run.record.asked),
         stranded=None,
         shared=replace(run.shared, snapshot=None),
-        run_ids={},
+        # A restart between the two moves must not pass for the state in which the second one begins.
+        run_ids={here: run.run_id_of(here)} if here is not None and run.run_id_of(here) else {},
         announced_in_vain=None,
     )
     second = result_of_move(further, lambda: _decided_anew(further))

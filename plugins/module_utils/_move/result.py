@@ -189,9 +189,10 @@ def _proof_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[
 
 
 def tried_again(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str, Any]:
-    """Join the results of two attempts at one move: the result of the second, with the repairs and notes of the first."""
+    """Join the results of two attempts at one move: the result of the second, with the repairs, the notes and any loss of the first."""
     return {
         **second,
+        **(_proof_of_both(first, second) if first["lossless"] is False else {}),
         "changed": first["changed"] or second["changed"],
         "started_at": first["started_at"],
         "repaired": [*first["repaired"], *second["repaired"]],

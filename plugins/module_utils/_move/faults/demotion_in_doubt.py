@@ -17,7 +17,7 @@ from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
 from ..commands.fence import Fence, LeaseExpiredError
 from ..context import Run
-from ..queries.crashes import has_restarted
+from ..queries.crashes import has_restarted, record_restart
 from ..queries.nodes import replication
 from ..values import SentinelPoll
 from .rollback import roll_back, writes_lost
@@ -27,8 +27,10 @@ DOUBT_WAIT_S = 3.0
 DOUBT_POLL_S = 0.05
 
 
-def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, doubt: LinkError) -> Position:
+def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, doubt: LinkError) -> Position | None:
     """Find out what became of a demotion that got no answer. Return the last position of the old master, if it was demoted.
+
+    Return ``None`` if it was demoted and has restarted since: its position is then that of its files.
 
     Raises:
         LeaseExpiredError: The demotion was held up for as long as the lease lasted, and is revoked.
@@ -43,7 +45,7 @@ def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll,
         if held_up and restarted is False:
             raise LeaseExpiredError from doubt
         if restarted:
-            run.record.may_have_lost(f"{plan.old_master} has restarted, perhaps without its last writes")
+            record_restart(run, plan.old_master)
         why = f"; {run.record.loss}" if restarted else ""
         raise failure("demotion_lost", f"{doubt}{why}") from doubt
     if not run.same_now(found.master, plan.replica_to_promote):
@@ -52,6 +54,8 @@ def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll,
             f"the connection to {plan.old_master} was lost during its demotion, and {plan.old_master} now follows {found.master}",
         ) from doubt
     fence.forget()
+    if has_restarted(run, plan.old_master):
+        return None
     _require_no_copy(run, plan, found, poll)
     return found.position
 

@@ -12,10 +12,11 @@ from ..._checks.commands import is_asked
 from ..._client.connection import Client
 from ..._client.error_translation import is_refused
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError, ServerError
+from ..._model.errors import LinkError, ReplyError, ServerError, failure
 from ..._model.replies import (
     Replication,
     parse_info,
+    parse_replication,
 )
 from ..._plan.plan import Plan
 from ..context import Run
@@ -30,6 +31,29 @@ def has_restarted(run: Run, address: Address) -> bool | None:
     except ServerError:
         return None
     return info.get("run_id") != known if known else None
+
+
+def record_restart(run: Run, master: Address) -> str:
+    """Record that the master which this run moves has restarted. Return that in words, for an error."""
+    return run.record.may_have_lost(f"{master} has restarted, perhaps without its last writes")
+
+
+def checked_master(run: Run, master: Address) -> Replication:
+    """``INFO replication`` of the master to move. It comes with the run id, so it is known to be that of the process which the plan has seen.
+
+    Raises:
+        RefusedError: The node cannot be asked, has restarted, or is no longer a master.
+    """
+    try:
+        server, state = run.pool.node(master).query_many([("INFO", "server"), ("INFO", "replication")])
+    except ServerError as error:
+        raise failure("node_unreachable", str(error)) from error
+    if run.run_id_of(master) not in ("", parse_info(server).get("run_id")):
+        raise failure("master_changed", record_restart(run, master))
+    answer = parse_replication(parse_info(state))
+    if not answer.is_master:
+        raise failure("master_changed", f"{master} is no longer a master")
+    return answer
 
 
 def has_crashed(run: Run, replica: Address) -> bool:

@@ -23,6 +23,7 @@ from ..commands.fence import Fence, LeaseExpiredError, lift_fence
 from ..context import Run, each
 from ..faults.demotion_in_doubt import demotion_in_doubt, position_after_doubt
 from ..faults.rollback import roll_back
+from ..queries.crashes import has_restarted
 from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, replication, replications, wait_applied, why_behind
 from ..values import Demotion, EarlyRelease, SentinelPoll
 
@@ -42,6 +43,8 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
             _record_pause(run, lift_fence(run, fence), "the write pause expired before the demotion")
             return None
+        if final is None or (_has_fallen_back(fence, final) and has_restarted(run, plan.old_master)):
+            return _after_restart(run, plan, fence, poll)
         behind = _behind(run, plan, fence, final, answers)
         # Behind a fence that stood, what came after the fence's position is no write. A candidate that no longer answers does not show that it has more.
         if behind and not (fence.held and _all_have_applied(run, plan, behind, fence.position)):
@@ -75,6 +78,20 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
             f"{plan.old_master} is a replica of {plan.replica_to_promote}; final offset {final}{closed}",
         )
         return Demotion(final, (plan.replica_to_promote, *plan.other_candidates), proof, poll)
+
+
+def _has_fallen_back(fence: Fence, final: Position) -> bool:
+    """Whether the last position of the old master does not go on from that of the fence."""
+    return final.replid != fence.position.replid or final.offset < fence.position.offset
+
+
+def _after_restart(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> Demotion:
+    """Go on although the old master has restarted. The candidates had caught up with the fence, and a rollback would make them copy older data."""
+    why = run.record.may_have_lost(
+        f"{plan.old_master} has restarted during its demotion: any write that it acknowledged after offset {fence.position} is lost"
+    )
+    run.timeline.add(EntryKind.DEMOTED, plan.old_master, why)
+    return Demotion(fence.position, (plan.replica_to_promote, *plan.other_candidates), "", poll)
 
 
 def _record_pause(run: Run, pause_ms: float, until: str) -> None:
@@ -112,8 +129,8 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
 
 def _demote_once(
     run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: EarlyRelease
-) -> tuple[Position, Answers]:
-    """Demote. Return the last position of the old master, and what the replica to promote said in the same round trip."""
+) -> tuple[Position | None, Answers]:
+    """Demote. Return the last position of the old master, if that is known, and what the replica to promote said in the same round trip."""
     answers: dict[Address, Replication | ServerError] = {}
 
     def ask_replica() -> None:

@@ -19,6 +19,7 @@ from ..._model.strategy import PromotedBy
 from ..._plan.decide import decide
 from ..._plan.plan import Plan, PriorityOverride
 from ..context import Run
+from ..queries.crashes import checked_master, has_restarted, record_restart
 from ..queries.logins import check_logins
 from ..queries.nodes import replication, wait_applied
 
@@ -30,7 +31,7 @@ def probe(run: Run, plan: Plan) -> Plan:
         The plan without the other candidates that do not reach it: under the fence nobody waits for them.
 
     Raises:
-        RefusedError: No replica that may be promoted reaches it, one cannot be asked, or the master is no longer a master.
+        RefusedError: No replica that may be promoted reaches it, one cannot be asked, or the master has restarted or is no longer a master.
     """
     with run.step(PROBE):
         while True:
@@ -70,11 +71,18 @@ def replicas_in_sync(run: Run, plan: Plan) -> Plan:
     master = _required_answer(run, plan.old_master)
     if not master.is_master:
         raise failure("master_changed", f"{plan.old_master} is no longer a master")
+    planned = run.snapshot.node(plan.old_master)
+    if planned is not None and planned.replication is not None and planned.replication.replid != master.replid:
+        # Do not wait until the replicas have copied a master that has restarted. A rollback changes the id, too.
+        checked_master(run, plan.old_master)
     wanted = master.position
     deadline_s = run.clock.now_s() + run.request.catch_up_timeout_s
     behind = wait_applied(run, (plan.replica_to_promote, *plan.other_candidates), wanted, deadline_s)
     if plan.replica_to_promote in behind:
         _required_answer(run, plan.replica_to_promote)
+        # The replica is not to blame if the master has restarted meanwhile.
+        if has_restarted(run, plan.old_master):
+            raise failure("master_changed", record_restart(run, plan.old_master))
         raise failure(
             "target_not_catching_up",
             f"{plan.replica_to_promote} did not reach the master's offset {wanted} within "

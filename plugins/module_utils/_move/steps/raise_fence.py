@@ -13,11 +13,16 @@ from ..._model.errors import ServerError, failure
 from ..._model.steps import FENCE
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..commands.fence import Fence
+from ..commands.fence import Fence, lift_fence
 from ..context import Run
 
 
 def raise_fence(run: Run, plan: Plan, fence: Fence) -> None:
+    """Stop writes on the old master, and see that it still has the history that was checked.
+
+    Raises:
+        FailoverError: Writes could not be stopped, or the node has another history. Replicas that catch up with that one prove nothing.
+    """
     with run.step(FENCE):
         if plan.promotion == PromotedBy.MODULE:
             run.pool.hold_events()
@@ -32,3 +37,7 @@ def raise_fence(run: Run, plan: Plan, fence: Fence) -> None:
             f"{fence.address} acknowledges no more writes; its offset is {fence.position}",
             at_s=fence.raised_at_s,
         )
+        if fence.position.replid != run.checked_replid:
+            pause_ms = lift_fence(run, fence)
+            why = f"{fence.address} has a new replication id: it has restarted or been a replica, and may lack its last writes"
+            raise failure("master_changed", run.record.may_have_lost(why), {"stood_ms": pause_ms})

@@ -17,7 +17,7 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..commands.promotion import order_for
 from ..context import Run
-from ..queries.crashes import has_restarted
+from ..queries.crashes import checked_master
 from ..queries.nodes import FAST_ANSWER_S, replications
 from ..queries.other_runs import check_lock
 from ..queries.sentinels import note_connection_ids, poll_sentinels, sentinels_missing
@@ -47,11 +47,7 @@ def recheck(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
             raise failure("node_unreachable", str(error)) from error
         if not role.is_master:
             raise failure("master_changed", f"{plan.old_master} is no longer a master")
-        if has_restarted(run, plan.old_master):
-            raise failure(
-                "master_changed",
-                f"{plan.old_master} has restarted since this run began, perhaps without its last writes",
-            )
+        run.checked_replid = checked_master(run, plan.old_master).replid
         note_connection_ids(run, plan.leaders)
         return refuse_if_disturbed(run, plan, leader)
 

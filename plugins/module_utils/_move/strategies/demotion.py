@@ -16,6 +16,7 @@ from ..commands.disconnect_clients import FencedClients
 from ..commands.fence import fence_of
 from ..context import Run
 from ..faults.concurrent_failover import successor, yield_if_replaced
+from ..queries.crashes import has_restarted, record_restart
 from ..queries.nodes import role
 from ..queries.sentinels import poll_sentinels
 from ..steps.catch_up import catch_up
@@ -56,6 +57,7 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
             _take_fence_out_of_file(run, plan)
         if isinstance(error, AbortedError) or error.code == "demotion_in_doubt":
             _yield_after_a_stall(run, plan, began_s)
+        _notice_restart(run, plan, error)
         raise
     except BaseException:
         fence.lift_if_up()
@@ -83,6 +85,12 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         f"in the last of {FENCE_ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
         f"{plan.old_master} is the master again",
     )
+
+
+def _notice_restart(run: Run, plan: Plan, error: FailoverError) -> None:
+    """An attempt may have failed because the old master has restarted. Then it is not enough to say that nothing was moved."""
+    if isinstance(error, AbortedError) and not run.record.loss and has_restarted(run, plan.old_master):
+        record_restart(run, plan.old_master)
 
 
 def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
