@@ -555,6 +555,8 @@ releases:
           It was demoted, and the run ended without a master.
         - playbooks - an unknown format in ``report_formats``, and most numbers of the post-check
           that are out of range, are refused before the move. They failed the run after it.
+        - failover, drain - a move whose old master restarts before its demotion is no longer
+          called lossless.
         - fleet role - an entry names the role that ran.
         - recover - with a single Sentinel, too, an old master that returns during the
           run is demoted, and keeps its writes.

@@ -30,7 +30,7 @@ options:
       - V(coordinated) uses C(SENTINEL FAILOVER ... COORDINATED) of Valkey 9. Use it if you have access to the Sentinels only.
       - V(plain) only sends C(SENTINEL FAILOVER). Use it when the master is down. On a healthy master, writes are lost until Sentinel demotes it.
       - V(auto) selects the first that applies of V(fenced), V(plain) if the Sentinels agree that the master is down, and V(coordinated) if Sentinel
-        supports it and no node's certificate is out of date. If none applies, the task fails with the reasons.
+        supports it. If none applies, the task fails with the reasons.
     type: str
     choices: ["auto", "fenced", "coordinated", "plain"]
     default: "auto"

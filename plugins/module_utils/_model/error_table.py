@@ -341,7 +341,7 @@ SECTIONS = (
                 "The run was cancelled.", "Run again.", "Nothing was moved. Run again when you are ready."
             ),
             "master_changed": Row(
-                "The master changed or restarted meanwhile.", "Check with `topology_info` and run again."
+                "The master changed or restarted meanwhile.", "Run `status_info`, and follow its remedies."
             ),
             "master_silent": Row(
                 "The master may have just died.",
