@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Acts in place of a leader that gets nowhere: it is unreachable, in TILT, lacks a permission, or waits for a crashed replica.
+"""Acts in place of a leader that gets nowhere: it is unreachable, has restarted, is in TILT, lacks a permission, or waits for a crashed replica.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -38,6 +38,12 @@ def end_for_crashed_replica(
         # The order has gone out. The replica may have been a master between two questions of this run.
         run.record.may_have_lost(f"if {replica} took writes as a master before it crashed, they may be lost")
     return make_leader_give_up(run, plan, replica, led.leader, reply.entry.failover_timeout_ms)
+
+
+def has_forgotten_failover(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool:
+    """Whether the leader answers, leads no failover and still reports the old master, as after a restart. It will announce no promotion then."""
+    reply = poll.replies.get(led.leader)
+    return reply is not None and not reply.entry.failover_in_progress and run.same_now(reply.reported, plan.old_master)
 
 
 def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:

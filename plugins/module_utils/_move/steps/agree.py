@@ -19,7 +19,7 @@ from ..._plan.plan import Plan
 from ..context import Run, each
 from ..faults.later_failover import moved_on_error
 from ..faults.split_brain import RESOLVE_FOR_S, Resolution, find_split, record_split, resolve_split, split_error
-from ..faults.stalled_leader import announce_for_leader, end_for_crashed_replica
+from ..faults.stalled_leader import announce_for_leader, end_for_crashed_replica, has_forgotten_failover
 from ..queries.nodes import role
 from ..queries.sentinels import (
     DEAD_SERVER_WAIT_S,
@@ -161,8 +161,8 @@ def wait_for_leaders_hello(
 ) -> bool:
     """Wait until the leader has seen the promotion and has told another Sentinel, which takes it up to a second.
 
-    If the new master crashes before the leader has seen it, the leader is made to give up. If the leader falls silent, the others are
-    told in its place.
+    If the new master crashes before the leader has seen it, the leader is made to give up. If the leader falls silent or has
+    forgotten its failover, the others are told in its place.
 
     Returns:
         ``False`` if the leader has given up.
@@ -181,7 +181,8 @@ def wait_for_leaders_hello(
                 heard_s = poll.sent_at_s
                 if role(run, promotion.master) is None and end_for_crashed_replica(run, plan, led, poll, demotion):
                     return False
-            elif run.clock.now_s() - heard_s > SILENT_S:
+            is_silent = reply is None and run.clock.now_s() - heard_s > SILENT_S
+            if is_silent or has_forgotten_failover(run, plan, led, poll):
                 announce_for_leader(run, plan, led)
                 return True
     run.note(f"{LEADER_SILENCE_S:g} s after the promotion, Sentinel {led.leader} had not announced {promotion.master}")

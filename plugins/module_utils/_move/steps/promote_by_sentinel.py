@@ -24,6 +24,7 @@ from ..faults.stalled_leader import (
     announce_for_leader,
     end_failover_in_tilt,
     end_for_crashed_replica,
+    has_forgotten_failover,
     promote_for_leader,
 )
 from ..queries.crashes import has_restarted, has_sentinel_crashed
@@ -107,7 +108,7 @@ def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, dem
         watch.is_over = True
     elif demotion is None:
         return
-    elif led.leader in poll.unreachable:
+    elif led.leader in poll.unreachable or has_forgotten_failover(run, plan, led, poll):
         announce_for_leader(run, plan, led)
     elif (epoch := end_failover_in_tilt(run, plan, led, poll)) is not None:
         watch.led = replace(led, hello_epoch=epoch)

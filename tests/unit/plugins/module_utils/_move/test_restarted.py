@@ -442,6 +442,36 @@ def test_where_the_leader_dies_before_it_has_told_the_others_they_are_told_in_it
     assert world.lost() == 0
 
 
+@pytest.mark.parametrize("down_s", [0.0, 0.1])
+@pytest.mark.parametrize("chosen", [R, S], ids=["the planned replica", "another replica"])
+def test_where_the_leader_restarts_and_forgets_its_promotion_the_others_are_told(
+    chosen: Address, down_s: float
+) -> None:
+    """It answers again too soon to count as dead."""
+    world = World()
+
+    def restart_once_the_replica_is_a_master() -> None:
+        leader = next((it for it in world.sentinels.values() if it.state == "wait_promotion"), None)
+        if leader is None or not world.nodes[chosen].is_master:
+            world.at(world.now_s + 0.002, restart_once_the_replica_is_a_master)
+        else:
+            leader.state, leader.promoted, leader.alive = "", None, not down_s
+            world.at(world.now_s + down_s, lambda: setattr(leader, "alive", True))
+
+    def on_trigger() -> None:
+        prefer(world, chosen)
+        restart_once_the_replica_is_a_master()
+
+    world.faults.append(Fault("run", TRIGGER, action=on_trigger))
+    result = run(world, promotion="sentinel")
+    assert (result["outcome"], result["lossless"]) == ("switched", True)
+    assert any("this run told" in note for note in result["notes"])
+    world.advance(60)
+    assert_never_split(world)
+    assert masters(world) == [chosen]
+    assert world.lost() == 0
+
+
 @pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
 def test_where_the_old_master_has_copied_an_empty_replica_the_other_replica_becomes_the_master(
     replicas: tuple[Address, ...],
