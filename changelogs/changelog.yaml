@@ -557,6 +557,8 @@ releases:
           that are out of range, are refused before the move. They failed the run after it.
         - failover, drain - a move whose old master restarts before its demotion is no longer
           called lossless.
+        - failover, drain - if the leading Sentinel restarts right after its promotion, the run
+          tells the others of the new master. They promoted a second replica, which lost writes.
         - fleet role - an entry names the role that ran.
         - recover - with a single Sentinel, too, an old master that returns during the
           run is demoted, and keeps its writes.
