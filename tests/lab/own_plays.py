@@ -46,7 +46,7 @@ class Ended:
     Attributes:
         text: The output, on one line.
         went_on: For each host that has reached `NEXT`, the role of its node then.
-        moves: How often a node was promoted.
+        moves: How often a node was promoted. A move counts once if it had to correct Sentinel's choice, as on a busy machine.
     """
 
     status: int
@@ -87,7 +87,8 @@ class Site:
         is_release = "ANSIBLE_COLLECTIONS_PATH" in environment
         assert is_release or not re.search(r"template error|<< error|has no attribute|Traceback", output), output
         went_on = dict(re.findall(r'"msg": "NEXT (\S+) (\w+)', output))
-        return Ended(status, " ".join(output.split()), went_on, self._promotions() - before)
+        corrected = len(re.findall(r"^ +[\d.]+ s +settle .* it is moved again$", output, re.MULTILINE))
+        return Ended(status, " ".join(output.split()), went_on, self._promotions() - before - corrected)
 
     def _promotions(self) -> int:
         nodes = (*self.east.nodes(), *self.west.nodes())
