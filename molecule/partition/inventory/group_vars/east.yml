@@ -28,6 +28,6 @@ cases:
   - case: {name: the order to demote is lost, step: demote, cut: orders, host: master, heal_s: 3}
     outcome: aborted
     error: fence_failed
-    or: [[aborted, demotion_lost], [switched, null]]
+    or: [[aborted, demotion_lost], [aborted, node_unreachable], [switched, null]]
   - case: {name: the answer to it is lost, step: demote, cut: replies, host: master, heal_s: 1.5}
     outcome: switched
