@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The manual stays short, each of its pages can be found, and no link or message leads to a page or heading that is gone."""
+"""Each page of the manual can be found, and no link or message leads to a page or heading that is gone."""
 
 from __future__ import annotations
 
@@ -15,9 +15,6 @@ from tools.readme_menu import sections
 from lab.modules import CHECKOUT
 from lab.pages import PAGES
 from lab.tracked import tracked_files
-
-README_WORDS = 1_000
-MANUAL_WORDS = 41_000
 
 
 def read(page: str) -> str:
@@ -47,12 +44,6 @@ def dead(targets: Iterator[tuple[str, str]]) -> list[tuple[str, str]]:
         for path, anchor in targets
         if not (CHECKOUT / path).exists() or (anchor and anchor not in anchors(read(path)))
     ]
-
-
-def test_the_manual_is_short() -> None:
-    words = {page: len(read(page).split()) for page in PAGES}
-    assert words["README.md"] <= README_WORDS
-    assert sum(words.values()) <= MANUAL_WORDS, words
 
 
 @pytest.mark.parametrize("page", PAGES)

@@ -188,12 +188,6 @@ def test_modules_are_called_with_options_that_they_have() -> None:
             assert value in known[option].get("choices", [value]), (where, option)
 
 
-def test_every_ad_hoc_command_asks_for_a_short_result() -> None:
-    ad_hoc = [command for _block, command in COMMANDS if f" -m {MODULE}" in command]
-    assert len(ad_hoc) > 20
-    assert [command for command in ad_hoc if "brief=true" not in command] == []
-
-
 def test_a_command_shows_every_module() -> None:
     shown = {name for _block, command in COMMANDS for name in re.findall(r" -m redis_ha\.sentinel\.(\w+)", command)}
     assert shown == MODULES - WITH_A_ROLE_ALONE

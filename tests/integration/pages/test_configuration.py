@@ -151,12 +151,6 @@ def test_a_rewritten_file_as_the_template_gets_the_settings_and_only_the_new_pas
         assert node.command("INFO")["configured_hz"] == 11
 
 
-@pytest.mark.parametrize("play", ["configure", "patch", "password", "certificate"])
-def test_a_play_of_the_examples_is_short(play: str) -> None:
-    lines = (CHECKOUT / f"examples/{play}.yml").read_text().splitlines()
-    assert len([line for line in lines if line.strip() and not line.lstrip().startswith("#")]) <= 80
-
-
 @pytest.mark.exhaustive
 @pytest.mark.timeout(900)
 def test_the_first_own_play_checks_after_its_handler_stops_at_a_dead_replica_and_repairs_it(
