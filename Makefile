@@ -81,7 +81,7 @@ generate: setup-quick  ## Write the files that are made from the code
 	@python tests/tools/generate.py
 
 .PHONY: bench
-bench: setup  ## Measure the figures of docs/benchmarks.md; BENCH_ARGS goes to the program
+bench: setup  ## Measure the figures of docs/internals/benchmarks.md; BENCH_ARGS goes to the program
 	@python -m bench $(BENCH_ARGS)
 
 .PHONY: rolling

@@ -13,7 +13,7 @@ releases:
           example with a single Sentinel, without the permission ``PUBLISH``, or with
           a ``client-reconfig-script``.
         - failover, drain - one refused command can stop a stream listener of Spring,
-          a lock of Redisson or a busy job worker. See ``docs/clients.md``.
+          a lock of Redisson or a busy job worker. See ``docs/reference/clients.md``.
         - failover, drain - while ioredis or Lettuce is in use, writes pause for 50
           ms longer.
       major_changes:

@@ -53,7 +53,7 @@
     only_ca: {tls: true, ca_certs: "{{ certificates }}/ca.crt"}
     check_tls: >-
       Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces,
-      or the one that address_map leads to (docs/connecting.md).
+      or the one that address_map leads to (docs/guides/connecting.md).
     check_way: Start it, or make it reachable; behind NAT or a container network set address_map.
     check_option: Correct this option; ansible-doc shows its format and range.
     failed: "the TLS handshake failed:"

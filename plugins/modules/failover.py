@@ -133,7 +133,7 @@ outcome:
   sample: switched
 phase:
   description:
-    - The step in which the run ended. The documentation of the collection describes each step (docs/protocol.md).
+    - The step in which the run ended. The documentation of the collection describes each step (docs/internals/protocol.md).
     - V(check) if the checks refused the move, V(options) if an option cannot be used.
   returned: always
   type: str

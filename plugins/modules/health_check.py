@@ -14,7 +14,7 @@ version_added: 1.0.0
 description:
   - Queries every Sentinel and every node, and runs a list of named checks. Each returns its finding and a remedy.
   - Does not fail if the deployment is unhealthy. Test RV(healthy) instead.
-  - The collection's documentation (C(docs/checks.md)) lists all checks, and what cannot be checked because servers do not expose it.
+  - The collection's documentation (C(docs/reference/checks.md)) lists all checks, and what cannot be checked because servers do not expose it.
   - Changes no role, setting or key. Some commands are tested in a transaction that is discarded, and C(PFCOUNT) is run on a nonexistent key.
   - The former name C(health_info) is deprecated, with no date of removal. It is still the way to run this module with C(async).
 author:

@@ -191,7 +191,7 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     if missing:
         text = f"The key {key} was not seen within {params['timeout']:g} s on {', '.join(missing)}"
         remedies = dict.fromkeys(
-            "Give the collection's user +get on this key (docs/permissions.md)."
+            "Give the collection's user +get on this key (docs/reference/permissions.md)."
             if "NOPERM" in it
             else "Check the links of these replicas with wait_for_replicas."
             for it in missing

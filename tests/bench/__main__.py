@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make bench`: measures the figures of docs/benchmarks.md in one run."""
+"""`make bench`: measures the figures of docs/internals/benchmarks.md in one run."""
 
 from __future__ import annotations
 

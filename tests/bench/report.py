@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Turns measured moves into the tables of docs/benchmarks.md. Pure."""
+"""Turns measured moves into the tables of docs/internals/benchmarks.md. Pure."""
 
 from __future__ import annotations
 

@@ -52,17 +52,19 @@ def test_no_link_is_dead(page: str) -> None:
 
 
 def test_a_dead_link_is_found() -> None:
-    text = (
-        "[a](gone.md) [b](../README.md#gone) [c](#gone) [d](#shared) [e](../COPYING) [f](https://example.org/gone.md)"
-    )
-    page = "docs/variables.md"
-    assert dead(links(page, text)) == [("docs/gone.md", ""), ("README.md", "gone"), (page, "gone")]
+    text = "[a](gone.md) [b](../../README.md#gone) [c](#gone) [d](#shared) [e](../../COPYING) [f](https://example.org/gone.md)"
+    page = "docs/reference/variables.md"
+    assert dead(links(page, text)) == [("docs/reference/gone.md", ""), ("README.md", "gone"), (page, "gone")]
 
 
 def test_the_menu_of_the_readme_has_every_page() -> None:
     """The roles' pages are reached through the list of variables."""
     linked = {f"{page}.md" for pages in sections().values() for _title, page in pages}
-    linked |= {path for path, _anchor in links("docs/variables.md", read("docs/variables.md")) if "roles/" in path}
+    linked |= {
+        path
+        for path, _anchor in links("docs/reference/variables.md", read("docs/reference/variables.md"))
+        if "roles/" in path
+    }
     assert set(PAGES) - linked == {"README.md", "roles/window/README.md"}
 
 
@@ -73,7 +75,7 @@ def test_every_page_that_a_message_or_a_comment_names_is_there() -> None:
     assert dead(iter(sorted(named))) == []
 
 
-@pytest.mark.parametrize("page", ["CONTRIBUTING.md", "docs/glossary.md"])
+@pytest.mark.parametrize("page", ["CONTRIBUTING.md", "docs/reference/glossary.md"])
 def test_every_file_that_a_map_of_the_code_names_is_there(page: str) -> None:
     named = re.findall(r"`((?:_[a-z]+|plugins|tests)/[a-z_/.]+)`", read(page))
     assert named

@@ -46,7 +46,7 @@ COMMANDS = tuple((block, command) for block in BLOCKS for command in block.comma
 # A block of the language `text` is a server's configuration or the output of a program.
 LANGUAGES = SHELL | {"yaml", "text", "python"}
 # This page shows settings of client libraries in other languages. They are no commands. `make clients` measures them.
-CLIENTS = "docs/clients.md"
+CLIENTS = "docs/reference/clients.md"
 GIVEN = frozenset({"sentinels"})
 """Names that a Python block may use without defining them, because the text above the block says what they are."""
 # tests/integration/pages/test_commands.py runs the commands of these programs, except those that lab/pages.py names. `make` is missing here because
@@ -284,7 +284,7 @@ def test_variables_of_examples_are_known(block: Block) -> None:
 
 
 def test_the_table_of_environment_variables_is_complete() -> None:
-    page = (CHECKOUT / "docs" / "connecting.md").read_text()
+    page = (CHECKOUT / "docs/guides/connecting.md").read_text()
     read = {
         name: option["env"][0]["name"] for name, option in yaml.safe_load(ModuleDocFragment.PLUGIN)["options"].items()
     }

@@ -43,7 +43,7 @@ def documentation(kind: str, name: str = "") -> dict[str, Any]:
     [("modules", modules_that_run()), ("filter", ["report", "check_lines", "topology_lines"]), ("lookup", ["master"])],
 )
 def test_what_only_the_roles_use_is_marked_and_nothing_else(kind: str, public: list[str]) -> None:
-    """docs/compatibility.md tells the two kinds apart by this mark."""
+    """docs/reference/compatibility.md tells the two kinds apart by this mark."""
     folder = ROOT / "plugins" / kind
     read = {path.stem: yaml.safe_load(path.read_text())["DOCUMENTATION"] for path in folder.glob("*.yml")}
     read |= {

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each promise of docs/testing.md has its proofs, and `make test` runs those that the page says it does."""
+"""Each promise of docs/internals/testing.md has its proofs, and `make test` runs those that the page says it does."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import pytest
 from tools import check, scenarios
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = (ROOT / "docs/testing.md").read_text().split("## Which promise is proved where")[1]
+TABLE = (ROOT / "docs/internals/testing.md").read_text().split("## Which promise is proved where")[1]
 ROWS = [line.split("|")[1:-1] for line in TABLE.splitlines() if line.startswith("| ")][1:]
 LINTED_BY = {word for commands in check.LINTERS.values() for command in commands for word in command}
 

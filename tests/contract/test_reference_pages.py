@@ -86,7 +86,7 @@ def test_every_row_is_complete() -> None:
 
 
 def test_the_page_of_variables_has_every_variable_and_short_name() -> None:
-    page = (ROOT / "docs/variables.md").read_text()
+    page = (ROOT / "docs/reference/variables.md").read_text()
     assert catalog.role_variables() - set(re.findall(r"`(\w+)`", page)) == {"redis_ha_playbook"}
     prefix = "|".join(("redis_ha", *catalog.ROLES))
     bold = re.findall(rf"\*\*\[?`((?:{prefix})_(\w+))`", page)
@@ -94,9 +94,11 @@ def test_the_page_of_variables_has_every_variable_and_short_name() -> None:
 
 
 def test_a_variable_of_no_role_leads_to_a_page_that_names_it() -> None:
-    (line,) = (it for it in (ROOT / "docs/variables.md").read_text().splitlines() if "belong to no role" in it)
+    (line,) = (
+        it for it in (ROOT / "docs/reference/variables.md").read_text().splitlines() if "belong to no role" in it
+    )
     for name in re.findall(r"`(\w+)`", line):
-        assert name in (ROOT / "docs" / EXPLAINED_AT[name].partition("#")[0]).read_text(), name
+        assert name in (ROOT / "docs/reference" / EXPLAINED_AT[name].partition("#")[0]).read_text(), name
 
 
 @pytest.mark.parametrize("path", PAGES)

@@ -108,7 +108,7 @@ def test_a_release_is_committed_tagged_built_and_told(checkout: Path) -> None:
         assert f"({REPOSITORY}/blob/{VERSION}/docs/news.md)" in published.read().decode()
         of_a_role = content.extractfile("roles/drain/README.md")
         assert of_a_role
-        assert f"({REPOSITORY}/blob/{VERSION}/docs/drain.md)" in of_a_role.read().decode()
+        assert f"({REPOSITORY}/blob/{VERSION}/docs/guides/drain.md)" in of_a_role.read().decode()
     assert (told["version"], told["repository"]) == (VERSION, REPOSITORY)
     assert told["issues"] == f"{REPOSITORY}/issues"
     assert told["documentation"] == f"{REPOSITORY}/blob/{VERSION}/README.md"

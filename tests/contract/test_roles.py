@@ -349,7 +349,7 @@ def test_what_the_roles_leave_is_known_to_the_guard() -> None:
 
 
 def test_every_check_can_be_waived_by_the_name_that_the_documentation_has() -> None:
-    assert set(re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/checks.md").read_text(), re.MULTILINE)) == CHECKS
+    assert set(re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/reference/checks.md").read_text(), re.MULTILINE)) == CHECKS
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -446,7 +446,7 @@ def test_every_playbook_is_in_the_table_and_gives_its_name() -> None:
 
 def test_the_design_lists_every_private_attribute_of_ansible_that_the_controller_reads() -> None:
     """Those that Ansible gives to a plugin, such as `self._task`, are its interface, and a named tuple's are public."""
-    rows = (ROOT / "docs/design.md").read_text().splitlines()
+    rows = (ROOT / "docs/internals/design.md").read_text().splitlines()
     used = {
         (f"{path.parent.name}/{path.name}", node.attr)
         for path in ROOT.glob("plugins/**/*.py")

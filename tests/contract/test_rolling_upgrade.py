@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""docs/rolling-maintenance.md shows the same rolling upgrade that the scenario `rolling_maintenance` runs."""
+"""docs/guides/rolling-maintenance.md shows the same rolling upgrade that the scenario `rolling_maintenance` runs."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ SCENARIO = ROOT / "molecule/rolling_maintenance"
 
 
 def test_the_documented_playbooks_are_those_of_the_scenario() -> None:
-    section = (ROOT / "docs/rolling-maintenance.md").read_text().split("## Upgrade the servers", 1)[1]
+    section = (ROOT / "docs/guides/rolling-maintenance.md").read_text().split("## Upgrade the servers", 1)[1]
     plays = yaml.safe_load((SCENARIO / "converge.yml").read_text())
     (upgrade,) = (play for play in plays if play["name"] == "Upgrade every server of each host")
     rolled = yaml.safe_load((SCENARIO / "tasks/roll.yml").read_text())[0]["vars"]["playbook"]

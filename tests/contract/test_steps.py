@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table of steps in docs/protocol.md, ``STEPS``, the lines of a plan, and the steps that a run takes agree."""
+"""The table of steps in docs/internals/protocol.md, ``STEPS``, the lines of a plan, and the steps that a run takes agree."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ from unit.builders import L0, L1, NAME, OM, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.world import World
 
-PAGE = (Path(__file__).resolve().parents[2] / "docs/protocol.md").read_text()
+PAGE = (Path(__file__).resolve().parents[2] / "docs/internals/protocol.md").read_text()
 
 PLAN_LINES: dict[str, Step] = {
     "restore on": REPAIR,

@@ -96,7 +96,9 @@ def test_every_format_up_to_the_newest_is_read(name: str) -> None:
     for named in (*range(1, newest + 1), str(newest), MASKS[0]):
         assert read({**data, "format": named}) == read(data)
     (row,) = (
-        line for line in (CHECKOUT / "docs/compatibility.md").read_text().splitlines() if line.startswith(f"| {name} ")
+        line
+        for line in (CHECKOUT / "docs/reference/compatibility.md").read_text().splitlines()
+        if line.startswith(f"| {name} ")
     )
     assert row.split("|")[3].strip() == str(newest)
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The matrix tests the versions that docs/compatibility.md names, and a line fails if its tests do."""
+"""The matrix tests the versions that docs/reference/compatibility.md names, and a line fails if its tests do."""
 
 from __future__ import annotations
 
@@ -37,7 +37,11 @@ def test_the_page_names_every_case_and_none_that_is_gone() -> None:
         libraries = dict.fromkeys("newest" if case.redis_py == NEWEST else case.redis_py for case in cases)
         return f"| {core} | {', '.join(pythons)} | {', '.join(libraries)} |"
 
-    shown = [line for line in (CHECKOUT / "docs/compatibility.md").read_text().splitlines() if line.startswith("| 2.")]
+    shown = [
+        line
+        for line in (CHECKOUT / "docs/reference/compatibility.md").read_text().splitlines()
+        if line.startswith("| 2.")
+    ]
     assert shown == [row(core) for core in dict.fromkeys(case.core for case in CASES)]
 
 

@@ -42,7 +42,7 @@ def checkout_for_make(folder: Path, programs: Mapping[str, str]) -> Path:
         The folder.
     """
     (folder / "Makefile").symlink_to(CHECKOUT / "Makefile")
-    (folder / "docs").mkdir()
+    (folder / "docs/internals").mkdir(parents=True)
     shutil.copytree(CHECKOUT / "requirements", folder / "requirements")
     (folder / ".cache").mkdir()
     (folder / ".cache" / "collections").symlink_to(COLLECTIONS)

@@ -21,16 +21,16 @@ SHELL = frozenset({"console", "sh", "shell"})
 
 # Each of these pages has its own test, which runs all of its commands in order, in one shell.
 RUN_AS_A_WHOLE = {
-    "docs/switchover.md": "tests/integration/ad_hoc/test_one_liners.py",
-    "docs/connecting.md": "tests/integration/ad_hoc/test_one_liners.py",
+    "docs/guides/switchover.md": "tests/integration/ad_hoc/test_one_liners.py",
+    "docs/guides/connecting.md": "tests/integration/ad_hoc/test_one_liners.py",
     "docs/getting-started.md": "tests/integration/pages/test_tutorial.py",
-    "docs/configuration.md": "tests/integration/pages/test_configuration.py",
+    "docs/guides/configuration.md": "tests/integration/pages/test_configuration.py",
 }
 # Commands with special needs, by how they begin, and the test that runs each of them.
 _FLEET = "ansible-playbook redis_ha.sentinel.fleet -i deployments.yml"
 _RESTART = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 RUN_ELSEWHERE = {
-    "make bench BENCH_ARGS='--page docs/benchmarks.md'": "tests/integration/bench/test_measure.py",
+    "make bench BENCH_ARGS='--page docs/internals/benchmarks.md'": "tests/integration/bench/test_measure.py",
     "make demo": "tests/integration/lab/test_demo.py",
     "make integration": "tests/integration/pages/test_make.py",
     "make lab": "tests/integration/pages/test_tutorial.py",

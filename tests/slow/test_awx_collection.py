@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The command of docs/awx.md installs every module that awx/setup.yml uses. The collection is real; a stand-in plays Galaxy."""
+"""The command of docs/guides/awx.md installs every module that awx/setup.yml uses. The collection is real; a stand-in plays Galaxy."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The commands of docs/awx.md build and push an image, and a job in that image moves a master. Git server and registry are on loopback."""
+"""The commands of docs/guides/awx.md build and push an image, and a job in that image moves a master. Git server and registry are on loopback."""
 
 from __future__ import annotations
 

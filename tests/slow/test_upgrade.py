@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The command of docs/rolling-maintenance.md upgrades Debian's own packages and services, from Redis 7.0 to 8.0, and loses no write."""
+"""The command of docs/guides/rolling-maintenance.md upgrades Debian's own packages and services, from Redis 7.0 to 8.0, and loses no write."""
 
 from __future__ import annotations
 

@@ -20,12 +20,12 @@ ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = Path(__file__).with_name("page_templates")
 ESCAPED_BAR = r"\|"
 EXPLAINED_AT = {
-    "fleet_hosts": "fleet.md#run-it",
-    "fleet_serial": "fleet.md#run-it",
-    "redis_ha_address": "inventory.md#names-of-hosts",
-    "redis_ha_fail_on": "status.md#exit-status-for-monitoring",
-    "redis_ha_other_variables": "maintenance-window.md#input-formats",
-    "redis_ha_required_variables": "maintenance-window.md#failback",
+    "fleet_hosts": "../guides/fleet.md#run-it",
+    "fleet_serial": "../guides/fleet.md#run-it",
+    "redis_ha_address": "../guides/inventory.md#names-of-hosts",
+    "redis_ha_fail_on": "../guides/status.md#exit-status-for-monitoring",
+    "redis_ha_other_variables": "../guides/maintenance-window.md#input-formats",
+    "redis_ha_required_variables": "../guides/maintenance-window.md#failback",
 }
 """The page for each variable that is no option of a role."""
 SET_BY_PLAYBOOKS = {"redis_ha_playbook"}
@@ -105,7 +105,7 @@ def _role_section(role: str) -> str:
     file = f"roles/{role}/meta/argument_specs.yml"
     entries = yaml.safe_load((ROOT / file).read_text())["argument_specs"].values()
     names = {name for entry in entries for name in entry["options"] if name.startswith(f"{role}_")}
-    return f"## [{role}](../roles/{role}/README.md)\n\n[Meanings](../{file}): {_variables(names, f'{role}_')}"
+    return f"## [{role}](../../roles/{role}/README.md)\n\n[Meanings](../{file}): {_variables(names, f'{role}_')}"
 
 
 def variables_page() -> str:
@@ -122,7 +122,11 @@ def variables_page() -> str:
     )
 
 
-PAGES = {"docs/errors.md": errors_page, "docs/checks.md": checks_page, "docs/variables.md": variables_page}
+PAGES = {
+    "docs/reference/errors.md": errors_page,
+    "docs/reference/checks.md": checks_page,
+    "docs/reference/variables.md": variables_page,
+}
 
 
 if __name__ == "__main__":

@@ -11,9 +11,9 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 CAPTIONS = {
     "docs/getting-started": "Start",
-    "docs/switchover": "Guides",
-    "docs/connecting": "Set-up",
-    "docs/errors": "Reference",
+    "docs/guides/switchover": "Guides",
+    "docs/guides/connecting": "Set-up",
+    "docs/reference/errors": "Reference",
     "CONTRIBUTING": "Project",
 }
 """The pages of the README's table at which a section of the menu begins."""

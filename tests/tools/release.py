@@ -45,10 +45,10 @@ AWX_REQUIREMENTS = "awx/collections/requirements.yml"
 INTERNAL = "[INTERNAL]"
 LINKS = "docs/docsite/links.yml"
 LINKED = {
-    "Errors, and what to do": "docs/errors.md",
-    "Checks before and after a move": "docs/checks.md",
-    "Permissions": "docs/permissions.md",
-    "The protocol, step by step": "docs/protocol.md",
+    "Errors, and what to do": "docs/reference/errors.md",
+    "Checks before and after a move": "docs/reference/checks.md",
+    "Permissions": "docs/reference/permissions.md",
+    "The protocol, step by step": "docs/internals/protocol.md",
 }
 """The pages to which the reference on docs.ansible.com links. It shows only the plugins and roles."""
 FORUM = {"topic": "Ansible Forum: Get Help", "url": "https://forum.ansible.com/c/help/6"}

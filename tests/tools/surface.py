@@ -176,9 +176,9 @@ def awx(tree: Path) -> Iterator[str]:
 def words(tree: Path) -> Iterator[str]:
     """The error codes, the names of checks, and the keys of ``phases_ms``: the steps, and the keys that its documentation names besides."""
     for kind, page in (("error", "errors"), ("check", "checks")):
-        cells = " ".join(FIRST_CELL.findall((tree / f"docs/{page}.md").read_text()))
+        cells = " ".join(FIRST_CELL.findall(next(tree.glob(f"docs/**/{page}.md")).read_text()))
         yield from (f"{kind} {name}" for name in re.findall(r"`([a-z0-9_]+)`", cells))
-    for path in tree.glob("docs/compatibility.md"):
+    for path in tree.glob("docs/**/compatibility.md"):
         yield from (f"error {name}" for name in DEPRECATED_ERROR.findall(path.read_text()))
     code = "".join(path.read_text() for path in (tree / "plugins/module_utils").rglob("*.py"))
     described = str(_yaml(_texts(tree / "plugins/modules/failover.py")["RETURN"])["phases_ms"]["description"])

@@ -44,8 +44,8 @@ _REMEDIES_BY_KIND = {
 _REMEDIES_BY_CODE = {
     "auth": "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login.",
     "tls": "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces, or the one that "
-    "address_map leads to (docs/connecting.md).",
-    "not_permitted": "Give the collection's user the permissions of docs/permissions.md.",
+    "address_map leads to (docs/guides/connecting.md).",
+    "not_permitted": "Give the collection's user the permissions of docs/reference/permissions.md.",
     "clients": "Raise maxclients on it (CONFIG SET maxclients, CONFIG REWRITE), or close unneeded connections: a run holds up to {connections} "
     "at a time "
     "to each node.",
@@ -64,7 +64,7 @@ _STALLED_NODE = (
 
 DEAD_MASTER = (
     "If it is dead, do not start it yet: the replicas would copy what it had saved, and lose every newer write. Sentinel itself moves a dead master, some "
-    "seconds after down-after-milliseconds. If it does not, docs/recover.md says what to do."
+    "seconds after down-after-milliseconds. If it does not, docs/runbooks/master-down.md says what to do."
 )
 """What to do about a master that does not answer. It would come back as a master, with old data or none."""
 
@@ -72,14 +72,14 @@ FORGET = "run redis_ha.sentinel.forget with its address in servers"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
 
 _ONE_LOGIN = (
-    "A run uses one login for all masters. If their passwords differ, create one ACL user on the nodes of all (docs/permissions.md), or make"
+    "A run uses one login for all masters. If their passwords differ, create one ACL user on the nodes of all (docs/reference/permissions.md), or make"
     " a run for each master, with its name in master_name (for a drain, master_names)."
 )
 _REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
 _START_IT = f"Start it. If it is gone for good, let the Sentinels forget it: {FORGET}."
 _MAY_BE_NEWER = (
     "Do not start it yet: it may have newer data than the master, which has restarted. "
-    "Start it held, as docs/recover.md shows, or it loses them."
+    "Start it held, as docs/runbooks/master-down.md shows, or it loses them."
 )
 
 FORGET_REPLACED = (

@@ -83,7 +83,7 @@ def why_cannot_close(node: NodeView | None) -> str:
     refused = [name for name in CLOSING_COMMANDS if node is not None and name in node.refused]
     if node is None or not refused or is_out_of_memory(node.refused.values()):
         return ""
-    return f"it refuses {', '.join(refused)}; see docs/permissions.md"
+    return f"it refuses {', '.join(refused)}; see docs/reference/permissions.md"
 
 
 def unclosed_warning(address: Address, why: str) -> str:
@@ -123,6 +123,8 @@ def command_checks(node: NodeView, commands: Sequence[str], part: str) -> list[C
         refusal(
             "node_not_permitted" if permission else "command_unavailable",
             f"{node.address} ({part}) refuses {', '.join(refused)} ({errors})",
-            "Give the collection's user these permissions (docs/permissions.md)." if permission else RENAMED_REMEDY,
+            "Give the collection's user these permissions (docs/reference/permissions.md)."
+            if permission
+            else RENAMED_REMEDY,
         )
     ]

@@ -21,7 +21,7 @@ from .spec import CheckSpec, Required
 
 @CheckSpec(
     "other_names",
-    "No server is monitored under [another name](design.md#a-master-with-several-names-is-not-moved), or by a Sentinel that the others"
+    "No server is monitored under [another name](../internals/design.md#a-master-with-several-names-is-not-moved), or by a Sentinel that the others"
     " do not know. If `CLIENT LIST` shows one, the check listens to hellos for up to 2.5 s.",
     before=120,
     after=120,

@@ -101,7 +101,7 @@ def check_writes_without(snapshot: Snapshot, promoted: Address, hosts: Sequence[
             WARNING,
             f"while {joined(hosts)} is down, {node.address} refuses writes: its min-replicas-to-write is {wanted_replicas(node)},"
             f" and it has {counted(left, 'replica')} elsewhere",
-            "Lower that setting for the maintenance (docs/deployments.md#one-replica).",
+            "Lower that setting for the maintenance (docs/guides/deployments.md#one-replica).",
         )
     ]
 

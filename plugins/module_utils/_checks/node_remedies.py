@@ -77,7 +77,7 @@ def protected_mode_remedy(snapshot: Snapshot, address: Address) -> str:
     if node.error_kind != ErrorKind.PROTECTED_MODE and not (is_protected and is_remote):
         return ""
     return (
-        f"{address} is in protected mode: without a password it serves only its own host. Give all nodes a password (docs/configuration.md)."
+        f"{address} is in protected mode: without a password it serves only its own host. Give all nodes a password (docs/guides/configuration.md)."
         " Or, if its network is trusted, send it CONFIG SET protected-mode no and CONFIG REWRITE from its own host."
     )
 

@@ -50,7 +50,7 @@ def _failover_permission(views: Sequence[SentinelView]) -> Check:
     check = refusal(
         "sentinel_not_permitted",
         "; ".join(f"Sentinel {view.address} refuses SENTINEL FAILOVER: {view.failover_refused}" for view in refused),
-        "Give the collection's user +sentinel|failover on the Sentinels (docs/permissions.md).",
+        "Give the collection's user +sentinel|failover on the Sentinels (docs/reference/permissions.md).",
     )
     return check if len(refused) == len(views) else replace(check, status=WARNING)
 
@@ -80,7 +80,9 @@ def check_node_permissions(context: CheckContext) -> list[Check]:
                 finding(
                     CRITICAL if is_master else WARNING,
                     f"{'the master' if is_master else 'replica'} {node.address} refuses {joined(refused)} ({why})",
-                    "Give the collection's user these permissions (docs/permissions.md)." if denied else RENAMED_REMEDY,
+                    "Give the collection's user these permissions (docs/reference/permissions.md)."
+                    if denied
+                    else RENAMED_REMEDY,
                 )
             )
     return checks or [ok("the user has the permissions for a failover on every reachable node")]

@@ -15,7 +15,7 @@ from .spec import CheckSpec
 
 @CheckSpec(
     "persistence",
-    "The master [saves its data](deployments.md#a-master-that-saves-nothing).",
+    "The master [saves its data](../guides/deployments.md#a-master-that-saves-nothing).",
     before=910,
     statuses=(WARNING,),
 )

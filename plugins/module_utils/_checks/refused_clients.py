@@ -33,7 +33,7 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
             WARNING,
             f"the replica {node.address} refuses {refused}",
             f"Point these clients to the master. If they come through a proxy that has noticed the move by now, send CLIENT KILL TYPE normal to"
-            f" {node.address}. docs/clients.md has settings for libraries and for HAProxy.",
+            f" {node.address}. docs/reference/clients.md has settings for libraries and for HAProxy.",
         )
         for node in replicas
         if (refused := _refused_writes(context, node))

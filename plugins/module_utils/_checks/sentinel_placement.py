@@ -52,6 +52,6 @@ def check_host_of_master(snapshot: Snapshot, master: Address) -> list[Check]:
             WARNING,
             f"with the master on {master.host}, the loss of that host stops failover: {left} of {len(sentinels)} Sentinels would be left,"
             f" and it takes {needed}",
-            f"Run at least three Sentinels, each on a host of its own (docs/replace-host.md). To accept the risk, add {PLACEMENT} to waivers.",
+            f"Run at least three Sentinels, each on a host of its own (docs/guides/replace-host.md). To accept the risk, add {PLACEMENT} to waivers.",
         )
     ]

@@ -153,7 +153,7 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
             "sentinels_disagree",
             f"Sentinel {joined(not_monitoring)} knows no master named {snapshot.master_name!r}, the others do",
             "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. A run then does not see the masters of the"
-            " other Sentinels: before a host is taken down, drain it with those, too (docs/deployments.md#several-masters).",
+            " other Sentinels: before a host is taken down, drain it with those, too (docs/guides/deployments.md#several-masters).",
         )
     ]
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How a check is declared: ``@CheckSpec(...)`` on its function says all that the modules, the roles and docs/checks.md know of it.
+"""How a check is declared: ``@CheckSpec(...)`` on its function says all that the modules, the roles and docs/reference/checks.md know of it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """

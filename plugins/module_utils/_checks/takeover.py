@@ -33,7 +33,7 @@ class Aspect(NamedTuple):
 
     Attributes:
         compare: Finds the differences.
-        text: What docs/checks.md says of the check.
+        text: What docs/reference/checks.md says of the check.
         alike: Its detail if there is no difference.
         needs: The part of a profile that it compares, and the command that shows it, if that can be refused.
     """
@@ -155,7 +155,7 @@ def compare(snapshot: Snapshot, address: Address) -> Comparison:
 def _unread(pair: Pair) -> Iterable[tuple[str, str]]:
     for name, (part, command) in ((name, it.needs) for name, it in ASPECTS.items() if it.needs):
         if getattr(pair.of_master, part) is None or getattr(pair.of_replica, part) is None:
-            yield name, f"the {part} were not compared, because {command} is refused (docs/permissions.md)"
+            yield name, f"the {part} were not compared, because {command} is refused (docs/reference/permissions.md)"
 
 
 @once_per_context

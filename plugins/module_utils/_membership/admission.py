@@ -38,7 +38,7 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
         raise failure(
             "replica_incompatible",
             f"{node.address} runs {node.program}, which cannot replicate a master that runs {master.program}{holding}",
-            remedy=f"Run {master.program} or later on it. docs/compatibility.md says which version can replicate which.",
+            remedy=f"Run {master.program} or later on it. docs/reference/compatibility.md says which version can replicate which.",
         )
     if beyond := databases_beyond(master, node.setting("databases")):
         raise failure(

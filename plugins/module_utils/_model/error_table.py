@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every error code, with its outcome, meaning and default remedy. ``make generate`` writes docs/errors.md from this table.
+"""Every error code, with its outcome, meaning and default remedy. ``make generate`` writes docs/reference/errors.md from this table.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -98,12 +98,12 @@ SECTIONS = (
             ),
             "sentinel_clients": Row("A Sentinel takes no more connections.", "Raise its `maxclients`."),
             "sentinel_tls": Row(
-                "The [TLS handshake](connecting.md#tls) with a Sentinel failed.", "Check CA and certificates."
+                "The [TLS handshake](../guides/connecting.md#tls) with a Sentinel failed.", "Check CA and certificates."
             ),
             "sentinel_not_permitted": Row(
                 "A [permission](permissions.md) is missing on a Sentinel.",
                 _PERMIT,
-                "Give the collection's user +sentinel|set on the Sentinels (docs/permissions.md).",
+                "Give the collection's user +sentinel|set on the Sentinels (docs/reference/permissions.md).",
             ),
             "sentinels_missing": Row(
                 "Too few Sentinels answer. A move needs `min_sentinels` (default: all) until the demotion.",
@@ -131,7 +131,7 @@ SECTIONS = (
                 "Start Sentinels, fix their network, or correct the quorum.",
             ),
             "master_seen": Row(
-                "A Sentinel sees the master down. If it is dead, see [Recover](recover.md).",
+                "A Sentinel sees the master down. If it is dead, see [Recover](../runbooks/master-down.md).",
                 "Fix that Sentinel's network or `auth-pass`.",
             ),
             "sentinels_apart": Row(
@@ -139,7 +139,7 @@ SECTIONS = (
             ),
             "no_replica": Row("Sentinel lists no replica.", "Attach one, or set `replica-announced yes`."),
             "no_failover": Row(
-                "The new master of a failover is down, and too few Sentinels are free to replace it. [No node takes writes](recover.md).",
+                "The new master of a failover is down, and too few Sentinels are free to replace it. [No node takes writes](../runbooks/master-down.md).",
                 "Follow `remedy`.",
             ),
         },
@@ -149,7 +149,7 @@ SECTIONS = (
         "refused",
         {
             "node_unreachable": Row(
-                "A node does not answer. [`status`](status.md) says whether to run `recover`.",
+                "A node does not answer. [`status`](../guides/status.md) says whether to run `recover`.",
                 "Fix the network; behind NAT set `address_map`.",
                 _LOOK_AT_NODE,
             ),
@@ -157,14 +157,16 @@ SECTIONS = (
                 "A node refuses or requires a login.", "Set `redis_username` and `redis_password`, or follow `remedy`."
             ),
             "node_clients": Row("A node has no room for the run's three connections.", "Raise its `maxclients`."),
-            "node_tls": Row("The [TLS handshake](connecting.md#tls) with a node failed.", "Check CA and certificates."),
+            "node_tls": Row(
+                "The [TLS handshake](../guides/connecting.md#tls) with a node failed.", "Check CA and certificates."
+            ),
             "node_not_permitted": Row("A [permission](permissions.md) is missing on a node.", _PERMIT),
             "command_unavailable": Row(
                 "Commands are renamed or disabled on a node.",
                 "Enable them, or set `renamed_commands` and `sentinel rename-command`.",
             ),
             "master_is_replica": Row(
-                "The reported master is a replica. It may have [restarted without its data](recover.md).",
+                "The reported master is a replica. It may have [restarted without its data](../runbooks/master-down.md).",
                 "If not, follow `remedy`.",
             ),
             "master_loading": Row(
@@ -181,7 +183,7 @@ SECTIONS = (
                 "Follow `remedy` at once.",
             ),
             "other_names": Row(
-                "A server is monitored under [another name](design.md#a-master-with-several-names-is-not-moved), or by an unknown Sentinel.",
+                "A server is monitored under [another name](../internals/design.md#a-master-with-several-names-is-not-moved), or by an unknown Sentinel.",
                 "Point the applications to one name, then `SENTINEL REMOVE` the other.",
             ),
             "foreign_node": Row(
@@ -327,7 +329,7 @@ SECTIONS = (
                 "Check the network between the Sentinels and the replicas, and run again.",
             ),
             "too_far": Row(
-                "The servers answer [too slowly](protocol.md#if-the-pause-ends-too-early).",
+                "The servers answer [too slowly](../internals/protocol.md#if-the-pause-ends-too-early).",
                 "Run the module nearer to them, or raise `down-after-milliseconds` up to 8000.",
                 "Writes were not stopped. Run the module nearer to the servers, for example on the host of a Sentinel. Or raise down-after-milliseconds:"
                 " the pause lasts for a quarter of it, and 2 s at most.",
@@ -366,7 +368,7 @@ SECTIONS = (
                 "Nothing was moved, and a pause ends by itself. Check this node and run again.",
             ),
             "fence_lapsed": Row(
-                "The pause [expired before the demotion](protocol.md#if-the-pause-ends-too-early) in the last try.",
+                "The pause [expired before the demotion](../internals/protocol.md#if-the-pause-ends-too-early) in the last try.",
                 "Check for stalls of this host or a Sentinel, or do as for `too_far`.",
                 "Nothing was moved or lost. Check for stalls of this host and for a slow Sentinel, run the module nearer to the servers, or raise"
                 " down-after-milliseconds: the pause may last a quarter of it.",
@@ -442,14 +444,14 @@ SECTIONS = (
                 "Find out who began it. Rerun if the master is misplaced.",
             ),
             "writes_lost": Row(
-                "The reinstated master [has copied a replica that was behind](protocol.md#if-the-pause-ends-too-early), has restarted,"
+                "The reinstated master [has copied a replica that was behind](../internals/protocol.md#if-the-pause-ends-too-early), has restarted,"
                 " or does not say what it has.",
                 "Check its data: writes may be missing.",
                 "The master was not moved, and writes continue. Check its data: the last writes before the demotion may be missing, or all data if a node has"
                 " restarted. Check for stalls of this host or of the network before you run again.",
             ),
             "new_master_restarted": Row(
-                "The new master [may have lost its data](protocol.md#if-the-new-master-has-lost-its-data) in a restart.",
+                "The new master [may have lost its data](../internals/protocol.md#if-the-new-master-has-lost-its-data) in a restart.",
                 "At once, before another run: `SAVE` on the old master, and copy its dump file. Then follow `remedy`.",
                 "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy {master}."
                 " Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy its dump file to another folder."
@@ -476,7 +478,7 @@ SECTIONS = (
             "delegate_lost": Row("The module's host was lost.", "Run it again."),
             "leader_lost": Row("The host acting for the others is gone.", "Check the status."),
             "fence_left": Row(
-                "An unreachable node still refuses writes ([repair by hand](troubleshooting.md#repair-by-hand)).",
+                "An unreachable node still refuses writes ([repair by hand](../runbooks/run-failed.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
                 "Run again as soon as this node is reachable: the run restores min-replicas-to-write. By hand: CONFIG SET {settings}",
             ),
@@ -489,7 +491,7 @@ SECTIONS = (
             ),
             "demotion_in_doubt": Row(
                 "Contact was lost during the demotion. No write is lost unless one passed the fence or the master crashed."
-                " [Sentinel usually steps in](troubleshooting.md#if-nobody-runs-it-again).",
+                " [Sentinel usually steps in](../runbooks/run-failed.md#if-nobody-runs-it-again).",
                 "Run again: that finishes the move.",
                 "If the old master is still a master, writes continue. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
                 " No write is lost either way, unless the demotion came after the write pause had ended, and the replica was behind.",
@@ -505,7 +507,7 @@ SECTIONS = (
                 "The failover may still succeed. Check with topology_info, and run again: the run joins the failover, or finishes it.",
             ),
             "promotion_in_doubt": Row(
-                "For example, a Sentinel may still promote the replica, or [failed over while the run stalled](protocol.md#if-the-run-stalls).",
+                "For example, a Sentinel may still promote the replica, or [failed over while the run stalled](../internals/protocol.md#if-the-run-stalls).",
                 "Rerun: that joins, finishes or repeats the failover.",
             ),
             "sentinels_split": Row(

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is known of client libraries, and which library a connection has. docs/clients.md has the measurements.
+"""What is known of client libraries, and which library a connection has. docs/reference/clients.md has the measurements.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -67,7 +67,7 @@ _ERRORS_UNTIL_DISCONNECT_MESSAGE = "errors until its connections are closed"
 _ONE_ERROR_PER_CONNECTION_MESSAGE = "about one error for each connection in use"
 _FEW_ERRORS_PER_CONNECTION_MESSAGE = "a few errors for each connection in use"
 _LIBRARY_RETRIES_MESSAGE = "usually no error for single commands: the library retries"
-UNKNOWN = Library("depends on the library: see docs/clients.md")
+UNKNOWN = Library("depends on the library: see docs/reference/clients.md")
 LIBRARIES = {
     "ioredis": Library(_ERRORS_UNTIL_DISCONNECT_MESSAGE, Closed.WITH_DEMOTION, may_wait=True),
     "lettuce": Library(

@@ -190,5 +190,5 @@ class Stranded:
         )
         return (
             f"clients came back to {self.address} and could not write for {took_s:.1f} s ({clients_in_words(self._last)}); their"
-            f" connections were closed again. {advice} (docs/clients.md)"
+            f" connections were closed again. {advice} (docs/reference/clients.md)"
         )

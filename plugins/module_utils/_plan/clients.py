@@ -162,23 +162,23 @@ def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Itera
     if hosts := _celery_hosts(rows):
         yield (
             f"Celery workers seem to run on {_truncated_host_list(hosts)}. A worker can lose a task that it fetches as writes stop:"
-            " pause the consumers during the move (docs/clients.md)"
+            " pause the consumers during the move (docs/reference/clients.md)"
         )
     if hosts := _stream_listener_hosts(rows, has_run):
         yield warning(
             f"if a Spring stream listener runs on {_truncated_host_list(hosts)}, one refused read ends its subscription for good."
-            " Register it with cancelOnError(e -> false), or restart it after the move (docs/clients.md)"
+            " Register it with cancelOnError(e -> false), or restart it after the move (docs/reference/clients.md)"
         )
     hosts = {row.host for row in rows_of(master) if library_name(row).lower() in ("", "redisson")}
     if hosts and has_run >= _REDISSON_LOCK_COMMANDS:
         yield warning(
             f"if Redisson runs on {_truncated_host_list(hosts)}, a lock that is taken or released during the move can stay locked."
-            " Release it as docs/clients.md shows, or pause that work for the move"
+            " Release it as docs/reference/clients.md shows, or pause that work for the move"
         )
     if hosts := _redisson_consumer_hosts(rows):
         yield warning(
             f"if Redisson runs on {_truncated_host_list(hosts)}, a thread that waits in take() can throw, or wait for ever."
-            " Use poll() with a timeout in a loop, or restart the consumers after the move (docs/clients.md)"
+            " Use poll() with a timeout in a loop, or restart the consumers after the move (docs/reference/clients.md)"
         )
 
 

@@ -21,7 +21,7 @@ from .fence import FenceKind
 from .plan import SENTINEL_WRITE_PAUSE_MS, Plan
 
 MODULE_WRITE_PAUSE_MS = 20
-"""The typical write pause if the module promotes the replica and notifies the Sentinels (docs/benchmarks.md)."""
+"""The typical write pause if the module promotes the replica and notifies the Sentinels (docs/internals/benchmarks.md)."""
 COORDINATED_WRITE_PAUSE_MS = 2_000
 PLAIN_WRITE_PAUSE_MS = 11_000
 NO_GOOD_REPLICA_YET_MS = 1_200

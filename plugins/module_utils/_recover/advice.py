@@ -118,7 +118,7 @@ class Advice:
     def _unrelated_master_errors(self) -> Iterator[FailoverError]:
         if self.members.doubtful and not self.request.keep_diverged:
             text = f"the second master {joined(self.members.doubtful)} has an unrelated history"
-            yield FailoverError("foreign_node", text, "If it is not yours, see docs/recover.md.")
+            yield FailoverError("foreign_node", text, "If it is not yours, see docs/runbooks/master-down.md.")
 
     def _data_loss_errors(self, choice: Choice) -> Iterator[FailoverError]:
         request, master, contested = self.request, choice.master.address, [node.address for node in choice.contested]

@@ -38,7 +38,7 @@ def require_sentinel_permissions(job: Job, snapshot: Snapshot, master: NodeView)
             raise failure(
                 "sentinel_not_permitted",
                 f"Sentinel {view.address} refuses PUBLISH: {view.hello_refused}",
-                remedy="Give the collection's user +publish and allchannels on the Sentinels (docs/permissions.md).",
+                remedy="Give the collection's user +publish and allchannels on the Sentinels (docs/reference/permissions.md).",
             )
         if hello_sender(snapshot, view) is None:
             try:

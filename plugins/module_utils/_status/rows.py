@@ -74,7 +74,7 @@ def with_restart(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
     """The same checks, with a warning if a restart of the master has reached the replicas. It hinders no move, and no other trace is left."""
     master = snapshot.node(snapshot.master_address)
     why = why_restart_lost_writes(snapshot, master) if master is not None and master.is_master else ""
-    remedy = "If data are missing, restore them from a backup. To prevent this, see docs/recover.md."
+    remedy = "If data are missing, restore them from a backup. To prevent this, see docs/runbooks/master-down.md."
     return [
         Check(check.name, WARNING, why, remedy) if why and (check.name, check.status) == ("master_role", OK) else check
         for check in checks

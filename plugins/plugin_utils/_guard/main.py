@@ -29,7 +29,7 @@ from .warnings import MASTER_NAME, asks_for_something, ignored_short_names, warn
 
 
 class GuardError(Exception):
-    """The run must not begin. ``code`` is one of docs/errors.md."""
+    """The run must not begin. ``code`` is one of docs/reference/errors.md."""
 
     def __init__(self, code: str, message: str) -> None:
         super().__init__(message)

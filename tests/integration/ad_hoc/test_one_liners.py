@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The commands of docs/switchover.md and docs/connecting.md work as they stand there. They run in their order, in one shell."""
+"""The commands of docs/guides/switchover.md and docs/guides/connecting.md work as they stand there. They run in their order, in one shell."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from lab.pages import is_as_shown, with_addresses
 from lab.playbooks import CommandLines, Workspace
 
 ROOT = Path(__file__).resolve().parents[3]
-PAGE = "".join((ROOT / "docs" / name).read_text() for name in ("switchover.md", "connecting.md"))
+PAGE = "".join((ROOT / "docs/guides" / name).read_text() for name in ("switchover.md", "connecting.md"))
 PASSWORDS = {"redis": f"node-{secrets.token_hex(12)}", "sentinel": f"sentinel-{secrets.token_hex(12)}"}
 # The pages have twenty commands, and each of them starts Ansible.
 pytestmark = pytest.mark.timeout(1800)
@@ -138,7 +138,7 @@ def test_each_does_what_the_page_says(session: Session) -> None:
     (left,) = session.block("avoid=192.0.2.21").results
     assert (left["outcome"], left["lossless"], left["old_master"]["host"]) == ("switched", True, first.host)
     assert left["new_master"]["host"] != first.host
-    assert is_as_shown("docs/switchover.md", session.block("avoid=192.0.2.21").output)
+    assert is_as_shown("docs/guides/switchover.md", session.block("avoid=192.0.2.21").output)
     (back,) = session.block("target=192.0.2.21:6379 brief").results
     assert back["new_master"] == {"host": first.host, "port": first.port}
     (elsewhere,) = session.block("expected_master=").results

@@ -40,7 +40,7 @@ def awx(request: pytest.FixtureRequest) -> Iterator[Awx]:
 
 
 def set_up(workspace: Workspace, awx: Awx, **more: Any) -> PlaybookRun:
-    """Run the command of docs/awx.md, with further variables, which get the prefix `awx_setup_`.
+    """Run the command of docs/guides/awx.md, with further variables, which get the prefix `awx_setup_`.
 
     At no moment may a launch of a new workflow run only a part of it, or its nodes in another order.
     """

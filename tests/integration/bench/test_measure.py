@@ -34,10 +34,12 @@ def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) ->
     checkout, temporary = checkout_for_make(tmp_path, REAL), tmp_path / "temporary"
     temporary.mkdir()
     page, out = tmp_path / "page.md", tmp_path / "moves.jsonl"
-    shutil.copy(CHECKOUT / "docs" / "benchmarks.md", page)
-    command = command_of_a_page("make bench BENCH_ARGS='--page docs/benchmarks.md'")
+    shutil.copy(CHECKOUT / "docs/internals/benchmarks.md", page)
+    command = command_of_a_page("make bench BENCH_ARGS='--page docs/internals/benchmarks.md'")
     # The working tree stands in for the baseline, which a shallow clone lacks.
-    briefly = command.replace("docs/benchmarks.md", f"{page} --cases proxy-1 --runs 1 --baseline= --out {out}")
+    briefly = command.replace(
+        "docs/internals/benchmarks.md", f"{page} --cases proxy-1 --runs 1 --baseline= --out {out}"
+    )
 
     environment = {**environment_of_make(), "TMPDIR": str(temporary)}
     subprocess.run(["bash", "-c", briefly], cwd=checkout, env=environment, check=True)

@@ -49,7 +49,7 @@ def waiting(deployment: Deployment) -> int:
 )
 def test_idle_workers_do_not_exit_and_run_a_job_afterwards(server: str) -> None:
     with Deployment(server, down_after_ms=_DOWN_AFTER_MS) as deployment, ExitStack() as stack:
-        # Celery pops anew each second, and at its defaults it exits if a fence by settings refuses that pop. docs/clients.md has the setting.
+        # Celery pops anew each second, and at its defaults it exits if a fence by settings refuses that pop. docs/reference/clients.md has the setting.
         by_settings = deployment.server.version < (6, 2, 6)
         names = ("celery-5.5/channel-retry" if by_settings else "celery-5.5", "rq-2.6")
         applications = [stack.enter_context(Application(find(name), deployment, ["idle"])) for name in names]
@@ -71,8 +71,8 @@ def test_idle_workers_do_not_exit_and_run_a_job_afterwards(server: str) -> None:
 
 
 def hook(name: str, folder: Path) -> str:
-    """Write a task file of docs/clients.md as it stands there, and return its path."""
-    (block,) = (it for it in blocks() if it.page == "docs/clients.md" and it.text.startswith(f"# {name},"))
+    """Write a task file of docs/reference/clients.md as it stands there, and return its path."""
+    (block,) = (it for it in blocks() if it.page == "docs/reference/clients.md" and it.text.startswith(f"# {name},"))
     (folder / name).write_text(block.text)
     return str(folder / name)
 

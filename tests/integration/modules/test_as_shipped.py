@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The settings that popular packages, charts and roles ship: each is moved under load, with the options that docs/deployments.md names."""
+"""The settings that popular packages, charts and roles ship: each is moved under load, with the options that docs/guides/deployments.md names."""
 
 from __future__ import annotations
 
@@ -261,7 +261,7 @@ def test_redisio() -> None:
 
 
 @pytest.mark.parametrize(
-    "row", re.findall(r"^\| \*\*(\w+)", (CHECKOUT / "docs" / "deployments.md").read_text(), re.MULTILINE)
+    "row", re.findall(r"^\| \*\*(\w+)", (CHECKOUT / "docs/guides/deployments.md").read_text(), re.MULTILINE)
 )
 def test_each_row_of_the_page_is_tried(row: str) -> None:
     assert f"test_{row.lower()}" in globals()

@@ -21,7 +21,7 @@ from lab.recorder import Recorder
 from lab.servers import known_specs, specs_to_test
 
 LONGEST_GAP_S = 0.4
-"""A limit far below the 1.2 s that writes stand still where Sentinel promotes. docs/benchmarks.md has the usual figure, which is lower still."""
+"""A limit far below the 1.2 s that writes stand still where Sentinel promotes. docs/internals/benchmarks.md has the usual figure, which is lower still."""
 BY_SENTINEL_S = 4.0
 
 

@@ -637,7 +637,7 @@ def test_permissions_are_missing(sick: Deployment) -> None:
             "takeover_users": "warning",
         }
         assert f"the master {master.address} refuses CLIENT PAUSE" in told(result, "node_permissions")
-        assert "docs/permissions.md" in told(result, "node_permissions")
+        assert "docs/reference/permissions.md" in told(result, "node_permissions")
         text = told(result, "sentinel_user")
         assert f"on {replica.address} the user watcher of the Sentinels may not send SLAVEOF, CONFIG REWRITE" in text
         assert "ACL SETUSER watcher +slaveof +config|rewrite" in text

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What clients see of a move, beside what they see of `SENTINEL FAILOVER`. docs/protocol.md must list each difference."""
+"""What clients see of a move, beside what they see of `SENTINEL FAILOVER`. docs/internals/protocol.md must list each difference."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from lab.sockets import ask, block, connection
 KINDS = ("idle", "reading", "subscribed", "blocked", "tracking")
 PARTS = ("the old master", "the new master", "another replica")
 OPEN, CLOSED = "open", "closed"
-PAGE = (CHECKOUT / "docs" / "protocol.md").read_text()
+PAGE = (CHECKOUT / "docs/internals/protocol.md").read_text()
 SECTION = PAGE.partition("## Differences from Sentinel's own failover\n")[2].partition("\n## ")[0]
 ROWS = [[cell.strip() for cell in line.strip("|").split("|")] for line in SECTION.splitlines() if line[:2] == "| "][1:]
 

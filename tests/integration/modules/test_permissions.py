@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The permissions in docs/permissions.md are enough, and its tables say what is sent in which step.
+"""The permissions in docs/reference/permissions.md are enough, and its tables say what is sent in which step.
 
 If a permission is missing, the run names it before it changes anything.
 """
@@ -28,7 +28,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main impor
 from lab import Deployment, Process
 from lab.modules import CHECKOUT, run_module
 
-PAGE = (CHECKOUT / "docs" / "permissions.md").read_text(encoding="utf-8")
+PAGE = (CHECKOUT / "docs/reference/permissions.md").read_text(encoding="utf-8")
 NODE_USER, SENTINEL_USER, SENTINELS_OWN_USER, REPLICAS_USER, PEER_USER = (
     line.split() for line in re.findall(r"^```text\nuser (.+)\n```$", PAGE, re.MULTILINE)
 )

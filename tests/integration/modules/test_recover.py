@@ -272,7 +272,7 @@ def killed_and_finished(name: str, spec: str | None, at: int | str) -> bool:
 
 
 def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
-    page = (CHECKOUT / "docs/permissions.md").read_text()
+    page = (CHECKOUT / "docs/reference/permissions.md").read_text()
     on_nodes, on_sentinels = (it.split() for it in re.findall(r"^user (failover .+)$", page, re.MULTILINE))
     login = {
         f"{kind}_{part}": value

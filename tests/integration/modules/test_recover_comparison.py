@@ -184,7 +184,7 @@ def test_a_missing_permission_is_named_and_no_key(nodes: list[Process], rule: st
     a.command("ACL", "SETUSER", "reader", rule)
     found = compared(nodes, user="reader")
     assert list(found.unread) == [at(a)]
-    assert "docs/permissions.md" in found.unread[at(a)]
+    assert "docs/reference/permissions.md" in found.unread[at(a)]
     assert "private" not in str(found.as_result())
     assert found.proves_equal(at(b), at(c))
 

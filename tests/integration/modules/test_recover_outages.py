@@ -509,7 +509,7 @@ def test_beside_a_stale_master_the_silent_nodes_are_started_held() -> None:
         assert (result["outcome"], result["certainty"]) == ("unchanged", "unknown"), result
         checks = run_module("health_check", **arguments(deployment))["checks"]
         remedies = [check["remedy"] for check in checks if check["name"] == "known_replicas"]
-        assert ["recover.md" in remedy for remedy in remedies] == [True, True], checks
+        assert ["master-down.md" in remedy for remedy in remedies] == [True, True], checks
         configure(a, add=re.findall(r"`(master\w+ \S+)`", result["msg"]))
         a.start()
         wait_until_turned_away(deployment, a)

@@ -253,7 +253,9 @@ def test_the_outage_of_the_manual_goes_as_shown() -> None:
             part for part in shown.replace("...", "").splitlines() if plain(part) not in plain(" ".join(said))
         ] == []
 
-    looked, refusal, kept, _hold = (it.text for it in blocks() if (it.page, it.language) == ("docs/recover.md", "text"))
+    looked, refusal, kept, _hold = (
+        it.text for it in blocks() if (it.page, it.language) == ("docs/runbooks/master-down.md", "text")
+    )
     with acting(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write(deployment, a, "first", [b, c], count=500)

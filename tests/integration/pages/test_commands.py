@@ -111,12 +111,14 @@ def test_commands(
     for word, count in re.findall(r"\b(failed|unreachable)=(\d+)", output):
         assert count == "0", (word, output[-4000:])
     if block.page == "README.md" and "-e avoid=" in block.text:
-        assert [is_as_shown(page, output) for page in ("README.md", "docs/maintenance-window.md")] == [True] * 2, output
+        assert [is_as_shown(page, output) for page in ("README.md", "docs/guides/maintenance-window.md")] == [
+            True
+        ] * 2, output
 
 
 def test_the_ten_lines_of_python(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     lead_back(deployment)
-    (block,) = (block for block in BLOCKS if block.page == "docs/switchover.md" and block.language == "python")
+    (block,) = (block for block in BLOCKS if block.page == "docs/guides/switchover.md" and block.language == "python")
     assert len(block.text.splitlines()) == 10
     output = run([sys.executable, "-c", with_addresses(deployment, block.text)], tmp_path, environment(workspace))
     outcome, lossless, gap_ms = output.split()

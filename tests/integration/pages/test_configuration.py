@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The procedures of docs/configuration.md, and the first play of docs/own-play.md. molecule/examples runs all plays of examples/."""
+"""The procedures of docs/guides/configuration.md, and the first play of docs/guides/own-play.md. molecule/examples runs all plays of examples/."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from lab.playbooks import PlaybookRun, Workspace
 from lab.recorder import Access, Recorder
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
-SETTING, COMMAND = (block.text for block in blocks() if block.page == "docs/configuration.md")
+SETTING, COMMAND = (block.text for block in blocks() if block.page == "docs/guides/configuration.md")
 OLD, NEW = "old-secret", "-new$ecret*%s"
 
 
@@ -156,7 +156,7 @@ def test_a_rewritten_file_as_the_template_gets_the_settings_and_only_the_new_pas
 def test_the_first_own_play_checks_after_its_handler_stops_at_a_dead_replica_and_repairs_it(
     workspace: Workspace, tmp_path: Path
 ) -> None:
-    variables, text, *_others = (block.text for block in blocks() if block.page == "docs/own-play.md")
+    variables, text, *_others = (block.text for block in blocks() if block.page == "docs/guides/own-play.md")
     (play,) = yaml.safe_load(text)
     edit = {"debug": {"msg": "patches {{ inventory_hostname }}"}, "changed_when": True, "notify": "Restart"}
     play["tasks"] = [edit if task["name"] == "Patch the host" else task for task in play["tasks"]]

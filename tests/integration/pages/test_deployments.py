@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The steps and hooks of docs/deployments.md keep applications writing during a rolling maintenance."""
+"""The steps and hooks of docs/guides/deployments.md keep applications writing during a rolling maintenance."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from lab.pages import blocks
 from lab.playbooks import PlaybookRun, Workspace
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1200)]
-PAGE = "docs/deployments.md"
+PAGE = "docs/guides/deployments.md"
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 
 

@@ -50,7 +50,7 @@ def drill(
 
 
 def drill_as_typed(workspace: Workspace, deployment: Deployment, master: Process, folder: Path) -> PlaybookRun:
-    """Run the command of docs/drill.md. Here nobody has to become root, and a stand-in for `systemctl` sends the signals to the master's process."""
+    """Run the command of docs/guides/drill.md. Here nobody has to become root, and a stand-in for `systemctl` sends the signals to the master's process."""
     systemctl = folder / "systemctl"
     systemctl.write_text(
         f'#!/bin/sh\n[ "$1 $3" = "kill redis-server" ] && kill -s "${{2#--signal=SIG}}" {master.pid}\n'

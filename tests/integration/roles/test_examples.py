@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The examples for alerts and metrics in docs/maintenance-window.md work as they stand there."""
+"""The examples for alerts and metrics in docs/guides/maintenance-window.md work as they stand there."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from lab import Deployment
 from lab.playbooks import Workspace
 from lab.web import Answer, Asked, WebServer
 
-PAGE = (Path(__file__).resolve().parents[3] / "docs/maintenance-window.md").read_text()
+PAGE = (Path(__file__).resolve().parents[3] / "docs/guides/maintenance-window.md").read_text()
 QUICK = {"failover_precheck": False, "failover_postcheck": False, "failover_report": False}
 FAR = {"TZ": "Asia/Tokyo"}
 LINE = re.compile(r"[a-z_]+\{[a-z_]+=\"[^\"]*\"\} [0-9.e+-]+")

@@ -348,7 +348,7 @@ def test_check_mode_plans_and_reports_the_plan(deployment: Deployment, workspace
 
 @pytest.mark.exhaustive
 def test_hooks_find_plan_result_and_report(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
-    """Run the example of docs/maintenance-window.md, with a file of the folder `project` for each task file that it names."""
+    """Run the example of docs/guides/maintenance-window.md, with a file of the folder `project` for each task file that it names."""
     old = deployment.master()
     (window,) = (block.text for block in blocks() if block.text.startswith("# window.yml\n"))
     own = re.sub("expected_master: .*", f"expected_master: {old.address}", window)

@@ -50,7 +50,7 @@ def inventory(fleet: Fleet, names: tuple[str, ...] = NAMES, **more: str) -> str:
 
 
 def as_typed(workspace: Workspace, ending: str, inventory: str, hosts: Mapping[str, str] | None = None) -> PlaybookRun:
-    """Run the command of docs/fleet.md with this ending, and with other hosts in place of the page's. Further variables stand in the inventory."""
+    """Run the command of docs/guides/fleet.md with this ending, and with other hosts in place of the page's. Further variables stand in the inventory."""
     command = command_of_a_page(f"{COMMAND} {ending}")
     for shown, host in (hosts or {}).items():
         assert shown in command

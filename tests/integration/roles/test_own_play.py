@@ -452,8 +452,8 @@ def test_status_names_each_deployment_of_a_limit(own):
 
 
 def of_the_page(own, name, group):
-    """A play of docs/own-play.md, with `NEXT` in place of its patch."""
-    texts = [block.text for block in blocks() if block.page == "docs/own-play.md"]
+    """A play of docs/guides/own-play.md, with `NEXT` in place of its patch."""
+    texts = [block.text for block in blocks() if block.page == "docs/guides/own-play.md"]
     ((found,),) = (yaml.safe_load(text) for text in texts if text.startswith(f"- name: {name}"))
     own.write("group_vars/east.yml", with_addresses(own.east, texts[0]))
     tasks = [NEXT if task["name"] == NEXT["name"] else task for task in found.get("tasks", [NEXT])]

@@ -62,7 +62,7 @@ def roll(workspace: Workspace, fleet: Deployment, restarter: str, state: Path, *
 def roll_as_typed(
     workspace: Workspace, fleet: Deployment, restarter: str, state: Path, ending: str = "", more: str = ""
 ) -> PlaybookRun:
-    """Run the command of docs/rolling-maintenance.md. Here nobody has to become root, and a stand-in takes the place of the service manager."""
+    """Run the command of docs/guides/rolling-maintenance.md. Here nobody has to become root, and a stand-in takes the place of the service manager."""
     managers = state.parent / "managers"
     managers.mkdir(exist_ok=True)
     hosts = service_managers(managers, restarter, HOSTS)
@@ -135,7 +135,7 @@ def test_the_servers_of_some_hosts_are_restarted_by_a_run_that_stopped_and_one_t
 
 
 def move_back_as_typed(fleet: Deployment, workspace: Workspace, state: Path) -> None:
-    """Move a master elsewhere, and run the command of docs/rolling-maintenance.md that moves it back."""
+    """Move a master elsewhere, and run the command of docs/guides/rolling-maintenance.md that moves it back."""
     name = NAMES[0]
     sentinels = fleet.sentinel_addresses
     moved = run_module("failover", sentinels=sentinels, master_name=name, expected_master=fleet.master(name).address)

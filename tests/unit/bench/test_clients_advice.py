@@ -13,7 +13,7 @@ import pytest
 import redis
 from redis.sentinel import MasterNotFoundError, Sentinel
 
-PAGE = Path(__file__).resolve().parents[3] / "docs" / "clients.md"
+PAGE = Path(__file__).resolve().parents[3] / "docs/reference/clients.md"
 
 
 def advised() -> dict[str, Any]:

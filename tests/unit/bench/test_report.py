@@ -19,7 +19,7 @@ from bench.report import BEGIN, END, Record, aims, filled_in, tables
 from bench.tables import percentile
 
 CASE = {case.name: case for case in CASES}
-PAGE = Path(__file__).parents[3] / "docs" / "benchmarks.md"
+PAGE = Path(__file__).parents[3] / "docs/internals/benchmarks.md"
 
 
 def moves(name: str, *pauses_ms: float, baseline: bool = False, **more: Any) -> list[Move]:

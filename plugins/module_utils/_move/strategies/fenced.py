@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The strategy ``fenced``. Read it together with the table in docs/protocol.md.
+"""The strategy ``fenced``. Read it together with the table in docs/internals/protocol.md.
 
 This module is private to the collection redis_ha.sentinel.
 """

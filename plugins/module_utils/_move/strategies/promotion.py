@@ -5,7 +5,7 @@
 
 The module needs three round trips: the trigger, the hello to the leader, the promotion. No replica is promoted while a Sentinel could still promote
 another one. Only the leader could, and it ends its failover when it accepts the hello. So the promotion waits for that, and goes out together with
-the hellos to the other Sentinels. docs/protocol.md has the reason for each guard.
+the hellos to the other Sentinels. docs/internals/protocol.md has the reason for each guard.
 
 This module is private to the collection redis_ha.sentinel.
 """

@@ -22,7 +22,7 @@ def refused_writes(masters: Mapping[str, MasterView], groups: Sequence[MasterGro
         return []
     return [
         f"Warning: {abridged(names)} will refuse writes while a node is down, because min-replicas-to-write cannot be met then."
-        " Lower it for the maintenance (docs/deployments.md#one-replica)."
+        " Lower it for the maintenance (docs/guides/deployments.md#one-replica)."
     ]
 
 

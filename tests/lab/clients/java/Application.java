@@ -159,7 +159,7 @@ public class Application {
     return (key, element) -> client.send(Request.cmd(Command.RPUSH, key, element)).toCompletionStage().toCompletableFuture().get();
   }
 
-  /** As docs/clients.md advises. */
+  /** As docs/reference/clients.md advises. */
   static void release(RLock lock) {
     for (int attempt = 0; attempt < 10 && lock.isHeldByCurrentThread(); attempt++) {
       try { lock.unlock(); } catch (RedisException refused) { /* check again */ }

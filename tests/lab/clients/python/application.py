@@ -103,7 +103,7 @@ async def call_coredis(client: Any, lane: Lane, number: int) -> Any:
 
 
 def retry(write: Callable[[], Any]) -> Any:
-    """Repeat a call that was refused, as docs/clients.md advises."""
+    """Repeat a call that was refused, as docs/reference/clients.md advises."""
     refusals = ("ReadOnlyError", "MasterNotFoundError", "is now a slave", "NOREPLICAS")
     for _attempt in range(300):
         try:

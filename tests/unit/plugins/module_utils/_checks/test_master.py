@@ -55,7 +55,7 @@ CASES = [
         ("node 10.0.0.1:6379: Connection refused",),
         "Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved, "
         "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
-        "docs/recover.md says "
+        "docs/runbooks/master-down.md says "
         "what to do.",
     ),
     Case(

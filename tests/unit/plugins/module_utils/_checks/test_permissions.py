@@ -33,7 +33,7 @@ CASES = [
         before(with_view(0, failover_refused="NOPERM no")),
         "warning",
         ("Sentinel 10.0.0.1:26379 refuses SENTINEL FAILOVER: NOPERM no",),
-        "Give the collection's user +sentinel|failover on the Sentinels (docs/permissions.md).",
+        "Give the collection's user +sentinel|failover on the Sentinels (docs/reference/permissions.md).",
     ),
     Case(
         "refused by all",
@@ -59,7 +59,7 @@ CASES = [
         before(nodes=nodes(master_node(refused={"CLIENT PAUSE": "NOPERM this user has no permissions"}))),
         "critical",
         ("the master 10.0.0.1:6379 refuses CLIENT PAUSE (CLIENT PAUSE: NOPERM this user has no permissions)",),
-        "Give the collection's user these permissions (docs/permissions.md).",
+        "Give the collection's user these permissions (docs/reference/permissions.md).",
     ),
     Case(
         "what a version lacks and nobody needs",

@@ -10,7 +10,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from unit.builders import R, master_entry, peer_entry, replica_node, replication, sentinel_view
 from unit.situations import Case, before, nodes
 
-REMEDY = "Run at least three Sentinels, each on a host of its own (docs/replace-host.md). To accept the risk, add sentinel_placement to waivers."
+REMEDY = "Run at least three Sentinels, each on a host of its own (docs/guides/replace-host.md). To accept the risk, add sentinel_placement to waivers."
 
 
 def case(name: str, hosts: str, said: str = "", quorum: int = 2, priority: int = 100, is_local: bool = False) -> Case:

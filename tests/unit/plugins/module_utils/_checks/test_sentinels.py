@@ -143,7 +143,7 @@ CASES = [
         "critical",
         ("Sentinel 10.0.0.2:26379 knows no master named 'mymaster', the others do",),
         "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. A run then does not see the masters of the"
-        " other Sentinels: before a host is taken down, drain it with those, too (docs/deployments.md#several-masters).",
+        " other Sentinels: before a host is taken down, drain it with those, too (docs/guides/deployments.md#several-masters).",
     ),
     Case(
         "disagreement while a failover goes on",
@@ -168,7 +168,7 @@ CASES = [
         ),
         "If the master runs, fix the network between it and the Sentinels. If it is dead, do not start it yet: the replicas would copy what it had saved, "
         "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
-        "docs/recover.md says "
+        "docs/runbooks/master-down.md says "
         "what to do.",
     ),
     Case(
