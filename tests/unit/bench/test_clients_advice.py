@@ -78,7 +78,7 @@ def test_the_library_itself_tries_only_once() -> None:
 
 
 def test_the_java_that_is_advised_is_what_the_benchmark_runs() -> None:
-    applications = PAGE.parents[1] / "tests" / "lab" / "clients"
+    applications = PAGE.parents[2] / "tests" / "lab" / "clients"
     measured = " ".join(word for path in applications.glob("*/Application.java") for word in path.read_text().split())
     snippets = re.findall(r"(?<=```java\n).*?(?=```)|cancelOnError\(.*?\)", PAGE.read_text(), re.DOTALL)
     assert [" ".join(snippet.split()) in measured for snippet in snippets] == [True, True]
