@@ -22,6 +22,7 @@ from .._model.errors import ErrorKind, ReplyError, ServerError
 from .._model.identity import ID_DIGITS, is_name, one_server_once, own_nodes, unexplained_watchers
 from .._model.replies import HELLO_CHANNEL, Hello, MasterEntry, parse_hello, parse_info, parse_master_entry
 from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
+from .._model.upstream import with_upstreams
 from .connection import Client
 from .error_translation import ClosedError
 from .pool import ConnectionPool
@@ -398,7 +399,7 @@ def snapshot_of(
     # A name with several IP addresses means the one that has a node.
     of_nodes = {pool.endpoint(node.address) for node in answered}
     endpoints = {address: next(filter(of_nodes.__contains__, them), them[0]) for address, them in resolved.items()}
-    return Snapshot(
+    snapshot = Snapshot(
         master_name=master_name,
         sentinels=sentinels,
         nodes=tuple(sorted(nodes, key=lambda node: node.address)),
@@ -407,6 +408,7 @@ def snapshot_of(
         ip_addresses={address: tuple(it.host for it in them) for address, them in resolved.items() if len(them) > 1},
         connection=pool.options.as_options(),
     )
+    return with_upstreams(snapshot)
 
 
 def _without_unlisted_sentinels(snapshot: Snapshot) -> Snapshot:

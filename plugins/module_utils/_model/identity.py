@@ -152,6 +152,10 @@ def _is_foreign(snapshot: Snapshot, node: NodeView, ours: set[Address], live: se
 def _follows_a_stranger(snapshot: Snapshot, node: NodeView, ours: set[Address]) -> bool:
     """Whether a node that cannot be asked follows a master of another deployment. Every Sentinel that lists the node must say so, and see it up."""
     rows = [entry for _view, entry in snapshot.rows(node.address)]
+    others = [it for it in snapshot.nodes if it is not node]
+    if any(is_unresolved(snapshot, row.master) for row in rows) and not all(it.reachable for it in others):
+        # The name may belong to one of our nodes that cannot be queried either.
+        return False
     return bool(rows) and all(
         row.is_linked and row.master.port and snapshot.identity(row.master) not in ours for row in rows
     )
@@ -233,6 +237,11 @@ def unlisted_replicas(snapshot: Snapshot) -> tuple[NodeView, ...]:
 def is_name(address: Address) -> bool:
     """Whether a host is given by its name, not by an IP address."""
     return ":" not in address.host and not re.fullmatch(r"[\d.]+", address.host)
+
+
+def is_unresolved(snapshot: Snapshot, address: Address | None) -> bool:
+    """Whether an address has a host name that this host cannot resolve, and that was matched to no node."""
+    return address is not None and is_name(snapshot.identity(address)) and snapshot.node(address) is None
 
 
 def _follows(snapshot: Snapshot, node: NodeView, master: Address) -> bool:

@@ -1,0 +1,195 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Works out which node each replica replicates from, using what the servers report rather than this host's DNS.
+
+A replica shows its master as it was configured: ``replicaof redis-master 6379``. Such a name often resolves only
+inside a container network, or leads to a service address that no Sentinel lists.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import replace
+
+from .address import CLOSED_PORT, Address
+from .identity import NO_REPLID, holds_data, is_name, is_unresolved
+from .replies import AttachedReplica, ReplicaEntry
+from .snapshot import NodeView, Snapshot, once_per_snapshot
+
+
+def with_upstreams(snapshot: Snapshot) -> Snapshot:
+    """Return the snapshot with each replica's master address matched to a node, where the servers show which."""
+    for find in (_find_by_listing, _find_by_announced_names, _find_by_sentinels):
+        if upstreams := find(snapshot):
+            snapshot = _apply(snapshot, upstreams)
+    return snapshot
+
+
+def _configured_master(snapshot: Snapshot, node: NodeView) -> Address | None:
+    """Return the address that a node replicates from. The Sentinels answer for a node that cannot be queried."""
+    if node.replication is not None:
+        return node.replication.master
+    return next((row.master for _view, row in snapshot.rows(node.address) if row.master.port and not row.down), None)
+
+
+@once_per_snapshot
+def _unlisted_masters(snapshot: Snapshot) -> list[tuple[NodeView, Address]]:
+    """Return each replica that does not use a node's listed address for its master, with the address it uses."""
+    listed = {node.address for node in snapshot.nodes}
+    links = ((node, _configured_master(snapshot, node)) for node in snapshot.nodes)
+    return [(node, master) for node, master in links if master and master.port > CLOSED_PORT and master not in listed]
+
+
+def _unmatched(snapshot: Snapshot) -> list[tuple[NodeView, Address]]:
+    return [(node, master) for node, master in _unlisted_masters(snapshot) if snapshot.node(master) is None]
+
+
+@once_per_snapshot
+def _replica_lines(snapshot: Snapshot) -> dict[Address, list[tuple[NodeView, AttachedReplica]]]:
+    """Index the ``slaveN:`` lines of all nodes by the replica's identity. Each comes with the node that shows it."""
+    lines: dict[Address, list[tuple[NodeView, AttachedReplica]]] = {}
+    for node in snapshot.nodes:
+        for line in node.replication.attached if node.replication else ():
+            lines.setdefault(snapshot.identity(line.address), []).append((node, line))
+    return lines
+
+
+def _may_feed(upstream: NodeView, line: AttachedReplica, replica: NodeView) -> bool:
+    """Whether a ``slaveN:`` line agrees with the replica's own report. A line can outlive its connection."""
+    if upstream is replica or upstream.replication is None:
+        return False
+    link = replica.replication
+    if link is None:
+        return True
+    if link.link_up:
+        return link.replid == upstream.replication.replid
+    # A replica gets its master's replication id only at the end of a full resync.
+    return link.sync_in_progress or line.state != "online"
+
+
+def _find_by_listing(snapshot: Snapshot) -> dict[Address, Address]:
+    """Map each replica to the one node that lists it as a replica."""
+    found = {}
+    for replica, master in _unlisted_masters(snapshot):
+        lines = _replica_lines(snapshot).get(snapshot.identity(replica.address), ())
+        upstreams = {node.address for node, line in lines if _may_feed(node, line, replica)}
+        resolved = snapshot.node(master)
+        # This host may resolve a name differently than the replica does, but only a node that answers can show that.
+        if len(upstreams) == 1 and (resolved is None or (is_name(master) and resolved.reachable)):
+            found[replica.address] = upstreams.pop()
+    return found
+
+
+def _find_by_announced_names(snapshot: Snapshot) -> dict[Address, Address]:
+    """Match replicas that their master lists by names (``replica-announce-ip``) that do not resolve here either.
+
+    Only one node may have such lines that fit the replica, and it must have a line for each replica matched to it.
+    """
+    unmatched = _unmatched(snapshot)
+    if not unmatched:
+        return {}
+    named = [it for name, lines in _replica_lines(snapshot).items() if is_name(name) for it in lines]
+    named = [(node, line) for node, line in named if not snapshot.rows(line.address)]
+    found = {}
+    for replica, _master in unmatched:
+        upstreams = {
+            node.address
+            for node, line in named
+            if line.address.port == replica.address.port and _may_feed(node, line, replica)
+        }
+        if len(upstreams) == 1:
+            found[replica.address] = upstreams.pop()
+    overbooked = Counter(found.values()) - Counter(node.address for node, _line in named)
+    return {replica: upstream for replica, upstream in found.items() if upstream not in overbooked}
+
+
+def _find_by_sentinels(snapshot: Snapshot) -> dict[Address, Address]:
+    """Match replicas that no node lists, because the master is down, has restarted or rejects their login.
+
+    Sentinel learned of these replicas from the master. So a name that does not resolve here is taken for the
+    master's, unless the port, the state of the link or the replication history speaks against that.
+    """
+    master = snapshot.node(snapshot.master_address)
+    unmatched = _unmatched(snapshot)
+    if master is None or not unmatched or _may_mean_a_former_master(snapshot, master):
+        return {}
+    replicas = [
+        node
+        for node, name in unmatched
+        if is_unresolved(snapshot, name) and name.port == master.address.port and snapshot.rows(node.address)
+    ]
+    unlinked = [node for node in replicas if node.replication is not None and not node.replication.link_up]
+    # A master that answers would list a linked replica. And if it has died, a link that is still up leads elsewhere.
+    if master.reachable or (unlinked and not _have_one_history(replicas)):
+        replicas = unlinked
+    known = [node for node in snapshot.nodes if snapshot.same(_configured_master(snapshot, node), master.address)]
+    known += [] if master.was_never_followed else [master]
+    replicas = [node for node in replicas if not known or any(_have_one_history([node, it]) for it in known)]
+    # Replicas that restarted from append-only files share no history, but still use the same name.
+    if _have_one_history(replicas) or len({_configured_master(snapshot, node) for node in replicas}) == 1:
+        return {node.address: master.address for node in replicas}
+    return {}
+
+
+def _may_mean_a_former_master(snapshot: Snapshot, master: NodeView) -> bool:
+    """Whether there was a failover, and another node is down. A restarted replica may still use that node's name."""
+    return any(
+        row.down and row.address.port == master.address.port
+        for view in snapshot.monitoring_sentinels
+        if view.master is not None and view.master.config_epoch > 0
+        for row in view.replicas
+    )
+
+
+def _have_one_history(nodes: list[NodeView]) -> bool:
+    """Whether these nodes share a replication id. An empty replica without a link has no history to compare."""
+    histories = [
+        {link.replid, link.replid2} - {NO_REPLID, ""}
+        for node in nodes
+        if (link := node.replication) is not None and (link.is_master or link.link_up or holds_data(node))
+    ]
+    return not histories or bool(set.intersection(*histories))
+
+
+def _apply(snapshot: Snapshot, upstreams: Mapping[Address, Address]) -> Snapshot:
+    """Record which node each of these replicas follows.
+
+    The configured address usually becomes an alias of that node, so messages still show what the user wrote. If it
+    leads replicas to different nodes, each replica gets its upstream's address instead.
+    """
+    users: dict[Address, dict[Address, Address | None]] = {}
+    for node, name in _unlisted_masters(snapshot):
+        if node.address in upstreams or (node.replication is not None and node.replication.link_up):
+            users.setdefault(name, {})[node.address] = upstreams.get(node.address)
+    aliases = {}
+    for name, of_name in users.items():
+        is_alias = len(set(of_name.values())) == 1 and snapshot.node(name) is None
+        for replica, upstream in of_name.items():
+            if upstream is not None and is_alias:
+                aliases[name] = snapshot.identity(upstream)
+            elif upstream is not None and not snapshot.same(name, upstream):
+                snapshot = _replace_master(snapshot, replica, name, upstream)
+    return replace(snapshot, identities={**snapshot.identities, **aliases})
+
+
+def _replace_master(snapshot: Snapshot, replica: Address, name: Address, upstream: Address) -> Snapshot:
+    """Replace ``name`` with ``upstream`` in what one replica reports, and in the Sentinels' rows about it."""
+
+    def in_node(node: NodeView) -> NodeView:
+        if node.address != replica or node.replication is None or node.role is None or node.role.master != name:
+            return node
+        role = replace(node.role, master=upstream)
+        return replace(node, role=role, replication=replace(node.replication, master=upstream))
+
+    def in_row(row: ReplicaEntry) -> ReplicaEntry:
+        return replace(row, master=upstream) if row.master == name and snapshot.same(row.address, replica) else row
+
+    return replace(
+        snapshot,
+        nodes=tuple(map(in_node, snapshot.nodes)),
+        sentinels=tuple(replace(view, replicas=tuple(map(in_row, view.replicas))) for view in snapshot.sentinels),
+    )
