@@ -22,17 +22,37 @@ from .names import INTERNAL
 
 
 def remember(task_vars: Mapping[str, Any]) -> None:
-    """Note the variables of a task's host. They go to a file, because a result would show the digests of secrets."""
-    host = str(task_vars["inventory_hostname"])
-    _file_of(host).write_text(json.dumps(_digests(task_vars, host)), "utf-8")
+    """Record the variables of the acting host, and of the hosts that will get its results, before any hook runs.
+
+    They go to files, because a task result would show the digests of secrets.
+    """
+    batch, leader = task_vars.get("__window_batch", {}), task_vars["inventory_hostname"]
+    if not batch.get("has_hooks"):
+        return
+    for host in task_vars["ansible_play_batch"]:
+        if batch["is_once"] or batch["leaders"].get(host) == leader:
+            _file_of(host).write_text(json.dumps(_digests(task_vars, host)), "utf-8")
 
 
-def set_by_hooks(task_vars: Mapping[str, Any], host: str) -> dict[str, Any]:
-    """The variables that a host has got or changed since :func:`remember`, not evaluated."""
+def set_by_hooks(task_vars: Mapping[str, Any], leader: str) -> dict[str, Any]:
+    """Return the variables that the hooks have set on ``leader`` and that the current task should copy, not evaluated.
+
+    A hook can give each host its own value with ``delegate_facts``. Such a variable is not copied.
+    """
+    # With run_once, Ansible gives what the task sets to the whole batch.
+    is_once = task_vars["__window_batch"]["is_once"]
+    receivers = task_vars["ansible_play_batch"] if is_once else [task_vars["inventory_hostname"]]
+    per_host = {name for host in receivers if host != leader for name in _changed_names(task_vars, host)}
+    values = task_vars["hostvars"].raw_get(leader)
+    return {name: values[name] for name in _changed_names(task_vars, leader) if name not in per_host}
+
+
+def _changed_names(task_vars: Mapping[str, Any], host: str) -> list[str]:
+    """List the variables of a host that are new or have changed since :func:`remember`."""
     if not _file_of(host).exists():
-        return {}
-    before, now = json.loads(_file_of(host).read_text("utf-8")), task_vars["hostvars"].raw_get(host)
-    return {name: now[name] for name, digest in _digests(task_vars, host).items() if before.get(name) != digest}
+        return []
+    before = json.loads(_file_of(host).read_text("utf-8"))
+    return [name for name, digest in _digests(task_vars, host).items() if before.get(name) != digest]
 
 
 def _digests(task_vars: Mapping[str, Any], host: str) -> dict[str, str]:
