@@ -14,7 +14,8 @@ import pytest
 import redis
 import yaml
 
-from lab import Deployment, LabError, find_server
+from lab import Deployment, LabError
+from lab.local_example import LocalExample
 from lab.maintenance import Away, Restarter, look_often, managed_inventory
 from lab.modules import CHECKOUT
 from lab.pages import blocks, with_addresses
@@ -84,45 +85,27 @@ def test_a_setting(server: str, workspace: Workspace, tmp_path: Path) -> None:
     "server",
     ["redis-7.0", *(pytest.param(it, marks=pytest.mark.exhaustive) for it in ("redis-6.0", "redis-8.2", "valkey-9.1"))],
 )
-def test_a_password(server: str, workspace: Workspace, tmp_path: Path) -> None:
-    with Deployment(
-        server,
-        host=HOSTS,
-        down_after_ms=20_000,
-        node_config=[
-            f"requirepass {OLD}",
-            f"masterauth {OLD}",
-            "user lab on >lab allkeys +@all" + " &*" * (server != "redis-6.0"),
-        ],
-        sentinel_master_config=[f"sentinel auth-pass {{name}} {OLD}"],
-        node_auth=("lab", "lab"),
-    ) as three:
-        shutil.copytree(CHECKOUT / "examples", workspace.folder, dirs_exist_ok=True)
-        cli = tmp_path / "redis-cli"
-        cli.write_text(
-            f'#!/bin/sh\nexec {shlex.join(three.server.cli_argv or find_server("redis-7.0").cli_argv)} "$@"\n'
-        )
-        cli.chmod(0o755)
-        hosts = {
-            f"redis-{number}": {"ansible_host": node.host, "ports": {"node": node.port, "sentinel": sentinel.port}}
-            for number, (node, sentinel) in enumerate(zip(three.nodes(), three.sentinels, strict=True), 1)
-        }
-        groups = {group: {"hosts": hosts} for group in ("redis_nodes", "redis_sentinels")}
-        local = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": workspace.python}
-        (workspace.folder / "inventory/hosts.yml").write_text(
-            json.dumps({"redis": {"children": groups, "vars": local}})
-        )
-
-        def run_with(old: str) -> None:
-            given = {"vault_redis_password": NEW, "vault_old_redis_password": old, "redis_cli": str(cli)}
-            given["redis_ha_sentinels"] = ",".join(three.sentinel_addresses)
-            (workspace.folder / "inventory/group_vars/all/vault.yml").write_text(json.dumps(given))
-            status, output = workspace.type("ansible-playbook -i inventory password.yml -v")
-            assert (status, OLD in output, NEW in output) == (0, False, False), output
-
+def test_a_password(server: str) -> None:
+    with (
+        Workspace() as workspace,
+        Deployment(
+            server,
+            host=HOSTS,
+            down_after_ms=20_000,
+            node_config=[
+                f"requirepass {OLD}",
+                f"masterauth {OLD}",
+                "user lab on >lab allkeys +@all" + " &*" * (server != "redis-6.0"),
+            ],
+            sentinel_master_config=[f"sentinel auth-pass {{name}} {OLD}"],
+            node_auth=("lab", "lab"),
+        ) as three,
+    ):
+        project = LocalExample(workspace, three)
         for password, old in ((OLD, OLD), (NEW, "")):
             with writer(three, Access(redis_password=password)) as recorder:
-                run_with(old)
+                output = project.play("password.yml -v", vault_redis_password=NEW, vault_old_redis_password=old)
+                assert (OLD in output, NEW in output) == (False, False)
                 assert_nothing_is_lost(recorder, three)
         for process in (*three.replicas(), *three.sentinels):
             process.restart()

@@ -6,6 +6,8 @@
 redis_address: "{{ redis_ha_address | default(ansible_host) | default(inventory_hostname) }}"
 # By address, which is what their certificates name.
 redis_ha_sentinels: "{{ groups.redis_sentinels | map('extract', hostvars, 'redis_address') | map('regex_replace', '$', ':' ~ ports.sentinel) | list }}"
+has_node: "{{ 'redis_nodes' in group_names }}"
+has_sentinel: "{{ 'redis_sentinels' in group_names }}"
 servers: "{{ (['node'] if 'redis_nodes' in group_names else []) + (['sentinel'] if 'redis_sentinels' in group_names else []) }}"
 rolling_services: "{{ servers | map('extract', service_names) }}"
 
