@@ -43,7 +43,7 @@ class ActionModule(ModuleAction):
             title = [f"The deployment of {abridged(selection.hosts)}:"] if selection and selection.rivals else []
             in_awx = _workflow_lines(result["masters"]) if "awx_job_id" in (task_vars or {}) else []
             Terminal(self._display, self._task, self._templar, task_vars or {}).show(
-                "\n".join([*title, *status_lines(result["masters"]), *in_awx])
+                "\n".join([*title, *status_lines(result["masters"], self._display.verbosity > 0), *in_awx])
             )
         return quiet(result, self._display.verbosity)
 

@@ -154,7 +154,7 @@ seen:
   description:
     - Diagnostic details of the failure, for example every reason for a refusal under C(reasons).
     - C(unwritable) lists the nodes that could not write their configuration files. C(outage) says why no write succeeds, if none does.
-  returned: when the task fails
+  returned: when the task fails, or a node cannot save its role
   type: dict
   sample: {}
 understood:

@@ -173,12 +173,23 @@ checks:
         - Each row has C(setting), C(master), C(replica) and C(consequence). Secrets are not shown.
       type: list
       elements: dict
+    servers:
+      description: The servers that the finding is about, each as C(host:port). Not every check fills this in.
+      type: list
+      elements: str
+      version_added: 1.3.0
+    caused_by:
+      description: If this finding is a symptom, the name of the check that reports the root cause. Otherwise empty.
+      type: str
+      version_added: 1.3.0
   sample:
     - name: no_tilt
       status: ok
       detail: no Sentinel is in TILT
       remedy: ""
       differences: []
+      servers: []
+      caused_by: ""
 snapshot:
   description:
     - The replies of all servers. Pass it to a later run as O(baseline).
@@ -313,7 +324,7 @@ def _result(checks: list[Check], snapshot: Snapshot, clock: Clock) -> dict[str, 
     return {
         "healthy": is_healthy(checks),
         "state": state_result(snapshot),
-        "checks": [{"differences": [], **check.as_result()} for check in checks],
+        "checks": [check.as_row() for check in checks],
         "snapshot": {
             "format": BASELINE_FORMAT,
             "master_name": snapshot.master_name,

@@ -121,8 +121,17 @@ masters:
           description: The plan of a move, as in RV(redis_ha.sentinel.failover#module:plan). Null if it would be refused.
           type: dict
         refusal:
-          description: Why a move would be refused.
+          description: Why a switchover would be refused, and what to do about it.
           type: str
+        refusal_cause:
+          description: Why a switchover would be refused, without the remedy.
+          type: str
+          version_added: 1.3.0
+        candidates:
+          description: For each replica, its C(address), whether it is C(eligible), and the C(objections) to promoting it.
+          type: list
+          elements: dict
+          version_added: 1.3.0
   sample:
     mymaster:
       status: ok

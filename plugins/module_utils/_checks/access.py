@@ -103,7 +103,7 @@ def access_check(server: NodeView | SentinelView) -> Check:
         CRITICAL,
         f"{noun} {server.address}: {server.error}",
         remedy.format(user=f"{prefix}_username", password=f"{prefix}_password", connections=CONNECTIONS_TO_A_NODE),
-    )
+    ).about(server.address)
 
 
 def may_be_master(snapshot: Snapshot, address: Address) -> bool:

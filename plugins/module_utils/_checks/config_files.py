@@ -9,13 +9,17 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.identity import own_nodes
+from .._model.notes import no_config_file
+from .._model.snapshot import Snapshot
 from .context import AFTER, CheckContext
 from .markers import fenced_nodes, overridden_nodes
 from .result import CRITICAL, WARNING, Check, counted, finding, joined, not_known, ok
+from .saving import lacks_config_file
 from .spec import CheckSpec
 
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
-"""Older Sentinels say that they saved their configuration whether they did or not."""
+"""Older Sentinels say that they saved {'its' if len(saves) == 1 else 'their'} configuration whether they did or not."""
 FIRST_TO_FAIL_ON_INCLUDED_LINES = (7, 0, 0)
 
 
@@ -49,7 +53,7 @@ def sentinel_cannot_save(sentinel: Address, error: str) -> Check:
         f"Sentinel {sentinel} cannot save its configuration: {error}",
         "Check that its disk is not full, and that it may write its configuration file and directory. Then send it SENTINEL FLUSHCONFIG. "
         "Until it can save, it forgets at a restart which node is the master.",
-    )
+    ).about(sentinel)
 
 
 @CheckSpec(
@@ -67,7 +71,7 @@ def check_included_users(context: CheckContext) -> list[Check]:
             f" {node.info.get('config_file')}, and then the node cannot start",
             f"On every node, delete the {directive} lines from the included files and send CONFIG REWRITE, which writes them to the main file."
             + " Or keep them in an aclfile." * (directive == "user"),
-        )
+        ).about(node.address)
         for node in context.nodes
         if node.compatible_version >= FIRST_TO_FAIL_ON_INCLUDED_LINES
         for directive, files in node.included.items()
@@ -81,17 +85,19 @@ def check_included_users(context: CheckContext) -> list[Check]:
     statuses=(WARNING,),
 )
 def check_config_files(context: CheckContext) -> list[Check]:
-    without = [node.address for node in context.nodes if "config_file" in node.info and not node.info["config_file"]]
+    without = nodes_without_file(context.snapshot)
     if not without:
         return [ok("every reachable node was started with a configuration file")]
-    return [
-        finding(
-            WARNING,
-            f"{joined(without)} was started without a configuration file: its role cannot be saved",
-            "Start it with a file that it can write to. Otherwise it returns to its original role at each restart, and Sentinel needs about 20 s to correct "
-            "that.",
-        )
-    ]
+    remedy = (
+        "Start each node from a file that it can write to. Otherwise it returns to its original role at each restart,"
+        " and Sentinel needs about 20 s to correct that."
+    )
+    return [finding(WARNING, no_config_file(without), remedy).about(*without)]
+
+
+def nodes_without_file(snapshot: Snapshot) -> list[Address]:
+    """The nodes of this deployment that were started without a configuration file."""
+    return [node.address for node in own_nodes(snapshot) if lacks_config_file(node)]
 
 
 @CheckSpec(
@@ -119,7 +125,7 @@ def check_node_config_writable(context: CheckContext) -> list[Check]:
             "Check that its disk is not full, and that it may write its configuration file and directory. "
             "Until it can save, "
             "a restart gives it back the role that it had before the move.",
-        )
+        ).about(address)
         for address, text in failed.items()
     ]
 

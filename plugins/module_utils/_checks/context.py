@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import wraps
-from typing import Callable, NamedTuple, TypeVar
+from typing import Any, Callable, NamedTuple, TypeVar
 
 from .._model.address import Address
 from .._model.identity import own_nodes
@@ -76,13 +76,13 @@ class Forecast(NamedTuple):
     Attributes:
         would: The action, to end the sentence "the module would"; empty if it would refuse.
         strategy: The strategy of the move, if there is one.
-        reasons: Why it would refuse. Each has ``name``, ``detail`` and ``remedy``.
+        reasons: Why it would refuse. Each has ``name``, ``detail``, ``remedy`` and ``servers``.
         stopped_by_probes: Whether it would plan that move, and then refuse it for a login or a permission of Sentinel's user.
     """
 
     would: str = ""
     strategy: Strategy | None = None
-    reasons: Sequence[Mapping[str, str]] = ()
+    reasons: Sequence[Mapping[str, Any]] = ()
     stopped_by_probes: bool = False
 
 

@@ -81,16 +81,14 @@ class Diagnosis(NamedTuple):
         return bool(self.remedy) and name in self.symptoms
 
     def before(self, text: str) -> str:
-        """A text that begins with the state, and says it once."""
-        server, _colon, error = text.removeprefix("node ").partition(": ")
-        if text.lower() in self.headline.lower() or (
-            f"master {server} " in self.headline and f"({error})" in self.headline
-        ):
+        """Put the headline before a text, without repeating a sentence that both have."""
+        headline = self.headline.lower()
+        if text.lower() in headline:
             return self.headline
         first, stop, rest = text.partition(". ")
         if self.headline.endswith(first):
             return f"{self.headline}{stop}{rest}"
-        return text if text.lower().startswith(self.headline.lower()) else f"{self.headline}; {text}"
+        return text if text.lower().startswith(headline) else f"{self.headline}; {text}"
 
 
 def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | None:
@@ -167,9 +165,21 @@ def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None 
         # The result of a move names a stuck failover itself, also one that gets stuck later.
         return error
     message, remedy = error.message, error.remedy
+    reasons = error.seen.get("reasons") or [{"detail": message, "servers": ()}]
     if found.explains(error.code):
-        message, remedy = next((it["detail"] for it in error.seen.get("reasons", ())), message), found.remedy
-    return RefusedError(error.code, found.before(message), remedy, error.phase, error.seen)
+        message, remedy = reasons[0]["detail"], found.remedy
+    servers = reasons[0]["servers"] if message == reasons[0]["detail"] else ()
+    return RefusedError(error.code, _with_headline(snapshot, found, message, servers), remedy, error.phase, error.seen)
+
+
+def _with_headline(snapshot: Snapshot, found: Diagnosis, detail: str, servers: Sequence[Address | str]) -> str:
+    """Put the headline before a finding. If both say that the master is unreachable, the headline is enough."""
+    state = deployment_state(snapshot)
+    master = snapshot.node(state.reported[0]) if state.reported else None
+    is_lost = state.situation in (Situation.MASTER_DEAD, Situation.MASTER_UNREACHABLE)
+    if is_lost and master is not None and not master.reachable and list(map(str, servers)) == [str(master.address)]:
+        return found.headline
+    return found.before(detail)
 
 
 def diagnosed_checks(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
@@ -178,12 +188,18 @@ def diagnosed_checks(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]
     if found is None:
         return list(checks)
     first = next((it for it in checks if it.status == CRITICAL), None)
+    # Only a finding that carries the remedy can stand in for the others on the terminal.
+    cause = first.name if first is not None and found.explains(first.name) else ""
+
+    def explained(check: Check) -> Check:
+        if check.status != OK and found.explains(check.name):
+            return replace(check, remedy=found.remedy, caused_by=cause or check.caused_by)
+        return check
+
     return [
-        replace(
-            it,
-            detail=found.before(it.detail) if it is first else it.detail,
-            remedy=found.remedy if it.status != OK and found.explains(it.name) else it.remedy,
-        )
+        replace(explained(it), detail=_with_headline(snapshot, found, it.detail, it.servers), caused_by="")
+        if it is first
+        else explained(it)
         for it in checks
     ]
 

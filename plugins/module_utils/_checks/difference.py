@@ -100,4 +100,4 @@ def as_check(replica: Address, differences: Sequence[Difference], status: Status
             {"setting": it.setting, "master": it.master, "replica": it.replica, "consequence": it.consequence}
             for it in differences[:MOST_ROWS]
         ),
-    )
+    ).about(replica)

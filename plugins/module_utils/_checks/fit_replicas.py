@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from .._model.address import Address
 from .._model.command_line import Remedy
@@ -68,7 +68,8 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
         _replica_remedy(context, replica.address, code) for replica in ineligible for code, _text in replica.reasons
     )
     detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} required" + (f" ({reasons})" if reasons else "")
-    return [finding(CRITICAL, detail, Remedy(*remedies) or "Attach more replicas, or lower min_fit_replicas.")]
+    remedy = Remedy(*remedies) or "Attach more replicas, or lower min_fit_replicas."
+    return [finding(CRITICAL, detail, remedy).about(*(replica.address for replica in ineligible))]
 
 
 @CheckSpec(
@@ -84,7 +85,12 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
 def check_each_replica(context: CheckContext) -> list[Check]:
     if critical(check_replicas_exist(context.snapshot)):
         return []
-    return [replica.as_check(context) for replica in assess(context)]
+    reported = {server for check in context.earlier if check.name == "fit_replicas" for server in check.servers}
+    checks = (replica.as_check(context).about(replica.address) for replica in assess(context))
+    return [
+        replace(check, caused_by="fit_replicas") if check.status == WARNING and check.servers[0] in reported else check
+        for check in checks
+    ]
 
 
 @dataclass(frozen=True)

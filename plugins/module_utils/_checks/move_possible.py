@@ -8,7 +8,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from .._model.command_line import Remedy
+from .commands import is_asked
 from .context import CheckContext
 from .result import CRITICAL, Check, critical, finding, ok
 from .spec import DECLARED, CheckSpec
@@ -27,15 +31,9 @@ def check_move_possible(context: CheckContext) -> list[Check]:
         return []  # ``replication_login`` or ``sentinel_user`` gives the reason.
     if context.forecast.would:
         return [ok(f"the module would {context.forecast.would}")]
-    failed = critical(context.earlier)
-    explained = {code for check in failed for code in DECLARED[check.name].spec.codes}
     # ``no_lossless_way`` is only a consequence of the other reasons.
     reasons = [it for it in context.forecast.reasons if it["name"] != "no_lossless_way"] or context.forecast.reasons
-    new = [
-        it
-        for it in reasons
-        if it["name"] not in explained and not any(_says(check.detail, it["detail"]) for check in failed)
-    ]
+    new = [reason for reason in reasons if not _is_reported(reason, context)]
     if not new:
         return []
     texts = dict.fromkeys(f"{reason['name']}: {reason['detail']}" for reason in new)
@@ -43,7 +41,10 @@ def check_move_possible(context: CheckContext) -> list[Check]:
     return [finding(CRITICAL, f"the module would refuse to move it: {'; '.join(texts)}", Remedy(*remedies))]
 
 
-def _says(detail: str, reason: str) -> bool:
-    """Whether a check already says what a reason says: in the same words, or with the same server and the same error."""
-    server, _colon, error = reason.removeprefix("node ").partition(": ")
-    return reason in detail or (reason.startswith("node ") and server in detail and error in detail)
+def _is_reported(reason: Mapping[str, Any], context: CheckContext) -> bool:
+    """Whether a failed check covers this reason: it has its error code, quotes it, or has the same unreachable node."""
+    failed = critical(context.earlier)
+    if any(reason["name"] in DECLARED[check.name].spec.codes or reason["detail"] in check.detail for check in failed):
+        return True
+    unreachable = {str(it) for check in failed for it in check.servers if not is_asked(context.snapshot, it)}
+    return bool(reason["servers"]) and unreachable.issuperset(reason["servers"])

@@ -9,9 +9,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
+from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.error_table import ERRORS
 from .._model.errors import RefusedError
@@ -39,6 +40,8 @@ class Check:
         detail: What was found, and where.
         remedy: What to do about it; empty if nothing is wrong.
         differences: The rows of a table: setting, master, replica, consequence. Only checks that compare have some.
+        servers: The servers that the finding is about, so that no code has to look for them in ``detail``.
+        caused_by: The name of the check that reports the root cause, if this finding is only a symptom.
     """
 
     name: str
@@ -46,11 +49,25 @@ class Check:
     detail: str
     remedy: str = ""
     differences: tuple[Mapping[str, str], ...] = field(default=(), hash=False)
+    servers: tuple[Address, ...] = field(default=(), compare=False)
+    caused_by: str = field(default="", compare=False)
+
+    def about(self, *servers: Address) -> Check:
+        """Return a copy with these ``servers``."""
+        return replace(self, servers=servers)
 
     def as_result(self) -> dict[str, Any]:
         """The finding as plain values. Ansible refuses an enum in a result."""
         table = {"differences": [dict(row) for row in self.differences]} if self.differences else {}
         return {"name": self.name, "status": str(self.status), "detail": self.detail, "remedy": self.remedy, **table}
+
+    def as_reason(self) -> dict[str, Any]:
+        """The finding as an entry of ``seen.reasons`` in a refusal."""
+        return {**self.as_result(), "servers": [str(server) for server in self.servers]}
+
+    def as_row(self) -> dict[str, Any]:
+        """The finding as ``health_check`` and ``status_info`` return it, with every documented key."""
+        return {"differences": [], **self.as_reason(), "caused_by": self.caused_by}
 
 
 def ok(detail: str) -> Check:
@@ -85,7 +102,7 @@ def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> Refus
         "; ".join(dict.fromkeys(check.detail for check in checks)),
         Remedy(*remedies),
         phase="check",
-        seen={"reasons": [check.as_result() for check in (*checks, *consequences)]},
+        seen={"reasons": [check.as_reason() for check in (*checks, *consequences)]},
     )
 
 

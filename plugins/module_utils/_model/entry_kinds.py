@@ -73,7 +73,7 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.FOLLOWING: "the subject was told to follow the new master",
     EntryKind.DISCONNECTED: "the connections of clients to the subject were closed",
     EntryKind.SETTLED: "every replica follows the subject",
-    EntryKind.NOT_SETTLED: "timed out before everything had settled",
+    EntryKind.NOT_SETTLED: "something is left to do",
     EntryKind.MOVED_ON: "Sentinel has failed over to the subject by itself",
     EntryKind.GOES_ON: "the subject became the master, but another node was asked for: the run moves the master again",
     EntryKind.EVENTS_LOST: "the subject, a Sentinel, has stopped sending events",

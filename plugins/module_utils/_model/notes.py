@@ -8,15 +8,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
+from .address import Address
 from .command_line import Remedy
 
 _WARNING = "warning: "
-
-ROLE_NOT_SAVED = "could not save its role"
-"""Marks the warning of a run that moves nothing. The role that has made the move itself fails on it."""
 
 DIFFERS = "differs from the master in"
 """Marks a note that compares a replica with the old master. The maintenance of that master's host may outdate it."""
@@ -25,9 +23,26 @@ KEPT = "Held with their own data:"
 """Begins the last part of the message of a recovery that has kept nodes. That part has the commands which make the deployment whole."""
 
 UNWRITABLE_REMEDY = (
-    "Let these nodes write to their configuration files and folders, and send them CONFIG REWRITE. If the files are read-only on purpose or managed"
-    " elsewhere, put the new roles there, and set rewrite_config to false."
+    "Let the server's user write to the configuration file and to its folder (in a container, mount the folder instead"
+    " of the single file), then send CONFIG REWRITE to each affected node. If the files are read-only on purpose, put"
+    " the new roles into them yourself, and use rewrite_config=false from now on."
 )
+
+
+def roles_not_saved(errors: Mapping[Address, str]) -> str:
+    """Say on which nodes CONFIG REWRITE has failed. An error that several nodes share is quoted once."""
+    nodes_by_error: dict[str, list[str]] = {}
+    for address, error in sorted(errors.items()):
+        nodes_by_error.setdefault(error, []).append(str(address))
+    where = " and on ".join(f"{', '.join(nodes)} ({error})" for error, nodes in nodes_by_error.items())
+    roles = "its old role" if len(errors) == 1 else "their old roles"
+    return f"CONFIG REWRITE failed on {where}, so a restart may bring back {roles} and settings"
+
+
+def no_config_file(nodes: Collection[Address]) -> str:
+    """Say that these nodes were started without a configuration file."""
+    verb, roles = ("has", "its role") if len(nodes) == 1 else ("have", "their roles")
+    return f"{', '.join(map(str, sorted(nodes)))} {verb} no configuration file, so {roles} cannot be saved"
 
 
 def warning(text: str, remedy: str = "") -> str:

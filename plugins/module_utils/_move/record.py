@@ -13,6 +13,7 @@ from enum import IntEnum
 from typing import Any
 
 from .._model.address import Address
+from .._model.notes import roles_not_saved
 from .._model.snapshot import Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .._plan.clients import ClientGroup
@@ -60,7 +61,8 @@ class Record:
         unseen_remedy: What to do because Sentinels get no answer from the new master. Empty if they do.
         saved: The nodes whose configuration files this run has rewritten.
         has_rewritten: Whether this run has rewritten any file. That is a change, even if the master has stayed.
-        unwritable: The nodes that have refused to rewrite their files. A retry does not help there.
+        unwritable: The nodes that have refused to rewrite their files, each with its error. A retry does not help there.
+        maybe_unsaved: The nodes that could not rewrite their files in a run that changed no role.
         demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing since.
         split_was_resolved: Whether Sentinels that reported two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
         restarted: Whether the new master has restarted, or has copied a node that has. It may have lost all data.
@@ -102,7 +104,8 @@ class Record:
     unseen_remedy: str = ""
     saved: set[Address] = field(default_factory=set)
     has_rewritten: bool = False
-    unwritable: set[Address] = field(default_factory=set)
+    unwritable: dict[Address, str] = field(default_factory=dict)
+    maybe_unsaved: set[Address] = field(default_factory=set)
     demoted_first: bool = False
     split_was_resolved: bool = False
     restarted: bool = False
@@ -280,14 +283,34 @@ class Record:
     def now_saved(self, address: Address) -> None:
         """Record that the file of a node was rewritten. An earlier failure is no longer left to do."""
         self._done("save", address)
-        self.unwritable.discard(address)
+        self.unwritable.pop(address, None)
         self.saved.add(address)
 
-    def not_saved(self, address: Address, why: str, is_refused: bool = False) -> None:
+    def not_saved(self, address: Address, why: str) -> None:
         """Record that the file of a node could not be rewritten. That is left to do."""
         self._leave_until_done("save", address, f"{address}: {why}")
         self.saved.discard(address)
-        (self.unwritable.add if is_refused else self.unwritable.discard)(address)
+        self.unwritable.pop(address, None)
+
+    def rewrite_refused(self, address: Address, error: str) -> None:
+        """Record that a node has answered CONFIG REWRITE with an error. That is left to do."""
+        self.not_saved(address, error)
+        self.unwritable[address] = error
+
+    def may_not_be_saved(self, address: Address) -> None:
+        """Record a failed CONFIG REWRITE that does not fail the run, because the file may be right already."""
+        self.maybe_unsaved.add(address)
+
+    @property
+    def unsettled(self) -> list[str]:
+        """What is left to do, apart from configuration files that cannot be written."""
+        of_files = {self._left_by_task["save", address] for address in self.unwritable}
+        return [text for text in self.left if text not in of_files]
+
+    @property
+    def left_summary(self) -> list[str]:
+        """Everything that is left to do, with one entry for all configuration files that cannot be written."""
+        return [*self.unsettled, roles_not_saved(self.unwritable)] if self.unwritable else self.left
 
     def now_disconnected(self, address: Address) -> None:
         """Record that the connections of a node were closed. An earlier failure is no longer left to do."""

@@ -60,6 +60,7 @@ def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, 
         "notes": list(dict.fromkeys(record.notes)),
         "way_back": record.failback,
         "remedy": None,
+        **({"seen": {"unwritable": sorted(map(str, record.maybe_unsaved))}} if record.maybe_unsaved else {}),
         "diff": {
             "before": {"master": old_master},
             "after": {"master": new_master if record.moved or outcome == Outcome.PLANNED else old_master},
@@ -73,7 +74,7 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
     has_left_traces = bool(record.repaired) or record.altered or record.has_rewritten
     changed = record.moved or outcome in (Outcome.INCOMPLETE, Outcome.UNKNOWN) or has_left_traces
     if error.code not in NAME_WHAT_IS_LEFT:
-        record = replace(record, notes=[*record.notes, *record.left])
+        record = replace(record, notes=[*record.notes, *record.left_summary])
     if outcome in (Outcome.REFUSED, Outcome.ABORTED) and not record.moved and record.plan is not None:
         # Until here it was the planned master. The plan still names that one.
         is_master = outcome == Outcome.ABORTED or (
@@ -103,7 +104,7 @@ def _with_causes(record: Record, error: FailoverError) -> FailoverError:
     is_general = error.code in ("left_to_do", "joined_failover_unfinished")
     if record.unwritable:
         seen["unwritable"] = sorted(map(str, record.unwritable))
-        only_files = is_general and len(record.left) == len(record.unwritable)
+        only_files = is_general and not record.unsettled
         remedy = UNWRITABLE_REMEDY if only_files else Remedy(remedy, UNWRITABLE_REMEDY)
     elif record.unsaved:
         remedy = Remedy(remedy, f"Send CONFIG REWRITE to {', '.join(map(str, record.unsaved))}.")

@@ -106,7 +106,7 @@ def _outcome(run: Run) -> dict[str, Any]:
         )
     misplaced = _why_misplaced(run)
     if misplaced or record.left:
-        left = "; left to do: " + "; ".join(record.left) if record.left else ""
+        left = "; left to do: " + "; ".join(record.left_summary) if record.left else ""
         code = "new_master_unseen" if record.unseen_remedy else "left_to_do"
         where = f"the master is {record.new_master}{misplaced}{left}"
         return result_of_error(run, failure("master_elsewhere" if misplaced else code, where))

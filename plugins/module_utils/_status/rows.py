@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 from .._checks.context import CheckContext
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose, state_result
+from .._checks.fit_replicas import assess
 from .._checks.markers import is_cordoned
 from .._checks.next_commands import failover_command
 from .._checks.node_state import node_state
@@ -133,12 +134,8 @@ def _row(examined: Examined) -> dict[str, Any]:
         "sentinels_agreeing": _agreeing(snapshot),
         "would_promote": str(plan.new_master) if isinstance(plan, Plan) and plan.action == Action.MOVE else None,
         "cordoned": [str(node.address) for node in own_nodes(snapshot) if is_cordoned(snapshot, node.address)],
-        "findings": [_check(check) for check in examined.findings],
+        "findings": [check.as_row() for check in examined.findings],
     }
-
-
-def _check(check: Check) -> dict[str, Any]:
-    return {"differences": [], **check.as_result()}
 
 
 def _agreeing(snapshot: Snapshot) -> int:
@@ -151,7 +148,16 @@ def _details(examined: Examined) -> dict[str, Any]:
     plan = after_probes(examined.plan, examined.situation)
     return {
         "topology": deployment_view(examined.situation.snapshot),
-        "checks": [_check(check) for check in examined.checks],
+        "checks": [check.as_row() for check in examined.checks],
         "plan": plan.as_result() if isinstance(plan, Plan) else None,
         "refusal": None if isinstance(plan, Plan) else plan.sentence,
+        "refusal_cause": None if isinstance(plan, Plan) else plan.message,
+        "candidates": [
+            {
+                "address": str(replica.address),
+                "eligible": replica.eligible,
+                "objections": [text for _code, text in (*replica.reasons, *replica.reservations)],
+            }
+            for replica in assess(examined.situation)
+        ],
     }

@@ -91,11 +91,13 @@ class Check:
     remedy: str
     differences: tuple[Mapping[str, str], ...]
     remedy_commands: tuple[str, ...] = ()
+    servers: tuple[str, ...] = ()
+    caused_by: str = ""
 
     @property
     def headline(self) -> str:
         """The check's message, shortened if a table of differing settings is printed below it."""
-        return f"{self.detail.partition(' ')[0]} differs from the master" if self.differences else self.detail
+        return f"{self.servers[0]} differs from the master" if self.differences and self.servers else self.detail
 
     @property
     def difference_rows(self) -> list[list[str]]:

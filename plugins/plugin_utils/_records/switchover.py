@@ -59,7 +59,7 @@ class Findings:
     """The key ``seen`` of a failed move: the checks that refused it, and the nodes on which CONFIG REWRITE fails."""
 
     reasons: tuple[Check, ...] = ()
-    unwritable: object = None
+    unwritable: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

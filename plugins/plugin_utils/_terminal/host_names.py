@@ -15,7 +15,8 @@ from itertools import takewhile
 from .._common.text import clean, inert
 from .table import table
 
-_SHELL_COMMAND_START_REGEX = re.compile(r"\b(?:ansible|ansible-playbook|redis-cli|valkey-cli) ")
+_SHELL_COMMAND_START_REGEX = re.compile(r"\b(?:ansible|ansible-playbook|redis-cli|valkey-cli) (?:\S+ )?--?\w")
+"""A program and its first option. A sentence that only mentions the program does not match."""
 _HOST_PORT_REGEX = re.compile(r"(?<![^\s(])(?<! -\w )(\[[\w:.%]+\]|[\w.-]+):\d{1,5}(?=[.,;:)]*(?:\s|$))")
 """``host:port`` as a word of a sentence, and not as the value of an option or a part of a URL."""
 _HOST_AT_LINE_START_REGEX = re.compile(r"^([\w-]*[.:][\w.:-]*\w)(?=: |$)")

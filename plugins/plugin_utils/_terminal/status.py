@@ -23,7 +23,7 @@ _REPLICA_RANKING_EXPLANATION_TEXT = (
 )
 
 
-def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
+def status_lines(masters: Mapping[str, Mapping[str, Any]], is_verbose: bool = False) -> list[str]:
     """One table row for each master, followed by the topology and the checks of those that have details."""
     if not masters:
         return ["The Sentinels monitor no master."]
@@ -32,7 +32,7 @@ def status_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
         lines += ["", f"Cordoned: {', '.join(cordoned)}"]
     for name, row in masters.items():
         if row["details"]:
-            lines += ["", *_topology_and_check_lines(name, row["details"])]
+            lines += ["", *_topology_and_check_lines(name, row["details"], is_verbose)]
     if more := sum(bool(row["findings"]) and not row["details"] for row in masters.values()):
         lines += ["", f"Unhealthy masters without details here: {more} more. Name one with master_name."]
     return lines
@@ -52,24 +52,18 @@ def _master_row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
     )
 
 
-def _topology_and_check_lines(name: str, details: Mapping[str, Any]) -> list[str]:
-    plan, refusal = parse(MovePlan, details["plan"]), details["refusal"] or ""
-    # The checks below show their remedies.
-    for check in details["checks"]:
-        refusal = refusal.removesuffix(f" {check['remedy']}")
-    checks = details["checks"]
+def _topology_and_check_lines(name: str, details: Mapping[str, Any], is_verbose: bool) -> list[str]:
+    plan, checks = parse(MovePlan, details["plan"]), details["checks"]
     if any(check["status"] == "critical" for check in checks):
-        # In an outage, the row of the master and the remedy must fit on one screen.
-        description = [
-            *candidate_lines(plan, refusal, checks if plan.action == "move" else ()),
-            *check_lines(checks, is_brief=True),
-        ]
+        # The failed checks below have the remedy. In an outage, it must fit on one screen with the master's row.
+        refusal, candidates = details["refusal_cause"], details["candidates"] if plan.action == "move" else ()
     else:
-        description = [*candidate_lines(plan, refusal, checks), *check_lines(checks)]
+        refusal, candidates = details["refusal"], details["candidates"]
+    description = [*candidate_lines(plan, refusal or "", candidates), *check_lines(checks, is_brief=not is_verbose)]
     return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in description)]
 
 
-def candidate_lines(plan: MovePlan, refusal: str, checks: Sequence[Mapping[str, str]]) -> list[str]:
+def candidate_lines(plan: MovePlan, refusal: str, candidates: Sequence[Mapping[str, Any]]) -> list[str]:
     """The lines: which replica would be promoted, how long the write pause would be, and why each other replica would not be promoted."""
     chosen = plan.new_master if plan.action == "move" else ""
     reason = refusal or f"a run would {plan.action} first"
@@ -78,22 +72,19 @@ def candidate_lines(plan: MovePlan, refusal: str, checks: Sequence[Mapping[str, 
         if chosen
         else f"no replica would be promoted: {reason}"
     ]
-    for check in checks:
-        words = check["detail"].split(" ", 2)
-        if check["name"] == "replica" and len(words) == 3 and words[1] != chosen:
-            lines.append(f"{words[1]} was passed over: {_why_replica_not_chosen(words[2], bool(chosen))}")
+    lines += [
+        f"{replica['address']} was passed over: {_why_replica_not_chosen(replica, bool(chosen))}"
+        for replica in candidates
+        if replica["address"] != chosen
+    ]
     return lines + [f"note: {note}" for note in plan.notes]
 
 
-def _why_replica_not_chosen(description: str, is_another_chosen: bool) -> str:
-    if description.startswith("is not eligible: "):
-        return description[len("is not eligible: ") :]
-    if not is_another_chosen:
-        return f"the move is not possible, although it {description}"
-    reservations = description.partition("is eligible, but: ")[2]
-    return f"it is eligible, but ranks lower ({_REPLICA_RANKING_EXPLANATION_TEXT})" + (
-        f"; {reservations}" if reservations else ""
-    )
+def _why_replica_not_chosen(replica: Mapping[str, Any], is_another_chosen: bool) -> str:
+    if not replica["eligible"]:
+        return "; ".join(replica["objections"])
+    why = f"ranks lower ({_REPLICA_RANKING_EXPLANATION_TEXT})" if is_another_chosen else "no switchover is possible"
+    return "; ".join([f"it is eligible, but {why}", *replica["objections"]])
 
 
 def _write_pause_forecast(plan: MovePlan) -> str:

@@ -56,15 +56,17 @@ def test_files_that_cannot_be_written_fail_module_and_drain_alike_until_they_can
             result = ask(deployment)
             assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
             assert result["seen"]["unwritable"] == sorted(node.address for node in deployment.nodes())
-            assert result["msg"].count("CONFIG REWRITE failed") == 3
-            assert "rewrite_config" in result["remedy"]
+            assert result["msg"].count("CONFIG REWRITE failed") == result["msg"].count("Is a directory") == 1
+            assert "not_settled" not in {entry["kind"] for entry in result["timeline"]}
+            assert all(way in result["remedy"] for way in ("to its folder", "rewrite_config=false"))
             assert "time" not in result["remedy"]
             deployment.wait_ready()
             again = run_in_subprocess(
                 "failover", sentinels=deployment.sentinel_addresses, master_name="mymaster", avoid=[HOSTS[0]]
             )
             assert (again["outcome"], again["changed"], again.get("failed")) == ("unchanged", False, None)
-            assert ["could not save its role" in str(it) for it in again["warnings"]] == [True] * 3
+            assert ["CONFIG REWRITE failed" in str(it) for it in again["warnings"]] == [True]
+            assert again["seen"] == result["seen"]
             drained = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=[deployment.master().host])
             assert drained["failed"]
             assert [(it["error"], it["remedy"]) for it in drained["masters"]] == [("left_to_do", result["remedy"])]

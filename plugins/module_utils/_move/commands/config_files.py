@@ -11,11 +11,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ..._checks.commands import may
+from ..._checks.config_files import nodes_without_file
 from ..._client.config_file import has_no_file, rewrite_config
 from ..._client.connection import Client
 from ..._model.address import Address
 from ..._model.errors import LinkError, ServerError
-from ..._model.notes import ROLE_NOT_SAVED, warning
+from ..._model.notes import no_config_file, roles_not_saved, warning
 from ..context import Run
 
 NOT_REWRITTEN = "rewrite_config is false, so this run has rewritten no node's configuration file: a node that restarts takes the role that its file has"
@@ -40,10 +41,9 @@ def rewrite(run: Run, client: Client, *first: tuple[object, ...]) -> None:
     if refusal is None:
         record.file_rewritten()
     elif has_no_file(refusal):
-        run.note(_without_file(address))
+        _note_missing_file(run, address)
     else:
-        why = f"CONFIG REWRITE failed ({refusal.message}); after a restart it has its old settings and role"
-        record.not_saved(address, why, is_refused=True)
+        record.rewrite_refused(address, refusal.message)
         return
     record.now_saved(address)
 
@@ -64,6 +64,7 @@ def save_other_roles(run: Run, addresses: Iterable[Address]) -> None:
 
 def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
     """The same in a run that has changed no role. The files may be right already, so a failure is only a warning."""
+    errors: dict[Address, str] = {}
     for address in _unsaved(run, addresses):
         error: ServerError | None
         try:
@@ -74,10 +75,13 @@ def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
             run.record.file_rewritten()
             run.record.add_repair(f"{address}: its role was saved with CONFIG REWRITE")
         elif has_no_file(error):
-            run.note(_without_file(address))
+            _note_missing_file(run, address)
         else:
-            advice = "If its configuration file is read-only on purpose, set rewrite_config to false"
-            run.note(warning(f"{address} {ROLE_NOT_SAVED}: CONFIG REWRITE failed ({error.message}). {advice}"))
+            errors[address] = error.message
+            run.record.may_not_be_saved(address)
+    if errors:
+        advice = "If the configuration files are read-only on purpose, use rewrite_config=false."
+        run.note(warning(f"{roles_not_saved(errors)}.", advice))
 
 
 def _unsaved(run: Run, addresses: Iterable[Address]) -> list[Address]:
@@ -86,5 +90,7 @@ def _unsaved(run: Run, addresses: Iterable[Address]) -> list[Address]:
     return [it for it in unsaved if may(run.snapshot.node(it), ("CONFIG REWRITE",))]
 
 
-def _without_file(address: Address) -> str:
-    return f"{address} has no configuration file: after a restart it does not know its role"
+def _note_missing_file(run: Run, address: Address) -> None:
+    """Add one note for all nodes that have no configuration file, however many of them the run tries to save."""
+    known = nodes_without_file(run.snapshot)
+    run.note(no_config_file(known if any(run.snapshot.same(address, it) for it in known) else [address]))

@@ -122,9 +122,8 @@ def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadli
         _notice_restart(run, plan, master, waiting)
         if ended is not None:
             raise ended
-        run.timeline.add(
-            EntryKind.NOT_SETTLED if run.record.left else EntryKind.SETTLED, master, "; ".join(run.record.left)
-        )
+        unsettled = "; ".join(run.record.unsettled)
+        run.timeline.add(EntryKind.NOT_SETTLED if unsettled else EntryKind.SETTLED, master, unsettled)
 
 
 def _verify_sentinels(run: Run, master: Address, waiting: _Settling) -> None:

@@ -13,7 +13,7 @@ from typing import Any, Callable
 
 from ....module_utils._model.error_table import ERRORS
 from ....module_utils._model.no_log import is_masked
-from ....module_utils._model.notes import ROLE_NOT_SAVED, UNWRITABLE_REMEDY, warnings_of
+from ....module_utils._model.notes import UNWRITABLE_REMEDY
 from ..._common.results import NOT_KNOWN_WHY, Result
 from ..._common.text import address_parts
 from ..._records.health import Health
@@ -108,21 +108,19 @@ def _merged(interrupted: Switchover, second: Switchover, before: Health) -> Swit
             lossless=False,
             lossless_reason="the run that moved the master ended without a result, and left no proof; the post-check compares with the earlier snapshot",
         )
-        return moved.updated(**_result_keys_if_config_rewrite_failed(moved.raw))
+        return moved.updated(**_result_keys_if_config_rewrite_failed(moved))
     return retry
 
 
-def _result_keys_if_config_rewrite_failed(retry: Result) -> dict[str, Any]:
-    """The result keys that mark the move ``incomplete`` if the retry warns that CONFIG REWRITE fails on a node; otherwise empty."""
-    unsaved = [text for text in warnings_of(retry) if ROLE_NOT_SAVED in text]
-    if not unsaved:
+def _result_keys_if_config_rewrite_failed(retry: Switchover) -> dict[str, Any]:
+    """The result keys that mark the move ``incomplete`` if a node could not save its role; otherwise empty."""
+    if not retry.seen.unwritable:
         return {}
     return {
         "outcome": "incomplete",
         "error": "left_to_do",
-        "msg": f"{'; '.join(unsaved)}.",
+        "msg": f"{retry.msg} CONFIG REWRITE failed on {', '.join(retry.seen.unwritable)}. {UNWRITABLE_REMEDY}",
         "remedy": UNWRITABLE_REMEDY,
-        "seen": {"unwritable": sorted(text.partition(" ")[0] for text in unsaved)},
     }
 
 

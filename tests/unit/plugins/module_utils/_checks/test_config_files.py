@@ -96,8 +96,8 @@ CASES = [
         "config_file",
         before(nodes=nodes(master_node(info={"config_file": ""}))),
         "warning",
-        ("10.0.0.1:6379 was started without a configuration file: its role cannot be saved",),
-        "Start it with a file that it can write to. Otherwise it returns to its original role at each restart, and Sentinel needs about 20 s to correct "
+        ("10.0.0.1:6379 has no configuration file, so its role cannot be saved",),
+        "Start each node from a file that it can write to. Otherwise it returns to its original role at each restart, and Sentinel needs about 20 s to correct "
         "that.",
     ),
 ]

@@ -420,7 +420,7 @@ def test_the_pre_check_fails_on_what_the_move_refuses_and_on_nothing_that_a_waiv
 
 def test_the_pre_check_and_the_report_show_a_table() -> None:
     seen = deployment({"settings": {"timeout": "0"}}, {"settings": {"timeout": "60"}}, {"settings": {"timeout": "0"}})
-    checks = [it.as_result() for it in examine(CheckContext(seen), "before")]
+    checks = [it.as_row() for it in examine(CheckContext(seen), "before")]
     assert check_lines(checks)[:3] == [
         f"warning  takeover_settings: {R} differs from the master",
         "         setting  master  replica  consequence",

@@ -58,7 +58,7 @@ def test_a_node_that_refuses_to_write_its_file_gets_a_remedy_of_its_own() -> Non
     world.faults.append(Fault("refuse", "CONFIG REWRITE", R, alone=True, times=9))
     result = run(world, target=R)
     assert (result["error"], result["seen"]) == ("left_to_do", {"unwritable": [str(R)]})
-    assert result["remedy"].endswith("set rewrite_config to false.")
+    assert result["remedy"].endswith("rewrite_config=false from now on.")
 
 
 def test_an_old_master_that_comes_back_as_a_master_is_demoted_at_once() -> None:
@@ -74,7 +74,7 @@ def test_an_old_master_that_comes_back_as_a_master_is_demoted_at_once() -> None:
 @pytest.mark.parametrize(
     ("error", "note"),
     [
-        ("ERR Rewriting config file: Read-only file system", f"warning: {OM} could not save its role"),
+        ("ERR Rewriting config file: Read-only file system", f"warning: CONFIG REWRITE failed on {OM}"),
         ("ERR The server is running without a config file", f"{OM} has no configuration file"),
     ],
 )

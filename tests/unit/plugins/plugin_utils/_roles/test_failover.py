@@ -474,8 +474,8 @@ def test_a_master_that_the_killed_run_had_moved_already_is_switched_without_proo
 
 
 def test_a_role_that_the_killed_run_has_changed_must_be_saved() -> None:
-    notes = [f"warning: {OLD_TEXT} could not save its role: CONFIG REWRITE failed"]
-    unchanged = {**SWITCHED, "changed": False, "outcome": "unchanged", "old_master": NEW, "notes": notes}
+    seen = {"unwritable": [OLD_TEXT]}
+    unchanged = {**SWITCHED, "changed": False, "outcome": "unchanged", "old_master": NEW, "seen": seen}
     result = run(first=KILLED, move=unchanged)["result"]
     assert (result["outcome"], result["error"], result["failed"]) == ("incomplete", "left_to_do", True)
     assert result["seen"] == {"unwritable": [OLD_TEXT]}

@@ -8,11 +8,10 @@ from __future__ import annotations
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.switchover import MovePlan
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.status import candidate_lines
 
-CHECKS = [
-    {"name": "quorum", "detail": "each Sentinel sees it"},
-    {"name": "replica", "detail": "replica 192.0.2.22:6379 is eligible: link up"},
-    {"name": "replica", "detail": "replica 192.0.2.23:6379 is eligible, but: an older version"},
-    {"name": "replica", "detail": "replica 192.0.2.24:6379 is not eligible: priority 0"},
+CANDIDATES = [
+    {"address": "192.0.2.22:6379", "eligible": True, "objections": []},
+    {"address": "192.0.2.23:6379", "eligible": True, "objections": ["an older version"]},
+    {"address": "192.0.2.24:6379", "eligible": False, "objections": ["priority 0"]},
 ]
 
 
@@ -24,7 +23,7 @@ def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
         expected_write_stop_ms=12,
         worst_case_write_stop_ms=1100.0,
     )
-    first, fit, unfit, note = candidate_lines(plan, "", CHECKS)
+    first, fit, unfit, note = candidate_lines(plan, "", CANDIDATES)
     assert first == "would be promoted: 192.0.2.22:6379; the write pause would be about 12 ms, 1100 ms at most"
     assert fit.startswith("192.0.2.23:6379 was passed over: it is eligible, but ranks lower")
     assert fit.endswith("; an older version")
@@ -33,7 +32,7 @@ def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
 
 
 def test_a_refusal_says_why_nobody_is_promoted() -> None:
-    lines = candidate_lines(MovePlan(), "no quorum", CHECKS)
+    lines = candidate_lines(MovePlan(), "no quorum", CANDIDATES)
     assert lines[0] == "no replica would be promoted: no quorum"
     assert len(lines) == 4
     assert "ranks lower" not in " ".join(lines)

@@ -22,6 +22,7 @@ NAMES = HostNames(
         "shared 192.0.2.9:6379, unknown 192.0.2.211:6379, named already a:6379 192.0.2.7:6379",
         "192.0.2.21:6379 (a) is down. Run: ansible-playbook x -e 'sentinels=b:1, 192.0.2.21:26379 '",
         "Set target=192.0.2.21:6379, or REPLICAOF 192.0.2.21 6379, or see redis://192.0.2.21:6379",
+        "Use redis-cli to look at 192.0.2.21:6379 (a).",
         "stop-it -h 192.0.2.21:6379",
     ],
 )
