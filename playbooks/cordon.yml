@@ -2,6 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Keep the nodes on some hosts from being promoted.
+#
+# Use it before you work on a host, so that no master moves there. Run it again with `-e cordon_state=absent` to lift
+# the cordon. It does not move a master that is already on the host; `drain` does that.
+#
 # ansible-playbook redis_ha.sentinel.cordon -e sentinels=192.0.2.11:26379 -e cordon_hosts=192.0.2.23
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"

@@ -2,6 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Move every master off one or more hosts.
+#
+# It shows the plan, switches over each master on those hosts, and writes a report. It fails if a master is left there.
+# Add `--check` to see only the plan.
+#
 # ansible-playbook redis_ha.sentinel.drain -e drain_hosts=192.0.2.21 -e sentinels=192.0.2.11:26379
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"

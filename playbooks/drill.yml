@@ -2,7 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# ansible-playbook redis_ha.sentinel.drill -e master_name=mymaster -e sentinels=192.0.2.11:26379 -e expected_master=192.0.2.21:6379 -e drill=true
+# Test Sentinel's automatic failover by stopping the master.
+#
+# It measures how long Sentinel takes, starts the old master again, and fails back. **This causes a real outage:**
+# writes fail for several seconds, and some may be lost. Ansible must be able to run commands on the master's host.
+#
+# ansible-playbook redis_ha.sentinel.drill -i inventory -e master_name=mymaster -e sentinels=192.0.2.11:26379 -e expected_master=192.0.2.21:6379 -e drill=true
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"
   gather_facts: false

@@ -2,7 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# ansible-playbook redis_ha.sentinel.failover -e master_name=mymaster -e sentinels=192.0.2.11:26379
+# Switch over one master, with checks before and after, and a report.
+#
+# Add `--check` to see the plan without changing anything. Set `target` or `avoid` to make the command idempotent;
+# otherwise each run moves the master again.
+#
+# Your hooks run on the controller, even with `--limit`.
+#
+# ansible-playbook redis_ha.sentinel.failover -e master_name=mymaster -e sentinels=192.0.2.11:26379 -e target=192.0.2.22:6379
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"
   gather_facts: false

@@ -2,6 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Check, switch over or drain many deployments, and write one report.
+#
+# Each host in the inventory group `deployments` represents one deployment, and holds its connection variables. A
+# variable that you pass with `-e` applies to all of them.
+#
 # ansible-playbook redis_ha.sentinel.fleet -i deployments.yml -e fleet_role=failover
 - name: Process many deployments, and write one report
   # Without a host, Ansible would skip the play and end green. So some host has to say that there is no deployment.

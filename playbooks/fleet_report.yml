@@ -2,7 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# After jobs that AWX has sliced: ansible-playbook redis_ha.sentinel.fleet_report -i deployments.yml -e @artifacts.json
+# Combine the results of sliced AWX jobs into one report.
+#
+# Run it as the last node of a workflow, with the whole inventory and without a limit. It reads the artifacts that the
+# `fleet` jobs exported. It fails if a deployment failed, may have lost writes, has something left to do, or was never
+# started.
+#
+# ansible-playbook redis_ha.sentinel.fleet_report -i deployments.yml -e @artifacts.json
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"
   gather_facts: false

@@ -2,6 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Make the Sentinels forget replicas and Sentinels that are gone for good.
+#
+# Sentinel remembers every server that it has ever seen. Run this after you have shut one down permanently.
+#
 # ansible-playbook redis_ha.sentinel.forget -e sentinels=192.0.2.11:26379 -e forget_servers=192.0.2.23
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"

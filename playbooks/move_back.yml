@@ -2,6 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Move masters back to where they were (failback).
+#
+# Name the nodes in `move_back_targets`, or give it the state file of a rolling maintenance. A master that is already in
+# place is left alone.
+#
 # ansible-playbook redis_ha.sentinel.move_back -e sentinels=192.0.2.11:26379 -e move_back_state_file=~/.redis_ha_rolling.json
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"

@@ -2,6 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Check whether a master can be switched over safely.
+#
+# It fails if a check is critical, and lists each problem with its remedy. The `failover` playbook runs the same checks,
+# so use this one to find problems ahead of a maintenance window.
+#
+# The result is exported as `redis_ha_precheck`, and the current master as `expected_master`, for the next job of an AWX
+# workflow.
+#
 # ansible-playbook redis_ha.sentinel.precheck -e master_name=mymaster -e sentinels=192.0.2.11:26379
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"

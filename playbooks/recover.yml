@@ -2,6 +2,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Restore a single working master when Sentinel cannot.
+#
+# Use it when the master is down and no failover happens, or after a split brain. It makes the node with the newest data
+# the master. Pass the inventory group of your Redis hosts as `nodes`, so that it also finds nodes that the Sentinels
+# have forgotten.
+#
 # ansible-playbook redis_ha.sentinel.recover -i inventory -e sentinels=192.0.2.11:26379 -e nodes=GROUP
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"

@@ -2,6 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Move a host's masters and replicas to a new host.
+#
+# It installs nothing. First start an empty server on the new host for each node of the old one.
+#
 # ansible-playbook redis_ha.sentinel.replace_host -e replace_host_old=192.0.2.21 -e replace_host_new=192.0.2.24 -e sentinels=192.0.2.22:26379
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"

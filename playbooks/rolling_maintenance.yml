@@ -2,8 +2,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Restart, reboot or upgrade all hosts, one after the other.
+#
+# For each host, it moves the masters away, runs the maintenance, and waits until the servers are in sync again. It
+# stops at the first failure; run it again to resume.
+#
+# `--limit` selects the deployment, and hosts outside the limit are refused. To maintain only some hosts of a
+# deployment, set `rolling_hosts`.
+#
 # ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart
-# --limit selects the deployment. To maintain some of its hosts only, add -e rolling_hosts=...
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"
   gather_facts: false

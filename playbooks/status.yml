@@ -2,6 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
+# Show the masters, replicas and Sentinels, and their health.
+#
+# It covers every monitored master, or only `master_name`, and changes nothing. For monitoring, set `fail_on` so that a
+# problem gives exit status 2.
+#
+# The result is exported as `redis_ha_status`, for the next job of an AWX workflow.
+#
 # ansible-playbook redis_ha.sentinel.status -e sentinels=192.0.2.11:26379
 - name: Follow --limit
   hosts: "{{ query('redis_ha.sentinel.play_hosts', 'all') }}"

@@ -1,107 +1,114 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The table of errors has the codes of the source, and the pages that are made from tables are current."""
+"""The generated reference is current, and describes every public option, return value and variable."""
 
 from __future__ import annotations
 
-import ast
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.error_table import ERRORS, SECTIONS
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variables import (
+    ARTIFACTS,
+    INVENTORY_VARIABLES,
+    ROLE_RESULTS,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
-from tools.generate_reference_pages import EXPLAINED_AT, PAGES, ROOT
+from tools.generate_reference_pages import PAGES
+from tools.reference.markdown import NESTED, SHARED_PAGES, flatten, page_of
+from tools.reference.sources import COLLECTION, ROOT, Plugin, paragraphs, playbook, plugins
 
-TABLE = "plugins/module_utils/_model/error_table.py"
-SOURCES = {path: ast.parse(path.read_text()) for path in (ROOT / "plugins").rglob("*.py") if path != ROOT / TABLE}
+from lab.modules import modules_that_run
 
-RAISING = re.compile(r"failure|refusal|(Guard|Refused|Aborted|Incomplete|UnknownOutcome|Failover)Error")
-"""What takes an error code as its first argument."""
-DECIDING = ("_checks", "_plan", "_drain")
-"""The packages in which the name of a critical finding is the code of a refusal."""
-COMPOSED = {
-    f"{server}_{cause}"
-    for server in ("sentinel", "node")
-    for cause in ("auth", "tls", "not_permitted", "clients", "unreachable")
-}
+REFERENCE = ROOT / "docs/reference"
 
 
-def texts(node: ast.AST) -> set[str]:
-    """The words that an expression can yield, as far as they stand in it."""
-    if isinstance(node, ast.Constant) and isinstance(node.value, str):
-        return set(re.findall(r"^[a-z_]+$", node.value))
-    if isinstance(node, ast.IfExp):
-        return texts(node.body) | texts(node.orelse)
-    if isinstance(node, ast.BoolOp):
-        return set().union(*map(texts, node.values))
-    return set()
+def described_in(text: str) -> set[str]:
+    """Return the names whose table row or section starts with a description, and not just with a default."""
+    rows = re.findall(r"^\| `([^`]+)`[^|]*\| (?!<br>|\*\*\w+:)[^|\s]", text, re.MULTILINE)
+    return {*rows, *re.findall(r"^## `(\w+)`\n\n[^-\s]", text, re.MULTILINE)}
 
 
-def takes_a_code(call: ast.Call, path: Path) -> bool:
-    called = call.func.id if isinstance(call.func, ast.Name) else getattr(call.func, "attr", "")
-    if called == "Check" and path.parent.name in DECIDING:
-        return len(call.args) > 1 and "critical" in ast.unparse(call.args[1]).lower()
-    return bool(RAISING.fullmatch(called)) or (called == "_failed" and path.parent.name == "modules")
-
-
-def codes_in(tree: ast.AST, path: Path) -> Iterator[str]:
-    """The codes that a file raises, or puts into a result."""
-    for node in ast.walk(tree):
-        if path.name == "eligibility.py":
-            yield from (word for word in texts(node) if word.startswith("target_"))
-        if isinstance(node, ast.Call) and node.args and takes_a_code(node, path):
-            yield from texts(node.args[0])
-        if isinstance(node, ast.Dict):
-            values = (
-                value for key, value in zip(node.keys, node.values, strict=True) if key and texts(key) == {"error"}
-            )
-            yield from (code for value in values for code in texts(value))
-
-
-def test_every_code_of_the_source_has_a_row() -> None:
-    raised = {code for path, tree in SOURCES.items() for code in codes_in(tree, path)} | COMPOSED
-    assert {"too_late", "no_quorum", "drill_failed", "name_unknown", "target_down"} <= raised
-    assert raised - set(ERRORS) == set(), f"add a row to {TABLE}, and run `make generate`"
-
-
-def test_every_row_has_its_code_in_the_source() -> None:
-    words = {word for tree in SOURCES.values() for node in ast.walk(tree) for word in texts(node)}
-    assert {row.code for row in ERRORS.values()} - words - COMPOSED == set()
-
-
-def test_no_row_hides_another() -> None:
-    assert len(ERRORS) == sum(len(section.rows) for section in SECTIONS)
-
-
-def test_every_row_is_complete() -> None:
-    for key, row in ERRORS.items():
-        assert row.meaning, key
-        assert row.advice, key
-        assert "](" not in row.advice, f"{key}: a result cannot show a link"
-        assert row.outcome in ("", "refused", "aborted", "incomplete", "unknown"), key
-        assert row.code in ERRORS, key
-
-
-def test_the_page_of_variables_has_every_variable_and_short_name() -> None:
-    page = (ROOT / "docs/reference/variables.md").read_text()
-    assert catalog.role_variables() - set(re.findall(r"`(\w+)`", page)) == {"redis_ha_playbook"}
-    prefix = "|".join(("redis_ha", *catalog.ROLES))
-    bold = re.findall(rf"\*\*\[?`((?:{prefix})_(\w+))`", page)
-    assert dict(bold + re.findall(r"`(\w+)` \(short: `(\w+)`", page)) == catalog.short_names()
-
-
-def test_a_variable_of_no_role_leads_to_a_page_that_names_it() -> None:
-    (line,) = (
-        it for it in (ROOT / "docs/reference/variables.md").read_text().splitlines() if "belong to no role" in it
-    )
-    for name in re.findall(r"`(\w+)`", line):
-        assert name in (ROOT / "docs/reference" / EXPLAINED_AT[name].partition("#")[0]).read_text(), name
+def described(*pages: str) -> set[str]:
+    return {name for page in pages for name in described_in((REFERENCE / page).read_text())}
 
 
 @pytest.mark.parametrize("path", PAGES)
 def test_the_page_is_current(path: str) -> None:
     is_current = (ROOT / path).read_text() == PAGES[path]()
     assert is_current, f"{path} is stale: run `make generate`"
+
+
+def test_everything_public_has_a_page_and_nothing_else_has() -> None:
+    def pages(folder: str) -> set[str]:
+        return {path.stem for path in (REFERENCE / folder).iterdir()}
+
+    assert pages("modules") == set(modules_that_run())
+    assert pages("roles") == {path.name for path in ROOT.glob("roles/*")} - {"window"}
+    assert pages("playbooks") == {path.stem for path in ROOT.glob("playbooks/*.yml")}
+    assert sorted(pages("plugins")) == sorted(it.name for it in plugins() if it.kind != "module")
+
+
+@pytest.mark.parametrize("plugin", plugins(), ids=lambda it: it.name)
+def test_every_option_and_return_value_is_described(plugin: Plugin) -> None:
+    extended = plugin.doc.get("extends_documentation_fragment", ())
+    shared = (page for name, page in SHARED_PAGES.items() if COLLECTION + name in extended)
+    fields = [*flatten(plugin.doc["options"]), *flatten(plugin.returns)]
+    assert [name for name, field in fields if not "".join(paragraphs(field["description"])).strip()] == []
+    assert dict(fields).keys() - described(page_of(plugin.kind, plugin.name), *shared) == set()
+
+
+def test_every_variable_is_described() -> None:
+    found = described("variables.md", *(page_of("role", role) for role in catalog.ROLES))
+    found |= {f"redis_ha_{name}" for name in described("connection-options.md")}
+    # Only the playbooks themselves set redis_ha_playbook.
+    assert (catalog.role_variables() | ROLE_RESULTS) - found == {"redis_ha_playbook"}
+
+
+def test_every_artifact_and_inventory_variable_is_named() -> None:
+    named = {name for path in PAGES for name in re.findall(r"`(\w+)`", (ROOT / path).read_text())}
+    assert (ARTIFACTS | INVENTORY_VARIABLES) - named == set()
+
+
+def test_every_short_name_is_described() -> None:
+    found = described("connection-options.md", *(page_of("playbook", name) for name in catalog.PLAYBOOKS))
+    assert set(catalog.short_names().values()) - found == set()
+
+
+@pytest.mark.parametrize("role", catalog.ROLES)
+def test_the_readme_of_a_role_describes_its_variables(role: str) -> None:
+    readme = (ROOT / f"roles/{role}/README.md").read_text()
+    assert described_in(readme) == {f"{role}_{name}" for name in catalog.own_specs(role)}
+
+
+@pytest.mark.parametrize("name", catalog.PLAYBOOKS)
+def test_the_page_of_a_playbook_has_only_variables_that_it_accepts(name: str) -> None:
+    header = playbook(name)
+    assert header.paragraphs[1:]
+    assert {command.split()[1] for command in header.commands} == {COLLECTION + name}
+    shown = described(page_of("playbook", name)) | set(re.findall(r"-e (\w+)=", " ".join(header.commands)))
+    accepted = catalog.followed(name) or {*catalog.role_variables(), *catalog.short_names(name).values()}
+    assert shown - accepted == set()
+
+
+def test_a_missing_description_is_noticed() -> None:
+    fields = {
+        "good": {"description": "Text.", "type": "str"},
+        "empty": {"description": ""},
+        "only_default": {"description": "", "default": "x"},
+    }
+    assert described_in(NESTED.fields("Option", fields)) == {"good"}
+
+
+@pytest.mark.parametrize(
+    ("markup", "markdown"),
+    [
+        ("Set O(tls=true), not <b> or *.", r"Set `tls=true`, not \<b> or \*."),
+        ("M(redis_ha.sentinel.drain)", "[`redis_ha.sentinel.drain`](../modules/drain.md)"),
+        ("M(ansible.builtin.set_stats)", "`ansible.builtin.set_stats`"),
+        ("O(redis_ha.sentinel.failover#module:timeout)", "[`timeout`](../switchover-options.md#timeout)"),
+        ("O(redis_ha.sentinel.recover#module:timeout)", "[`timeout`](../modules/recover.md)"),
+    ],
+)
+def test_markup_becomes_markdown(markup: str, markdown: str) -> None:
+    assert NESTED.text(markup) == markdown

@@ -1,47 +1,22 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write the pages that are made from tables of the source. `make generate` runs this program."""
+"""Write the generated pages of docs/reference, and the tables in the roles' READMEs."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Sequence
-from pathlib import Path
+from collections.abc import Callable
+from functools import partial
 
-import yaml
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec import CheckSpec
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.error_table import SECTIONS, Row, Section
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard import catalog
-
-ROOT = Path(__file__).resolve().parents[2]
-TEMPLATES = Path(__file__).with_name("page_templates")
-ESCAPED_BAR = r"\|"
-EXPLAINED_AT = {
-    "fleet_hosts": "../guides/fleet.md#run-it",
-    "fleet_serial": "../guides/fleet.md#run-it",
-    "redis_ha_address": "../guides/inventory.md#names-of-hosts",
-    "redis_ha_fail_on": "../guides/status.md#exit-status-for-monitoring",
-    "redis_ha_other_variables": "../guides/maintenance-window.md#input-formats",
-    "redis_ha_required_variables": "../guides/maintenance-window.md#failback",
-}
-"""The page for each variable that is no option of a role."""
-SET_BY_PLAYBOOKS = {"redis_ha_playbook"}
-DEPRECATED = {"failover_align"}
-
-
-def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
-    """A table in Markdown."""
-    lines = [f"| {' | '.join(cell.replace('|', ESCAPED_BAR) for cell in cells)} |" for cells in (head, *rows)]
-    return "\n".join([lines[0], "|---" * len(head) + "|", *lines[1:]])
-
-
-def page(name: str, source: str, **parts: str) -> str:
-    """The template of a page, with its parts filled in."""
-    note = f"<!-- `make generate` writes this page from {source} and {TEMPLATES.relative_to(ROOT)}/{name}. -->"
-    return (TEMPLATES / name).read_text().format(note=note, **parts)
+from tools.reference.markdown import SHARED_PAGES, TOP, page, page_of, table
+from tools.reference.plugin_pages import plugin_page, shared_options_page
+from tools.reference.role_pages import playbook_page, role_page, role_readme, variables_page
+from tools.reference.sources import ROOT, entry_points, playbook, plugins
 
 
 def _error_row(key: str, row: Row) -> tuple[str, str, str]:
@@ -88,47 +63,38 @@ def checks_page() -> str:
     )
 
 
-def _variable(name: str, prefix: str) -> str:
-    """A variable, in bold if a playbook takes it without its prefix."""
-    text = f"[`{name}`]({EXPLAINED_AT[name]})" if name in EXPLAINED_AT else f"`{name}`"
-    short = catalog.short_names().get(name)
-    if short is None:
-        return text
-    return f"**{text}**" if name == prefix + short else f"{text} (short: `{short}`)"
-
-
-def _variables(names: Iterable[str], prefix: str = "redis_ha_") -> str:
-    return ", ".join(_variable(name, prefix) + " (deprecated)" * (name in DEPRECATED) for name in sorted(names)) + "."
-
-
-def _role_section(role: str) -> str:
-    file = f"roles/{role}/meta/argument_specs.yml"
-    entries = yaml.safe_load((ROOT / file).read_text())["argument_specs"].values()
-    names = {name for entry in entries for name in entry["options"] if name.startswith(f"{role}_")}
-    return f"## [{role}](../../roles/{role}/README.md)\n\n[Meanings](../{file}): {_variables(names, f'{role}_')}"
-
-
-def variables_page() -> str:
-    connection = {f"redis_ha_{name}" for name in CONNECTION}
-    shared = {f"redis_ha_{name}" for name in catalog.COMMON_ROLE_OPTIONS}
-    own = {f"{role}_{name}" for role in catalog.ROLES for name in catalog.own_specs(role)}
+def index_page() -> str:
+    playbooks = ((TOP.link("playbook", it), playbook(it).paragraphs[0].rstrip(".")) for it in sorted(catalog.PLAYBOOKS))
+    roles = ((TOP.link("role", it), entry_points(it)["main"]["short_description"]) for it in sorted(catalog.ROLES))
+    rows = [(TOP.link(it.kind, it.name), it.kind, it.doc["short_description"]) for it in plugins()]
     return page(
-        "variables.md.in",
-        "roles/*/meta/argument_specs.yml",
-        connection=_variables(connection),
-        shared=_variables(shared),
-        other=_variables(catalog.role_variables() - connection - shared - own - SET_BY_PLAYBOOKS),
-        roles="\n\n".join(map(_role_section, sorted(catalog.ROLES))),
+        "README.md.in",
+        "the short descriptions in the source",
+        playbooks=table(("Playbook", "Purpose"), playbooks),
+        roles=table(("Role", "Purpose"), roles),
+        modules=table(("Module", "Purpose"), ((link, text) for link, kind, text in rows if kind == "module")),
+        plugins=table(("Plugin", "Type", "Purpose"), (row for row in rows if row[1] != "module")),
     )
 
 
-PAGES = {
-    "docs/reference/errors.md": errors_page,
-    "docs/reference/checks.md": checks_page,
-    "docs/reference/variables.md": variables_page,
+REFERENCE: dict[str, Callable[[], str]] = {
+    "README.md": index_page,
+    "errors.md": errors_page,
+    "checks.md": checks_page,
+    "variables.md": variables_page,
+    **{path: partial(shared_options_page, name) for name, path in SHARED_PAGES.items()},
+    **{page_of(it.kind, it.name): partial(plugin_page, it) for it in plugins()},
+    **{page_of("role", it): partial(role_page, it) for it in catalog.ROLES},
+    **{page_of("playbook", it): partial(playbook_page, it) for it in catalog.PLAYBOOKS},
 }
+PAGES: dict[str, Callable[[], str]] = {
+    **{f"docs/reference/{path}": render for path, render in REFERENCE.items()},
+    **{f"roles/{it}/README.md": partial(role_readme, it) for it in catalog.ROLES},
+}
+"""The path of each generated page, and the function that renders it."""
 
 
 if __name__ == "__main__":
-    for path, text_of in PAGES.items():
-        (ROOT / path).write_text(text_of())
+    for path, render in PAGES.items():
+        (ROOT / path).parent.mkdir(exist_ok=True)
+        (ROOT / path).write_text(render())
