@@ -73,7 +73,13 @@ OF_ROLES = (
     "tests/integration/awx/test_jobs.py",
 )
 """The tests that run playbooks and commands as users do. They mostly wait, so five run at once."""
-TESTS_OF_TOOLS = ("test_artifact.py", "test_docs_site.py", "test_promises.py", "test_release.py")
+TESTS_OF_TOOLS = (
+    "test_artifact.py",
+    "test_docs_site.py",
+    "test_promises.py",
+    "test_reference_pages.py",
+    "test_release.py",
+)
 """Contract tests of the tools that check, show and release the collection. They need the ansible-core of the set-up, so no case runs their tests."""
 CONTRACT = _test_files("tests/contract", without=TESTS_OF_TOOLS)
 NEWEST = ">=6.1,<9"

@@ -4,14 +4,18 @@
 ---
 argument_specs:
   main:
-    short_description: Move every master away from some hosts in a maintenance window
+    short_description: Move every master off one or more hosts, with a plan and a report
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Shows the plan, moves every master off the given hosts, and verifies that none is left there.
-      - Fails if a master is left, with the outcome for each. In check mode it only shows the plan.
-      - Stores the module's result in the variable C(drain_result), and the plan in C(drain_plan).
+      - Shows the plan, switches over every master on the given hosts, and writes a report. Use it before you patch or
+        reboot a host.
+      - The role fails if a master is left on those hosts, and shows the outcome for each master. In check mode it only
+        shows the plan.
+      - Sets C(drain_plan) to the check mode result of M(redis_ha.sentinel.drain), which lists the planned switchovers
+        in C(masters).
+      - Sets C(drain_result) to the result of M(redis_ha.sentinel.drain). In check mode, read C(drain_plan) instead.
     options:
       drain_hosts:
         description:
@@ -31,7 +35,8 @@ argument_specs:
         type: dict
       drain_avoid:
         description:
-          - Hosts that must not get a master. Their own masters stay. Accepts a comma-separated string.
+          - Other hosts that must not receive a master. Masters that are already there are not moved. Accepts a
+            comma-separated string.
         type: list
         elements: str
       drain_max_parallel:
@@ -41,13 +46,14 @@ argument_specs:
         default: 4
       drain_stop_on_failure:
         description:
-          - Whether to start no further move after one has failed, and none at all if the plan has a master that cannot be moved.
+          - Whether to stop after the first failed switchover. If the plan already shows that one master cannot be
+            moved, none is moved.
         type: bool
         default: false
       drain_not_after:
         description:
-          - >-
-            Deadline for starting a write pause, as a time or a duration from the start. See O(redis_ha.sentinel.drain#module:not_after). Empty for no limit.
+          - The end of your maintenance window. No switchover starts after it. Give a time such as
+            C(2026-01-31T02:00:00Z), or a duration from the start of the role such as C(10m).
         type: str
       # BEGIN generated: move variables. Edit plugins/module_utils/_model/move_options.py, and run make generate.
       drain_prefer:
@@ -146,31 +152,34 @@ argument_specs:
         default: true
       drain_set_stats:
         description:
-          - Whether to export the result as C(redis_ha_drain) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_drain) with M(ansible.builtin.set_stats), for the next job of an
+            AWX workflow.
         type: bool
         default: true
       drain_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       drain_run_once:
         description:
-          - Whether the hosts of a batch must belong to one deployment. The role acts once for the hosts of each.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       drain_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(drain_delegate_to=localhost), Ansible's own Python is used (a C(localhost) in
-            the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

@@ -4,17 +4,20 @@
 ---
 argument_specs:
   main:
-    short_description: Test the automatic failover of a deployment that may be disrupted
+    short_description: Test Sentinel's automatic failover by stopping the master
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Pauses the master, times Sentinel's automatic failover, resumes the old master even on failure, waits until the deployment is healthy, and moves the
-        master back.
-      - Writes pause for seconds, and writes that were not replicated are lost. Requires O(drill_allowed) and O(drill_expected_master), and a deployment that
-        passes the role P(redis_ha.sentinel.precheck#role).
+      - Stops the master, measures how long Sentinel takes to replace it, starts it again, and fails back. The old
+        master is started again even if the drill fails.
+      - B(This causes a real outage.) Writes fail for several seconds, and writes that were not yet replicated are lost.
+        You must therefore set O(drill_allowed) and O(drill_expected_master), and the deployment must pass
+        P(redis_ha.sentinel.precheck#role).
       - In check mode it runs the checks and shows the plan.
-      - Stores the measurements in the variable C(drill_result).
+      - Sets C(drill_result) to the measurements. C(proven) is true if Sentinel failed over and the drill succeeded, and
+        C(given_back) if the failback did. C(write_gap_ms), C(figures_ms), C(missing_bytes) and C(timeline) come from
+        M(redis_ha.sentinel.watch_failover). It also has C(old_master), C(new_master), C(error) and C(msg).
     options:
       drill_master_name:
         description:
@@ -23,16 +26,18 @@ argument_specs:
         required: true
       drill_allowed:
         description:
-          - Whether this deployment may be disrupted. The playbook takes it as C(drill).
+          - Set to V(true) to confirm that this deployment may have an outage. The drill does not start otherwise.
         type: bool
         default: false
       drill_expected_master:
         description:
-          - The master that is stopped, as C(host:port). If another one is master, nothing is done.
+          - The master to stop, as C(host:port). You must set it. If another node is the master, the drill does not
+            start.
         type: str
       drill_host:
         description:
-          - The host of the inventory on which that master runs. Empty to find it by its name, its C(ansible_host) or its C(redis_ha_address).
+          - The inventory host on which that master runs. By default it is found by its name, C(ansible_host) or
+            C(redis_ha_address).
         type: str
       drill_stop_command:
         description:
@@ -61,8 +66,8 @@ argument_specs:
         default: 300.0
       drill_give_back:
         description:
-          - Whether to move the master back afterwards, as the role P(redis_ha.sentinel.failover#role) does. The timings of that move are shown beside those
-            of the drill.
+          - Whether to fail back to the old master afterwards. The report then compares that planned switchover with the
+            automatic failover.
         type: bool
         default: true
       drill_history_file:
@@ -159,35 +164,39 @@ argument_specs:
         default: false
       drill_not_after:
         description:
-          - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
+          - The end of your maintenance window. The drill does not start after it. Give a time such as
+            C(2026-01-31T02:00:00Z), or a duration from the start of the role such as C(10m).
         type: str
       drill_set_stats:
         description:
-          - Whether to export the result as C(redis_ha_drill) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_drill) with M(ansible.builtin.set_stats), for the next job of an
+            AWX workflow.
         type: bool
         default: true
       drill_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       drill_run_once:
         description:
-          - Whether the hosts of a batch must belong to one deployment. The role acts once for the hosts of each.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       drill_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(drill_delegate_to=localhost), Ansible's own Python is used (a C(localhost) in
-            the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

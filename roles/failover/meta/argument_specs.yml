@@ -4,16 +4,23 @@
 ---
 argument_specs:
   main:
-    short_description: Move a master in a maintenance window, with pre-check, post-check and report
+    short_description: Switch over one master, with a pre-check, a post-check and a report
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Checks, moves the master with M(redis_ha.sentinel.failover), waits until every replica follows, verifies, writes a report, and exports the result
-        with M(ansible.builtin.set_stats). Each of these can be switched off.
-      - If the failover fails, the role still writes the report, and fails with the module's message.
-      - In check mode it checks and plans, and reports the plan.
-      - Stores the module's result in the variable C(failover_result), and any error in C(failover_failure).
+      - Runs a complete switchover. It checks the deployment with P(redis_ha.sentinel.precheck#role), moves the master
+        with M(redis_ha.sentinel.failover), verifies the result with P(redis_ha.sentinel.postcheck#role), and writes a
+        report. You do not need to add the two check roles to your play.
+      - Set O(failover_target) or O(failover_avoid) to make the role idempotent. Otherwise each run moves the master
+        again.
+      - If the switchover fails, the role writes the report and then fails with the module's message. In check mode it
+        runs the checks and reports the plan.
+      - Sets C(failover_result) to the result of M(redis_ha.sentinel.failover), with keys such as C(outcome),
+        C(new_master) and C(lossless).
+      - Sets C(failover_plan) to the check mode result of the same module, for use in O(failover_before_tasks).
+      - Sets C(failover_failure) to the C(stage), C(task) and C(msg) of a failure. The stage is V(precheck), V(plan),
+        V(confirm), V(before), V(failover), V(postcheck) or V(after).
     options:
       failover_master_name:
         description:
@@ -22,7 +29,8 @@ argument_specs:
         required: true
       failover_target:
         description:
-          - The replica to promote, as C(host:port), or as C(host) if one replica is there. Empty to leave the choice to the module.
+          - The replica to promote, as C(host:port). You can leave out the port if the host has only one node. By
+            default the best eligible replica is chosen.
         type: str
       failover_avoid:
         description:
@@ -32,13 +40,13 @@ argument_specs:
         elements: str
       failover_expected_master:
         description:
-          - The node that must be the master now, as C(host:port). If another node is the master, nothing is done and the role fails. Empty for any.
+          - The node that you expect to be the master now, as C(host:port). If another node is the master, the role
+            fails without changing anything.
         type: str
       failover_not_after:
         description:
-          - >-
-            Deadline for starting the write pause, as a time or a duration from the start of the role. See O(redis_ha.sentinel.failover#module:not_after).
-            Empty for no limit.
+          - The end of your maintenance window. No switchover starts after it. Give a time such as
+            C(2026-01-31T02:00:00Z), or a duration from the start of the role such as C(10m).
         type: str
       failover_align:
         description:
@@ -62,7 +70,8 @@ argument_specs:
         default: true
       failover_set_stats:
         description:
-          - Whether to export the result as C(redis_ha_failover) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_failover) with M(ansible.builtin.set_stats), for the next job of
+            an AWX workflow.
         type: bool
         default: true
       # BEGIN generated: move variables. Edit plugins/module_utils/_model/move_options.py, and run make generate.
@@ -153,17 +162,20 @@ argument_specs:
         default: false
       failover_before_tasks:
         description:
-          - Task file to run after the checks and before the move. If it fails, nothing is moved. The plan is available in C(failover_plan).
+          - Your own task file, to run between the checks and the switchover, for example to silence alerts. If it
+            fails, the master is not moved.
+          - It can read C(failover_plan). It is skipped in check mode, and when there is nothing to do.
         type: path
       failover_after_tasks:
         description:
-          - Task file to run on success, after the report is written. The result is available in C(failover_result), and the report in C(report_files).
+          - Your own task file, to run after a successful run, even one that moved nothing. If it fails, the role fails.
+          - It can read C(failover_result) and C(report_files). It is skipped in check mode.
         type: path
       failover_failure_tasks:
         description:
-          - Task file to run on failure, after the report is written. The error is available in C(failover_failure) (C(stage), C(task), C(msg)), the result in
-            C(failover_result), and the report in C(report_files).
-          - It does not run if a variable is invalid, or if C(failover_after_tasks) fail.
+          - Your own task file, to run after a failure, for example to page someone.
+          - It can read C(failover_failure), C(failover_result) and C(report_files). It does not run if a variable is
+            invalid, or if O(failover_after_tasks) failed.
         type: path
       failover_history_file:
         description:
@@ -173,26 +185,28 @@ argument_specs:
         type: path
       failover_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       failover_run_once:
         description:
-          - Whether the hosts of a batch must belong to one deployment. The role acts once for the hosts of each.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       failover_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(failover_delegate_to=localhost), Ansible's own Python is used (a C(localhost)
-            in the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

@@ -9,11 +9,13 @@ argument_specs:
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Each host of the play represents one deployment and holds its variables, such as C(redis_ha_sentinels). Nothing runs on the hosts themselves.
-      - Runs one role for each deployment, in parallel up to Ansible's forks. A failure does not stop the others. At the end it writes a combined report, and
-        fails the hosts whose deployment failed.
-      - Stores each deployment's result in its host variable C(fleet_result), and exports it with M(ansible.builtin.set_stats) as C(redis_ha_fleet_of_) plus
-        the host name, so that C(redis_ha.sentinel.fleet_report) can combine sliced AWX jobs.
+      - Checks, switches over or drains many deployments, and writes one report. Each host of the play represents one
+        deployment and holds its variables, such as C(redis_ha_sentinels). Nothing runs on those hosts themselves.
+      - Deployments run in parallel, up to Ansible's C(forks). If one fails, the others in its batch still finish. The
+        role then fails the hosts whose deployment failed.
+      - Sets C(fleet_result) to the result of each host's deployment. It has the keys C(deployment), C(role), C(failure)
+        (a message), C(report) (a path), and C(masters), a list with each master's C(name), C(outcome), C(old_master),
+        C(new_master), C(write_gap_ms), C(lossless), C(msg) and C(remedy).
     options:
       fleet_role:
         description:
@@ -29,6 +31,9 @@ argument_specs:
         default: true
       fleet_set_stats:
         description:
-          - Whether to export each deployment's result with M(ansible.builtin.set_stats). In check mode nothing is exported.
+          - Whether to export each deployment's result with M(ansible.builtin.set_stats). In check mode nothing is
+            exported.
+          - The name is C(redis_ha_fleet_of_) followed by the host name. The playbook C(redis_ha.sentinel.fleet_report)
+            uses these to combine sliced AWX jobs.
         type: bool
         default: true

@@ -9,8 +9,10 @@ argument_specs:
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Runs M(redis_ha.sentinel.forget) in a maintenance window, with a report and a line in the history.
-      - The module's result is in the variable C(forget_result).
+      - Makes the Sentinels forget replicas and Sentinels that you have shut down for good. Until then, Sentinel keeps
+        listing them as down.
+      - The role runs M(redis_ha.sentinel.forget), and adds an optional confirmation, a report and a history entry.
+      - Sets C(forget_result) to the result of M(redis_ha.sentinel.forget).
     options:
       forget_servers:
         description:
@@ -19,12 +21,12 @@ argument_specs:
         elements: str
       forget_dead_for:
         description:
-          - Also forget each server that has been silent for this many seconds.
+          - Also forget every server that has been unreachable for this many seconds.
         type: float
       forget_master_name:
         description:
-          - Only for this master. By default, for every master.
-          - C(redis_ha_master_name) counts only as an extra variable.
+          - Forget the servers only for this master. Defaults to all masters.
+          - C(redis_ha_master_name) is used only if you pass it with C(-e).
         type: str
       forget_timeout:
         description:
@@ -33,7 +35,8 @@ argument_specs:
         default: 300.0
       forget_not_after:
         description:
-          - A time in UTC, or a duration from the start. After it, no change begins.
+          - The end of your maintenance window. No change starts after it. Give a time such as C(2026-01-31T02:00:00Z),
+            or a duration from the start of the role such as C(10m).
         type: str
       forget_confirm:
         description:
@@ -51,31 +54,34 @@ argument_specs:
         default: true
       forget_set_stats:
         description:
-          - Whether to export the result as C(redis_ha_forget) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_forget) with M(ansible.builtin.set_stats), for the next job of an
+            AWX workflow.
         type: bool
         default: true
       forget_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       forget_run_once:
         description:
-          - Whether the hosts of a batch must belong to one deployment. The role acts once for the hosts of each.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       forget_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(forget_delegate_to=localhost), Ansible's own Python is used (a C(localhost)
-            in the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

@@ -4,19 +4,22 @@
 ---
 argument_specs:
   main:
-    short_description: Move masters back to where they were
+    short_description: Move masters back to where they were (failback)
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Moves every master that is not on its target, several in parallel, as M(redis_ha.sentinel.drain) does. The others stay.
-      - In check mode it only plans.
-      - Stores the module's results in C(move_back_result.results), one for each host that masters leave, and one for each master that stays on its host.
+      - Switches each master over to the node that you name, or to where it was before a rolling maintenance. A master
+        that is already there is left alone.
+      - In check mode it only shows the plan.
+      - Sets C(move_back_result) to a dictionary whose list C(results) has the modules' results. There is one entry for
+        each host that masters were moved off, and one for each master that stayed on its host.
     options:
       move_back_targets:
         description:
           - Maps a master's name to the node that should be its master, as C(host:port).
-          - Without this and a state file, a job of an AWX workflow undoes the move of an earlier C(failover) job.
+          - In an AWX workflow you can omit both this and the state file. The job then reverses the switchover of an
+            earlier C(failover) job.
         type: dict
       move_back_state_file:
         description:
@@ -110,7 +113,8 @@ argument_specs:
         default: false
       move_back_not_after:
         description:
-          - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
+          - The end of your maintenance window. No switchover starts after it. Give a time such as
+            C(2026-01-31T02:00:00Z), or a duration from the start of the role such as C(10m).
         type: str
       move_back_history_file:
         description:
@@ -123,31 +127,34 @@ argument_specs:
         default: true
       move_back_set_stats:
         description:
-          - Whether to export the result as C(redis_ha_move_back) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_move_back) with M(ansible.builtin.set_stats), for the next job of
+            an AWX workflow.
         type: bool
         default: true
       move_back_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       move_back_run_once:
         description:
-          - Whether the hosts of a batch must belong to one deployment. The role acts once for the hosts of each.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       move_back_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(move_back_delegate_to=localhost), Ansible's own Python is used (a
-            C(localhost) in the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

@@ -4,15 +4,19 @@
 ---
 argument_specs:
   main:
-    short_description: Wait until every replica follows, and verify the end state of a failover
+    short_description: Wait until the Sentinels agree and all replicas are in sync
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Waits until the Sentinels agree and every replica is in sync, and shows each replica's progress.
-      - Then verifies the end state, and optionally that a write on the new master reaches every replica.
-      - Fails with every remaining problem and its remedy. Changes nothing except for the marker key, and supports check mode.
-      - Stores the end state in the variables C(postcheck_wait), C(postcheck_marker_result) and C(postcheck_result).
+      - Waits until the Sentinels agree on the master and every replica is in sync, and then checks the deployment. It
+        fails if a problem remains, and lists each one with its remedy.
+      - P(redis_ha.sentinel.failover#role) already runs it. Use it yourself after a restart or an automatic failover. By
+        default it changes nothing, and it works in check mode.
+      - Sets C(postcheck_result) to the result of M(redis_ha.sentinel.health_check).
+      - Sets C(postcheck_wait) to the result of M(redis_ha.sentinel.wait_for_replicas).
+      - Sets C(postcheck_marker_result) to the result of M(redis_ha.sentinel.replication_marker), if
+        O(postcheck_marker=true).
     options:
       postcheck_master_name:
         description:
@@ -31,12 +35,14 @@ argument_specs:
         default: 0
       postcheck_timeout:
         description:
-          - Total time in seconds to wait for the replicas. Allow for a full synchronization of your data.
+          - Total time in seconds to wait for the replicas. Allow enough for a full resync of your data.
         type: float
         default: 3600.0
       postcheck_stall_timeout:
         description:
           - Fail if there is no progress for this many seconds, for example because a replica is down.
+          - Keep it above Sentinel's C(failover-timeout). Sentinel waits that long before it repoints a replica that
+            missed a failover.
         type: float
         default: 300.0
       postcheck_poll_interval:
@@ -62,7 +68,7 @@ argument_specs:
         default: 30.0
       postcheck_patience:
         description:
-          - Time in seconds to retry the checks while a problem may be transient, once the replicas are in sync.
+          - How many seconds to keep retrying checks whose problem may clear up by itself.
         type: float
         default: 3.0
       postcheck_check_config_writable:
@@ -98,26 +104,28 @@ argument_specs:
         default: 10.0
       postcheck_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       postcheck_run_once:
         description:
-          - Whether a host that names no Sentinel goes with the other hosts of its batch. Each deployment is checked once.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       postcheck_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(postcheck_delegate_to=localhost), Ansible's own Python is used (a
-            C(localhost) in the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

@@ -4,14 +4,17 @@
 ---
 argument_specs:
   main:
-    short_description: Check whether a deployment under Sentinel would survive a failover
+    short_description: Check whether a master can be switched over safely
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Queries every Sentinel and every node, and fails with every problem that makes a failover unsafe, each with its remedy.
-      - Changes nothing, and works in check mode.
-      - Stores the result, with RV(redis_ha.sentinel.health_check#module:checks), in the variable C(precheck_result).
+      - Queries every Sentinel and node, and fails if a switchover would be unsafe. It lists each problem with its
+        remedy. The checks are described in docs/reference/checks.md.
+      - P(redis_ha.sentinel.failover#role) already runs it. Use it yourself to find problems ahead of a maintenance
+        window. By default it changes nothing, and it works in check mode.
+      - Sets C(precheck_result) to the result of M(redis_ha.sentinel.health_check). The findings are in its list
+        C(checks).
     options:
       precheck_master_name:
         description:
@@ -45,7 +48,7 @@ argument_specs:
         default: 30.0
       precheck_patience:
         description:
-          - Time in seconds to retry the checks while a problem may be transient.
+          - How many seconds to keep retrying checks whose problem may clear up by itself.
         type: float
         default: 3.0
       precheck_check_config_writable:
@@ -57,31 +60,34 @@ argument_specs:
       precheck_waivers:
         description:
           - Names of checks that may fail. Accepts a comma-separated string. They are shown as waived.
-          - The checks in C(redis_ha_waivers) are waived as well. M(redis_ha.sentinel.failover) still enforces the prerequisites of a move.
+          - The checks in C(redis_ha_waivers) are waived as well. M(redis_ha.sentinel.failover) makes its own safety
+            checks, and most of those cannot be waived.
         type: list
         elements: str
       precheck_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       precheck_run_once:
         description:
-          - Whether a host that names no Sentinel goes with the other hosts of its batch. Each deployment is checked once.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       precheck_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(precheck_delegate_to=localhost), Ansible's own Python is used (a C(localhost)
-            in the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

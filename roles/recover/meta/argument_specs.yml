@@ -4,22 +4,28 @@
 ---
 argument_specs:
   main:
-    short_description: Recover masters when Sentinel cannot
+    short_description: Restore a single working master when Sentinel cannot
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Plans and runs M(redis_ha.sentinel.recover), for one master or for every master that needs it. In check mode it only plans.
-      - Stores the module's result in the variable C(recover_result), by the name of each master.
+      - Makes the node with the newest data the only master. Use it when the master is down and Sentinel does not fail
+        over, or after a split brain.
+      - It runs M(redis_ha.sentinel.recover) for one master, or for every master that needs it. In check mode it only
+        shows the plan.
+      - A node whose data could be overwritten is first put on I(hold), which stops it from resyncing from another node.
+      - Sets C(recover_result) to a dictionary with the result of M(redis_ha.sentinel.recover) for each master name.
+        Healthy masters may be missing from it.
     options:
       recover_master_name:
         description:
-          - Name of the master. Defaults to C(redis_ha_master_name), then every master that is not healthy.
+          - Name of the master in Sentinel. Defaults to C(redis_ha_master_name). If neither is set, every unhealthy
+            master is recovered.
         type: str
       recover_nodes:
         description:
-          - Further nodes, beyond those that the Sentinels list, as addresses, hosts or a group of the inventory.
-          - A host without a port gets the port of each master.
+          - Nodes to examine in addition to those that the Sentinels list, as addresses or inventory hosts and groups.
+          - For a host without a port, the master's port is used.
         type: list
         elements: str
       recover_target:
@@ -28,12 +34,15 @@ argument_specs:
         type: str
       recover_keep_diverged:
         description:
-          - Whether nodes that may have other writes stay held beside the new master; see O(redis_ha.sentinel.recover#module:keep_diverged).
+          - Whether to keep nodes on hold if they may have writes that the new master lacks, so that you can rescue
+            their data. See O(redis_ha.sentinel.recover#module:keep_diverged).
         type: bool
         default: false
       recover_plan_only:
         description:
-          - Whether to stop after the plan. Unlike check mode, this holds the nodes in danger. In a workflow of AWX, the plan binds the next job.
+          - Whether to stop after showing the plan. Unlike check mode, this does put nodes on hold to protect their
+            data.
+          - In an AWX workflow, the next job must follow this plan.
         type: bool
         default: false
       recover_accept_loss:
@@ -48,7 +57,8 @@ argument_specs:
         default: 0
       recover_timeout:
         description:
-          - Time in seconds to wait for Sentinel, for nodes that load, and for the other nodes to follow.
+          - Time in seconds to wait for Sentinel's own failover, for nodes that are loading their data, and for the
+            replicas to follow the new master.
         type: float
         default: 120.0
       recover_rewrite_config:
@@ -59,7 +69,8 @@ argument_specs:
         default: true
       recover_confirm:
         description:
-          - Whether to show the plan and ask for confirmation. Nodes in danger are held first. Fails under AWX and ansible-runner, where nobody can answer.
+          - Whether to show the plan and ask for confirmation. Nodes whose data is at risk are put on hold before the
+            question. Fails under AWX and ansible-runner, where nobody can answer.
         type: bool
         default: false
       recover_history_file:
@@ -73,31 +84,34 @@ argument_specs:
         default: true
       recover_set_stats:
         description:
-          - Whether to export the result as C(redis_ha_recover) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_recover) with M(ansible.builtin.set_stats), for the next job of
+            an AWX workflow.
         type: bool
         default: true
       recover_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       recover_run_once:
         description:
-          - Whether the hosts of a batch must belong to one deployment. The role acts once for the hosts of each.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       recover_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(recover_delegate_to=localhost), Ansible's own Python is used (a C(localhost)
-            in the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

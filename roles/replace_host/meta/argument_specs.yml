@@ -4,15 +4,16 @@
 ---
 argument_specs:
   main:
-    short_description: Replace a host without losing a write
+    short_description: Move a host's masters and replicas to a new host
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Attaches the servers of the new host, compares them with their masters, moves the masters off the old host, detaches its nodes,
-        and lets the Sentinels forget them.
-      - It installs and starts nothing. For each node of the old host, an empty server must run on the new one.
-      - In check mode it shows the plan. It leaves what M(redis_ha.sentinel.replace_host_info) returned in the variable C(replace_host_plan).
+      - Attaches the new host's servers as replicas, and waits until they are in sync. It then moves the masters off the
+        old host, detaches its nodes, and makes the Sentinels forget them.
+      - The role does not install or start Redis. First start an empty server on the new host for each node of the old
+        one. In check mode it only shows the plan.
+      - Sets C(replace_host_plan) to the result of M(redis_ha.sentinel.replace_host_info).
     options:
       replace_host_old:
         description:
@@ -30,17 +31,20 @@ argument_specs:
         type: dict
       replace_host_stop_sentinel_tasks:
         description:
-          - Task file that stops the Sentinel of the old host, once its nodes are detached. They run on the host of the play, so use C(delegate_to).
-          - If empty, that Sentinel stays, and the result says so. Stop it yourself, and run again.
+          - Your own task file that stops the old host's Sentinel, once its nodes are detached. The tasks run on the
+            play's host, so use C(delegate_to).
+          - Without it, that Sentinel keeps running, and the result says so. Stop it yourself, and run the role again.
         type: path
       replace_host_accept_loss:
         description:
-          - Whether the new servers may hold data, which are then deleted. It does not apply to the moves.
+          - Whether to use new servers that are not empty. B(Their data is deleted.) This setting does not affect the
+            switchovers.
         type: bool
         default: false
       replace_host_not_after:
         description:
-          - A time in UTC, or a duration from the start. After it the run does not begin, and moves no master. Empty for no limit.
+          - The end of your maintenance window. Neither the run nor a switchover starts after it. Give a time such as
+            C(2026-01-31T02:00:00Z), or a duration from the start of the role such as C(10m).
         type: str
       replace_host_timeout:
         description:
@@ -143,31 +147,34 @@ argument_specs:
         default: true
       replace_host_set_stats:
         description:
-          - Whether to export the result as C(redis_ha_replace_host) with M(ansible.builtin.set_stats), for the next node of a workflow.
+          - Whether to export the result as C(redis_ha_replace_host) with M(ansible.builtin.set_stats), for the next job
+            of an AWX workflow.
         type: bool
         default: true
       replace_host_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       replace_host_run_once:
         description:
-          - Whether the hosts of a batch must belong to one deployment. The role acts once for the hosts of each.
-          - Defaults to C(redis_ha_run_once). Set it to V(false) where a play has the hosts of several deployments.
+          - Whether the play's hosts all belong to one deployment. Defaults to C(redis_ha_run_once).
+          - Set it to V(false) if they belong to several. Either way, the role runs once per deployment in each batch,
+            not once per host.
         type: bool
         default: true
       replace_host_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(replace_host_delegate_to=localhost), Ansible's own Python is used (a
-            C(localhost) in the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.

@@ -4,11 +4,16 @@
 ---
 argument_specs:
   main:
-    short_description: Write the report on one failover
+    short_description: Write an HTML and a Markdown report on a switchover
     description:
-      - Writes a report for a change ticket on the controller, as one self-contained HTML file and one Markdown file.
-      - In check mode it writes the report on the plan, because that changes no server.
-      - Sets the facts C(report_files), the path of each file by its format, and C(report_headline), what happened in one sentence.
+      - Writes a report that you can attach to a change ticket, as a self-contained HTML file and a Markdown file on the
+        controller. In check mode it reports the plan.
+      - The other roles write their reports themselves, and follow settings such as O(report_directory). Include this
+        role only if you call M(redis_ha.sentinel.failover) directly.
+      - Those other roles also export C(redis_ha_report) for AWX, with the C(headline) and up to 32 KiB of C(markdown).
+        This role alone does not.
+      - Sets C(report_files) to the path of each file by its format, as in C(report_files.html).
+      - Sets C(report_headline) to one sentence that says what happened.
     author:
       - The redis_ha.sentinel authors
     version_added: 1.0.0
@@ -21,11 +26,11 @@ argument_specs:
         required: true
       report_before:
         description:
-          - The result of M(redis_ha.sentinel.health_check) before the move, if it was run.
+          - The result of M(redis_ha.sentinel.health_check) from before the switchover, if you ran it.
         type: dict
       report_after:
         description:
-          - The result of M(redis_ha.sentinel.health_check) after the move, if it was run.
+          - The result of M(redis_ha.sentinel.health_check) from after the switchover, if you ran it.
         type: dict
       report_drill:
         description:
@@ -73,14 +78,16 @@ argument_specs:
         default: [html, markdown]
       report_run_once:
         description:
-          - Whether to write one report for all hosts of the play. Set it to V(false) where each host represents a separate failover.
+          - Whether to write one report for all hosts of the play. Set it to V(false) where each host represents a
+            separate failover.
         type: bool
         default: true
   fleet:
     short_description: Write one report on many deployments
     description:
-      - One page for all of them, with a row for each master. The role P(redis_ha.sentinel.fleet#role) writes it.
-      - Sets the facts C(report_files) and C(report_headline), like the report on one failover, and shows a line for each master.
+      - Writes one report on many deployments, with a row for each master. P(redis_ha.sentinel.fleet#role) does this for
+        you.
+      - It also sets C(report_files) and C(report_headline), and prints a line for each master.
     author:
       - The redis_ha.sentinel authors
     version_added: 1.0.0

@@ -4,16 +4,20 @@
 ---
 argument_specs:
   main:
-    short_description: Maintain each host in turn without losing a write
+    short_description: Restart, reboot or upgrade all hosts, one after the other
     version_added: 1.0.0
     author:
       - The redis_ha.sentinel authors (@redis-ha)
     description:
-      - Run this role through the playbook C(redis_ha.sentinel.rolling_maintenance). It orders the hosts, and for each one moves its masters away, runs the
-        maintenance, and waits until its servers are back.
-      - Stops at the first failure. A second run resumes there.
-      - In check mode it shows the order of the hosts.
-      - Stores the plan in the variable C(rolling_plan), and the result in C(rolling_result).
+      - For each host in turn, moves its masters away, runs the maintenance, and waits until its servers are in sync
+        again. It stops at the first failure, and the next run resumes there.
+      - Do not add this role to a play. Set its variables, and run or import the playbook
+        C(redis_ha.sentinel.rolling_maintenance), which puts the hosts in a safe order. In check mode it only shows that
+        order.
+      - Sets C(rolling_plan) to the plan. C(order) lists the hosts in the order of their maintenance, and C(batches)
+        groups those that are maintained together.
+      - Sets C(rolling_result) to the result. After a failure, C(stage) and C(msg) say where and why the run stopped,
+        and C(done) and C(left) list the finished and the remaining hosts.
     options:
       rolling_hosts:
         description:
@@ -38,11 +42,12 @@ argument_specs:
         type: str
       rolling_before_tasks:
         description:
-          - Task file to run on each host before its masters leave. If it fails, the host is left as it is.
+          - Your own task file, to run on each host before its masters are moved away. If it fails, the host is left as
+            it is.
         type: path
       rolling_after_tasks:
         description:
-          - Task file to run on each host when everything is back.
+          - Your own task file, to run on each host once its servers are back and in sync.
         type: path
       rolling_failure_tasks:
         description:
@@ -50,7 +55,7 @@ argument_specs:
         type: path
       rolling_give_back:
         description:
-          - Whether each master is moved back to where it was when all hosts are done.
+          - Whether to fail back at the end, so that each master is where it was before the maintenance.
         type: bool
         default: false
       rolling_state_file:
@@ -190,8 +195,10 @@ argument_specs:
         default: false
       rolling_not_after:
         description:
-          - The end of the window, in the forms of O(redis_ha.sentinel.failover#module:not_after). A duration counts from the start of the role.
-          - After the deadline the current host is finished, no other is started, and the run fails. A later run resumes there.
+          - The end of your maintenance window. Give a time such as C(2026-01-31T02:00:00Z), or a duration from the
+            start of the role such as C(10m).
+          - After the deadline the current host is finished, no other is started, and the run fails. A later run resumes
+            there.
         type: str
       rolling_history_file:
         description:
@@ -214,20 +221,21 @@ argument_specs:
         default: true
       rolling_delegate_to:
         description:
-          - Where the modules run. A host that reaches all Sentinels and nodes, or a group or a list of such hosts.
-          - The first that answers and has redis-py is used. Hosts that are being maintained come last.
-          - Defaults to C(redis_ha_delegate_to). Environment variables reach the modules on the controller only.
+          - The host that connects to the Sentinels and nodes. Defaults to C(redis_ha_delegate_to).
+          - With a group or a list, the first host that is reachable and has redis-py is used. Hosts under maintenance
+            are tried last. The controller's environment variables, such as passwords, are not passed to another host.
         type: raw
         default: "localhost"
       rolling_python_interpreter:
         description:
-          - Python interpreter for the modules. It needs redis-py.
-          - Defaults to C(redis_ha_python_interpreter). If that is not set and O(rolling_delegate_to=localhost), Ansible's own Python is used (a C(localhost)
-            in the inventory would use the system's). Other hosts use their inventory setting.
+          - Path of the Python that runs the modules. It needs redis-py. Defaults to C(redis_ha_python_interpreter).
+          - If neither is set, the controller uses the Python that runs Ansible, and other hosts use their inventory
+            setting.
         type: str
       redis_ha_other_variables:
         description:
-          - Names of your own variables that look like variables of this collection, so that they are not refused. Accepts a comma-separated string.
+          - Names of your own variables that look like this collection's, such as C(failover_mode). List them here so
+            that they are not reported as typos. Accepts a comma-separated string.
         type: list
         elements: str
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
