@@ -8,15 +8,21 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.address import Address
 from .context import BEFORE, CheckContext
 from .markers import fenced_nodes, overridden_nodes
 from .result import CRITICAL, WARNING, Check, Status, finding, joined, not_known, ok
+from .saving import lacks_config_file
 from .spec import CheckSpec
 
 
 def _status(context: CheckContext) -> Status:
     """Before a move it is only a warning, because the module restores it."""
     return WARNING if context.phase == BEFORE else CRITICAL
+
+
+def _then_rewrite(context: CheckContext, address: Address) -> str:
+    return "" if lacks_config_file(context.snapshot.node(address)) else ", then CONFIG REWRITE"
 
 
 def _who_restores(context: CheckContext, action: str) -> str:
@@ -43,8 +49,8 @@ def check_no_fence(context: CheckContext) -> list[Check]:
             _status(context),
             f"{address} refuses writes, because an interrupted run left min-replicas-to-write raised",
             f"{_who_restores(context, 'restores min-replicas-to-write')} By hand: CONFIG SET min-replicas-max-lag {lag} and"
-            f" CONFIG SET min-replicas-to-write {count}, then CONFIG REWRITE.",
-        )
+            f" CONFIG SET min-replicas-to-write {count}{_then_rewrite(context, address)}.",
+        ).about(address)
         for address, (count, lag) in fenced.items()
     ]
 
@@ -63,8 +69,9 @@ def check_no_steering(context: CheckContext) -> list[Check]:
         finding(
             _status(context),
             f"{address} has the raised replica-priority of an interrupted run",
-            f"{_who_restores(context, 'restores the priority')} By hand: CONFIG SET replica-priority {priority}, then CONFIG REWRITE.",
-        )
+            f"{_who_restores(context, 'restores the priority')} By hand: CONFIG SET replica-priority {priority}"
+            f"{_then_rewrite(context, address)}.",
+        ).about(address)
         for address, priority in overridden.items()
     ]
 

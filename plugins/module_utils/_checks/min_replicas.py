@@ -19,6 +19,7 @@ from .eligibility import assess_replicas
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from .node_state import node_state
 from .result import WARNING, Check, counted, finding, joined, not_known, ok, refusal
+from .saving import how_to_save
 from .spec import CheckSpec
 
 
@@ -37,7 +38,7 @@ def check_min_replicas(context: CheckContext) -> list[Check]:
         return [] if context.master is None else checks or [_met([context.master], "min-replicas-to-write is met")]
     candidates = [it for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if it.electable]
     if short := [text for replica in candidates if (text := too_few_after(context.snapshot, replica.address))]:
-        unmet = would_refuse_writes(short)
+        unmet = would_refuse_writes(context.snapshot, short)
         checks.append(unmet if len(short) == len(candidates) else replace(unmet, status=WARNING))
     nodes = [context.master, *(context.snapshot.node(replica.address) for replica in candidates)]
     return checks or [_met(nodes, "min-replicas-to-write is met, and can be met after a move")]
@@ -53,7 +54,7 @@ def check_writes_after(snapshot: Snapshot, target: Address) -> list[Check]:
     """The master takes writes, and the replica to promote will take them: each has as many replicas as its ``min-replicas-to-write`` demands."""
     checks = _check_writes_now(snapshot.node(snapshot.master_address))
     short = too_few_after(snapshot, target)
-    return [*checks, would_refuse_writes([short])] if short else checks
+    return [*checks, would_refuse_writes(snapshot, [short])] if short else checks
 
 
 def _check_writes_now(master: NodeView | None) -> list[Check]:
@@ -115,10 +116,11 @@ def followers_after(snapshot: Snapshot, promoted: NodeView) -> list[NodeView]:
     ]
 
 
-def would_refuse_writes(short: Iterable[str]) -> Check:
+def would_refuse_writes(snapshot: Snapshot, short: Iterable[str]) -> Check:
     """The failed check for replicas whose own ``min-replicas-to-write`` could not be met."""
     return refusal(
         "min_replicas",
         f"once promoted, it would refuse writes, because its min-replicas-to-write could not be met: {'; '.join(short)}",
-        "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
+        "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node,"
+        f" and {how_to_save(*snapshot.nodes)}.",
     )

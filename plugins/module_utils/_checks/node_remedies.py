@@ -21,6 +21,7 @@ from .access import node_check
 from .next_commands import recover_command
 from .node_state import SILENT, NodeState
 from .result import joined
+from .saving import how_to_save
 
 FIX_THE_DISK = "Fix its disk (its log has the error), and send it BGSAVE."
 _NO_LINK = "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked."
@@ -33,10 +34,10 @@ _REMEDIES = {
     Condition.LOADING: "Wait until it has loaded its data.",
     Condition.CONNECTING: _NO_LINK,
     Condition.LINK_DOWN: _NO_LINK,
-    Condition.CANNOT_LOG_IN: "Send it CONFIG SET masterauth (and masteruser) with the master's login, and CONFIG REWRITE.",
+    Condition.CANNOT_LOG_IN: "Send it CONFIG SET masterauth (and masteruser) with the master's login, and {save}.",
     Condition.CANNOT_READ_FORMAT: "Upgrade it to the master's version.",
     Condition.FOLLOWS_ANOTHER: "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
-    "send it REPLICAOF {master} and CONFIG REWRITE.",
+    "send it REPLICAOF {master} and {save}.",
     Condition.DEMOTED: "Run redis_ha.sentinel.failover again: it finishes an interrupted switchover. Sentinel takes much longer.",
     Condition.FOREIGN: "If its data matter, stop it now and save them: Sentinel makes it a replica, which empties it. Then run the playbook status.",
 }
@@ -61,7 +62,9 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
             f"Wait: Sentinel demotes {node.address} within about 20 s. It has no writes of its own, so nothing is lost."
         )
     master = snapshot.master_address
-    return _REMEDIES.get(state.condition, "").format(master=f"{master.host} {master.port}" if master else "HOST PORT")
+    return _REMEDIES.get(state.condition, "").format(
+        master=f"{master.host} {master.port}" if master else "HOST PORT", save=how_to_save(node)
+    )
 
 
 def protected_mode_remedy(snapshot: Snapshot, address: Address) -> str:
@@ -78,7 +81,8 @@ def protected_mode_remedy(snapshot: Snapshot, address: Address) -> str:
         return ""
     return (
         f"{address} is in protected mode: without a password it serves only its own host. Give all nodes a password (docs/guides/configuration.md)."
-        " Or, if its network is trusted, send it CONFIG SET protected-mode no and CONFIG REWRITE from its own host."
+        " Or, if its network is trusted, send it CONFIG SET protected-mode no from its own host,"
+        f" and {how_to_save(node)}."
     )
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from .context import CheckContext
 from .result import WARNING, Check, finding, not_known, ok
+from .saving import how_to_save
 from .spec import CheckSpec
 
 
@@ -32,7 +33,8 @@ def check_persistence(context: CheckContext) -> list[Check]:
             WARNING,
             f"the master {master.address} saves nothing: if it is restarted before Sentinel has replaced it, it loses its data, and so does"
             " every replica",
-            "On every node, send CONFIG SET appendonly yes and CONFIG REWRITE. Or let nothing restart a crashed node automatically."
+            f"On every node, send CONFIG SET appendonly yes and {how_to_save(*context.nodes)}."
+            " Or let nothing restart a crashed node automatically."
             " If you have seen to that, or the data may be lost, add persistence to waivers.",
         )
     ]

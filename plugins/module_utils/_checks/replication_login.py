@@ -14,6 +14,7 @@ from .._model.address import Address
 from .._model.snapshot import NodeView, Snapshot
 from .context import CheckContext
 from .result import WARNING, Check, finding, joined, not_known, ok, refusal
+from .saving import how_to_save
 from .spec import CheckSpec
 
 
@@ -76,5 +77,6 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
     return refusal(
         "replication_login",
         f"{follower} ({part}) would fail to log in to a new master {lacks} ({errors})",
-        "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too, and CONFIG REWRITE.",
+        "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too,"
+        f" and {how_to_save(*snapshot.nodes)}.",
     )

@@ -15,6 +15,7 @@ from .access import node_check
 from .context import CheckContext
 from .markers import plain_priority
 from .result import CRITICAL, WARNING, Check, finding, joined, not_known, ok
+from .saving import lacks_config_file
 from .spec import CheckSpec
 
 
@@ -129,8 +130,9 @@ def check_old_master(context: CheckContext) -> list[Check]:
             finding(
                 CRITICAL,
                 f"the old master {node.address} still reports the role master",
-                "Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master and CONFIG REWRITE on it. What is written to it "
-                "meanwhile is lost.",
+                "Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master"
+                f"{'' if lacks_config_file(node) else ' and CONFIG REWRITE'} on it."
+                " What is written to it meanwhile is lost.",
             )
         ]
     saved = context.probes.role_saves.get(node.address)
@@ -144,12 +146,14 @@ def check_old_master(context: CheckContext) -> list[Check]:
         ]
     if saved == "":
         return [ok(f"{node.address} is a replica, and its configuration file says so")]
-    if node.info.get("config_file") == "":
+    if lacks_config_file(node):
         return [
-            finding(
+            Check(
+                "",
                 WARNING,
                 f"the old master {node.address} is a replica, but was started without a configuration file: after a restart it is a master again",
                 "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each restart to make it a replica again.",
+                caused_by="config_file",
             )
         ]
     return [
@@ -211,7 +215,8 @@ def check_priorities_restored(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"{address} has replica-priority {now}, in the baseline it had {then}",
-            f"If that was not intended: CONFIG SET replica-priority {then}, then CONFIG REWRITE on it.",
-        )
+            f"If that was not intended: CONFIG SET replica-priority {then}"
+            f"{'' if lacks_config_file(context.snapshot.node(address)) else ', then CONFIG REWRITE'} on it.",
+        ).about(address)
         for address, then, now in changed
     ]

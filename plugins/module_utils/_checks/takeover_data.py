@@ -15,6 +15,7 @@ from .._model.snapshot import NodeView
 from .._model.versions import skipped_commands
 from .difference import Difference, Pair, Weight, counter
 from .eligibility import skipped_writes
+from .saving import how_to_save
 
 DATA = "takeover_data"
 
@@ -79,7 +80,7 @@ def _keys(pair: Pair) -> Iterator[Difference]:
     if found:
         weight, consequence, setting = found
         first = (
-            f"On {pair.replica.address}: CONFIG SET {setting} yes, and CONFIG REWRITE. Then"
+            f"On {pair.replica.address}: CONFIG SET {setting} yes, and {how_to_save(pair.replica)}. Then"
             if setting
             else f"Check the log of {pair.replica.address}. Then"
         )

@@ -13,6 +13,7 @@ from ipaddress import ip_address
 
 from .._model.snapshot import is_loopback
 from .difference import Difference, Pair, Weight, shown
+from .saving import how_to_save
 
 REPLICATION = "takeover_replication"
 
@@ -32,7 +33,7 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             shown(uses_tls or "no"),
             shown(follows_by_tls or "no"),
             f"the old master could not follow it, because its port {replica.port} speaks {'only' if needed == 'yes' else 'no'} TLS",
-            f"On {master}: CONFIG SET tls-replication {shown(needed)}, and CONFIG REWRITE.",
+            f"On {master}: CONFIG SET tls-replication {shown(needed)}, and {how_to_save(pair.master)}.",
         )
     else:
         yield from _announced_port(pair)
@@ -106,5 +107,5 @@ def _listed_twice(pair: Pair, setting: str, wanted: object, where: str) -> Diffe
         shown(pair.values(setting)[0]),
         shown(pair.values(setting)[1]),
         f"after the move the old master {where} as well as at {master}, and a failback would be refused",
-        f"On {master}: CONFIG SET {setting} {shown(str(wanted))}, and CONFIG REWRITE.",
+        f"On {master}: CONFIG SET {setting} {shown(str(wanted))}, and {how_to_save(pair.master)}.",
     )

@@ -16,6 +16,7 @@ from .._model.snapshot import NodeView
 from .difference import Difference, Pair, Weight, counter, shown
 from .eligibility import NEARLY_FULL, NO_EVICTION
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from .saving import how_to_save, lacks_config_file
 from .settings_table import (
     DEFAULTS_THAT_DIFFER,
     HIDDEN,
@@ -135,8 +136,9 @@ def _remedy(pair: Pair, name: str) -> str:
     word = f"<the {whose}'s value>" if not plain else value if re.fullmatch(r"[\w.-]+", value) else f"'{value}'"
     if name in NEEDS_RESTART:
         when = ", and restart it" if node is pair.replica else "; restart it only once it is a replica"
-        return f"Put {name} {word} into the configuration file of {node.address}{when}."
-    return f"On {node.address}: CONFIG SET {shown(_as_called(node, name))} {word}, and CONFIG REWRITE."
+        place = "start-up arguments" if lacks_config_file(node) else "configuration file"
+        return f"Put {name} {word} into the {place} of {node.address}{when}."
+    return f"On {node.address}: CONFIG SET {shown(_as_called(node, name))} {word}, and {how_to_save(node)}."
 
 
 def _master_lacks(name: str, master: str, replica: str) -> bool:

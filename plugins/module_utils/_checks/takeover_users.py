@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator
 
 from .._model.profile import User
 from .difference import Difference, Pair, Weight, shown
+from .saving import how_to_save
 
 USERS = "takeover_users"
 
@@ -61,7 +62,7 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
     )
     setting = f"{what} of user {user}" if what else f"user {user}"
     return Difference(
-        USERS, weight, setting, master, replica, consequence, f"{remedy}; then ACL SAVE or CONFIG REWRITE."
+        USERS, weight, setting, master, replica, consequence, f"{remedy}; then ACL SAVE or {how_to_save(pair.replica)}."
     )
 
 

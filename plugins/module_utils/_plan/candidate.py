@@ -217,7 +217,7 @@ def _choose(
                 refusal(
                     "avoid_leaves_nobody",
                     f"every replica of {snapshot.master_name} is on a host to avoid ({', '.join(request.avoid)})",
-                    "Drain fewer hosts at a time, or add a replica elsewhere.",
+                    _avoid_remedy(snapshot, request, eligibility),
                 )
             ]
         )
@@ -227,6 +227,18 @@ def _choose(
     if not suited:
         raise refuse(_why_nobody(snapshot, request, allowed, compared))
     return suited[0], notes
+
+
+def _avoid_remedy(snapshot: Snapshot, request: Request, replicas: list[Eligibility]) -> str:
+    """What to do if ``avoid`` excludes every replica. Avoiding fewer hosts cannot help if one host has all nodes."""
+    nodes = [it for it in (snapshot.master_address, *(replica.address for replica in replicas)) if it is not None]
+    if not any(all(snapshot.on_host(node, (host,)) for node in nodes) for host in request.avoid):
+        return "Drain fewer hosts at a time, or add a replica elsewhere."
+    example = next((str(it.address) for it in replicas if not it.reasons and not it.hidden), "HOST:PORT")
+    return (
+        f"All nodes are on that host. To switch over within it, run failover with target={example} instead of avoid."
+        " To drain the host, first add a replica elsewhere."
+    )
 
 
 def _why_nobody(

@@ -31,6 +31,7 @@ from .._checks.node_state import DEAD_AFTER_MS, silence_ms
 from .._checks.replicas import check_hidden_replicas
 from .._checks.replication_login import by_certificate
 from .._checks.result import Check, critical, refusal, refuse
+from .._checks.saving import how_to_save
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.errors import ErrorKind, RefusedError
@@ -255,7 +256,8 @@ def _follow_checks(master: NodeView, candidate: NodeView) -> list[Check]:
             refusal(
                 "masterauth_missing",
                 f"{candidate.address} requires a password, and {master.address} has no masterauth: once demoted, {master.address} could not follow",
-                "CONFIG SET masterauth (and masteruser) on every node, the master too, and CONFIG REWRITE.",
+                "CONFIG SET masterauth (and masteruser) on every node, the master too,"
+                f" and {how_to_save(master, candidate)}.",
             )
         ]
     return []
