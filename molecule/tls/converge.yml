@@ -69,7 +69,9 @@
         CONFIG SET tls-cert-file PATH, even if the path is the same, and restart the Sentinels one at a time.
         If no certificate has expired, correct the clock of the host that runs the module.
       future: Correct the clock of the host that runs the module, or wait until the certificate is valid.
-      wrong-name: "{{ check_tls }}"
+      wrong-name: >-
+        If the servers share a certificate that does not name them, set tls_check_hostname=false: the CA is still
+        checked. Otherwise add this host to the certificate, or use address_map to connect by a name that it has.
     closed: it closes the connection without an answer (Connection reset by peer); if it accepts only TLS, set tls
   tasks:
     - name: Start Sentinels that do not speak TLS, one that waits for a first word and one that turns strangers away at once

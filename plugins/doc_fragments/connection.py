@@ -64,6 +64,16 @@ options:
       - If not set, the environment variable E(REDIS_VALIDATE_CERTS) is used.
     type: bool
     default: true
+  tls_check_hostname:
+    description:
+      - Whether a server's certificate must match the host name. Set it to V(false) if the servers share a certificate that does not name them. The CA
+        and the dates are still checked.
+      - With V(false), any certificate from a trusted CA is accepted, so set O(ca_certs) to your own CA. Only that file is trusted then.
+      - It has no effect if O(validate_certs=false).
+      - If not set, the environment variable E(REDIS_TLS_CHECK_HOSTNAME) is used.
+    type: bool
+    default: true
+    version_added: "1.3.0"
   ca_certs:
     description:
       - File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.
@@ -147,6 +157,9 @@ options:
   validate_certs:
     env:
       - name: REDIS_VALIDATE_CERTS
+  tls_check_hostname:
+    env:
+      - name: REDIS_TLS_CHECK_HOSTNAME
   ca_certs:
     env:
       - name: REDIS_CA_CERTS

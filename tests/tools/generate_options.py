@@ -45,7 +45,8 @@ def _entry(name: str, paragraphs: list[str], rules: dict[str, object]) -> Iterat
 
 
 def _rules(option: Option, *keys: str) -> dict[str, object]:
-    return {key: value for key, value in option.spec().items() if key in ("type", "elements", *keys)}
+    wanted = ("type", "elements", "version_added", *keys)
+    return {key: value for key, value in _documented_rules(option).items() if key in wanted}
 
 
 def _summary(option: Option) -> str:
@@ -82,7 +83,7 @@ def _if_left_out(option: Option) -> list[str]:
     return [f"If omitted{' or empty' * option.can_be_empty}, {', then '.join(sources)}."] if sources else []
 
 
-def _documented_rules(option: MoveOption) -> dict[str, object]:
+def _documented_rules(option: Option | MoveOption) -> dict[str, object]:
     return option.spec() | ({"version_added": option.version_added} if option.version_added else {})
 
 

@@ -27,6 +27,7 @@ class Option:
         follows: The option whose value it has if it is not set.
         limits: The smallest and the largest value of a number.
         is_secret: Whether its value must not be shown.
+        version_added: The release that added it, if that is later than 1.0.0.
     """
 
     type: str
@@ -38,6 +39,7 @@ class Option:
     follows: str = ""
     limits: tuple[float, float] | None = None
     is_secret: bool = False
+    version_added: str = ""
 
     @property
     def can_be_empty(self) -> bool:
@@ -108,6 +110,19 @@ OPTIONS = {
         "Whether a server's certificate must be signed by a trusted CA and match the host name.",
         default=True,
         environment="REDIS_VALIDATE_CERTS",
+    ),
+    "tls_check_hostname": Option(
+        "bool",
+        "Whether a server's certificate must match the host name. Set it to V(false) if the servers share a "
+        "certificate that does not name them. The CA and the dates are still checked.",
+        (
+            "With V(false), any certificate from a trusted CA is accepted, so set O(ca_certs) to your own CA. "
+            "Only that file is trusted then.",
+            "It has no effect if O(validate_certs=false).",
+        ),
+        default=True,
+        environment="REDIS_TLS_CHECK_HOSTNAME",
+        version_added="1.3.0",
     ),
     "ca_certs": Option(
         "path",

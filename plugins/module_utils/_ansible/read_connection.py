@@ -40,6 +40,7 @@ def connection_options(params: Mapping[str, Any]) -> ConnectionOptions:
         raise invalid("sentinels is empty: name at least one Sentinel as host:port")
     tls = Tls(
         validate_certs=params["validate_certs"],
+        check_hostname=params["tls_check_hostname"],
         ca_certs=params["ca_certs"],
         client_cert_file=params["client_cert_file"],
         client_key_file=params["client_key_file"],

@@ -38,6 +38,9 @@ _REMEDIES_BY_KIND = {
     "Or run the module with Python 3.12 or older.",
     ErrorKind.CERTIFICATE_EXPIRED: f"Renew the server's certificate, or that of its CA. {LOAD_CERTIFICATE} If no certificate has expired, correct the "
     "clock of the host that runs the module.",
+    ErrorKind.CERTIFICATE_WRONG_HOST: "If the servers share a certificate that does not name them, set "
+    "tls_check_hostname=false: the CA is still checked. Otherwise add this host to the certificate, or use address_map "
+    "to connect by a name that it has.",
     ErrorKind.CERTIFICATE_NOT_YET_VALID: "Correct the clock of the host that runs the module, or wait until the certificate is valid.",
 }
 

@@ -52,6 +52,7 @@ class ConnectionOptions:
             "tls": nodes.tls and "true",
             "sentinel_tls": None if bool(sentinels.tls) == bool(nodes.tls) else str(bool(sentinels.tls)).lower(),
             "validate_certs": "false" if tls and not tls.validate_certs else None,
+            "tls_check_hostname": "false" if tls and not tls.check_hostname else None,
             **{name: getattr(tls, name, None) for name in ("ca_certs", "client_cert_file", "client_key_file")},
             "address_map": ",".join(f"{announced}={reached}" for announced, reached in self.address_map.items()),
         }

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import functools
 import inspect
+import ssl
 import sys
 import traceback
 from typing import Any
@@ -60,10 +61,11 @@ def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
     }
     kind: Any = Connection
     if access.tls is not None:
-        kind = SSLConnection
+        checks_only_ca = access.tls.validate_certs and not access.tls.check_hostname
+        kind = _ca_only_connection() if checks_only_ca else SSLConnection
         options.update(
             ssl_cert_reqs="required" if access.tls.validate_certs else "none",
-            ssl_check_hostname=access.tls.validate_certs,
+            ssl_check_hostname=access.tls.validate_certs and access.tls.check_hostname,
             ssl_ca_certs=access.tls.ca_certs,
             ssl_certfile=access.tls.client_cert_file,
             ssl_keyfile=access.tls.client_key_file,
@@ -85,6 +87,26 @@ def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
         # redis-py 7.2.0 to 7.4.0 take None for their default, and would send CLIENT SETINFO: one more round trip, and an entry in ACL LOG.
         connection.driver_info = None
     return connection
+
+
+@functools.cache
+def _ca_only_connection() -> Any:
+    """Return a connection class that checks the CA but not the host name, as ``redis-cli --cacert`` does.
+
+    redis-py trusts the system's CAs in addition to ``ca_certs``. Without the host name check, it would accept the
+    certificate of any public web site.
+    """
+    plain: Any = Connection
+
+    def connect(connection: Any) -> ssl.SSLSocket:
+        context = ssl.create_default_context(cafile=connection.ca_certs or None)
+        context.check_hostname = False
+        if connection.certfile:
+            context.load_cert_chain(connection.certfile, connection.keyfile)
+        with plain._connect(connection) as sock:
+            return context.wrap_socket(sock, server_hostname=connection.host)
+
+    return type("CaOnlyConnection", (SSLConnection,), {"_connect": connect})
 
 
 @functools.cache

@@ -25,6 +25,7 @@ _ONLY_IF_STRICT = (78, *range(80, 95))
 KINDS_BY_VERIFY_CODE = {
     _EXPIRED: ErrorKind.CERTIFICATE_EXPIRED,
     _NOT_YET_VALID: ErrorKind.CERTIFICATE_NOT_YET_VALID,
+    **dict.fromkeys(_WRONG_HOST, ErrorKind.CERTIFICATE_WRONG_HOST),
     **dict.fromkeys(_ONLY_IF_STRICT, ErrorKind.CERTIFICATE_NONCONFORMING),
 }
 
@@ -40,6 +41,7 @@ class Tls:
     ca_certs: str | None = None
     client_cert_file: str | None = None
     client_key_file: str | None = None
+    check_hostname: bool = True
 
 
 def refusal(error: BaseException) -> str:

@@ -98,6 +98,7 @@ class ErrorKind(TextEnum):
     OTHER_SERVICE = "other_service"
     PROTECTED_MODE = "protected_mode"
     CERTIFICATE_EXPIRED = "certificate_expired"
+    CERTIFICATE_WRONG_HOST = "certificate_wrong_host"
     CERTIFICATE_NOT_YET_VALID = "certificate_not_yet_valid"
     CERTIFICATE_NONCONFORMING = "certificate_nonconforming"
 

@@ -245,6 +245,13 @@ argument_specs:
           - Whether a server's certificate must be signed by a trusted CA and match the host name.
           - If omitted, the environment variable E(REDIS_VALIDATE_CERTS), then V(true).
         type: bool
+      redis_ha_tls_check_hostname:
+        description:
+          - Whether a server's certificate must match the host name. Set it to V(false) if the servers share a certificate that does not name them. The CA
+            and the dates are still checked.
+          - If omitted, the environment variable E(REDIS_TLS_CHECK_HOSTNAME), then V(true).
+        type: bool
+        version_added: "1.3.0"
       redis_ha_ca_certs:
         description:
           - File with the CA certificates to trust, in PEM format. Defaults to the system's CA certificates.

@@ -5,10 +5,8 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -18,8 +16,9 @@ import redis
 from lab import Deployment, Process
 from lab.machine import times_slower
 from lab.modules import RunningModule, run_module
+from lab.names import looking_up_in
 from lab.recorder import Recorder
-from lab.servers import Server, find_server, specs_to_test
+from lab.servers import find_server, specs_to_test
 
 MOST_BY_SENTINEL_S = 4.0
 """How long writes may stand still where Sentinel promotes. On an idle machine it is 1.2 s."""
@@ -189,13 +188,6 @@ MOST_IN_VAIN_MS = 10_000
 """How long a run may take where one Sentinel never names the new master. The run must not wait for it until its `timeout` of two minutes."""
 SERVERS = specs_to_test("redis-7.0")
 """The versions to test. All of them look up a name after they have taken the epoch, so one is enough."""
-
-
-def looking_up_in(server: Server, hosts: Path) -> Server:
-    """The same server, but in a mount namespace of its own, where `hosts` takes the place of /etc/hosts."""
-    script = 'mount --bind "$0" /etc/hosts && exec "$@"'
-    in_own_namespace = ("unshare", *(() if os.geteuid() == 0 else ("--map-root-user",)), "--mount")
-    return replace(server, argv=(*in_own_namespace, "sh", "-c", script, str(hosts), *server.argv))
 
 
 def write_until_refused(node: Process) -> int:

@@ -39,6 +39,7 @@ WRITTEN = {
     "tls": "yes",
     "sentinel_tls": "no",
     "validate_certs": "no",
+    "tls_check_hostname": "no",
     "connect_timeout": "7.5",
     "address_map": "a=b",
     "renamed_commands": "CONFIG=hidden",

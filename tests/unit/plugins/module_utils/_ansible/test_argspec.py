@@ -31,6 +31,7 @@ ENVIRONMENT = {
     "REDIS_PASSWORD": ("redis_password", "hidden", "hidden"),
     "REDIS_TLS": ("tls", "yes", True),
     "REDIS_SENTINEL_TLS": ("sentinel_tls", "no", False),
+    "REDIS_TLS_CHECK_HOSTNAME": ("tls_check_hostname", "false", False),
     "REDIS_VALIDATE_CERTS": ("validate_certs", "false", False),
     "REDIS_CA_CERTS": ("ca_certs", "/ca.pem", "/ca.pem"),
     "REDIS_CLIENT_CERT_FILE": ("client_cert_file", "/cert.pem", "/cert.pem"),

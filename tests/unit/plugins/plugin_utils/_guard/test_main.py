@@ -284,6 +284,7 @@ def test_the_connection_has_what_is_set_and_in_a_playbook_the_switches_of_the_co
         "tls": "yes",
         "sentinel_tls": "yes",
         "validate_certs": True,
+        "tls_check_hostname": True,
     }
     everyone = Plain({"sentinels": "a"}, {"__redis_ha_all_sentinels": ["a", "b"]})
     assert Resolver(everyone, "rolling_maintenance").connection({})["sentinels"] == ["a", "b"]
