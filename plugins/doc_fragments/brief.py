@@ -13,9 +13,9 @@ class ModuleDocFragment:
 options:
   brief:
     description:
-      - Whether to return only a summary for the terminal, with C(msg), the outcome and any problems.
-      - Timelines, plans, snapshots and passed checks are omitted, even where they are documented as always returned. A move does not show its usual steps. A
-        report cannot be built from a brief result.
+      - Whether to return only C(msg), the outcome and any problems. Use it to keep the output of ad-hoc commands short.
+      - Timelines, plans, snapshots and passed checks are left out, so a report cannot be built from the result. A
+        switchover does not print its usual steps.
     type: bool
     default: false
 """

@@ -13,7 +13,7 @@ class ModuleDocFragment:
 options:
   master_name:
     description:
-      - Name of the master in Sentinel.
+      - Name of the master in Sentinel, as in C(sentinel monitor mymaster ...).
     type: str
     required: true
 """

@@ -7,9 +7,10 @@ DOCUMENTATION:
   author:
     - The redis_ha.sentinel authors (@redis-ha)
   version_added: 1.0.0
-  short_description: Checks as lines that a person can read
+  short_description: Format the result of health_check as lines of text
   description:
-    - Turns the checks that M(redis_ha.sentinel.health_check) returns into lines, what failed first, each with what to do about it.
+    - Formats the checks that M(redis_ha.sentinel.health_check) returns as lines of text. Failed checks come first, each
+      with its remedy.
   positional: _input
   options:
     _input:

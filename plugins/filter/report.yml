@@ -7,7 +7,7 @@ DOCUMENTATION:
   author:
     - The redis_ha.sentinel authors (@redis-ha)
   version_added: 1.0.0
-  short_description: The report on one failover, as HTML and as Markdown
+  short_description: Render the report on a switchover as HTML and Markdown
   description:
     - Turns what M(redis_ha.sentinel.failover) returned into a report that a change ticket can carry.
       The role P(redis_ha.sentinel.report#role) writes it to files.
@@ -21,17 +21,17 @@ DOCUMENTATION:
       required: true
     before:
       description:
-        - What M(redis_ha.sentinel.health_check) returned before.
+        - The result of M(redis_ha.sentinel.health_check) from before the switchover.
       type: dict
       default: {}
     after:
       description:
-        - What M(redis_ha.sentinel.health_check) returned after.
+        - The result of M(redis_ha.sentinel.health_check) from after the switchover.
       type: dict
       default: {}
     master_name:
       description:
-        - Name of the master in Sentinel. If empty, it is the one that events in the result name.
+        - Name of the master in Sentinel. By default it is taken from the events in the result.
       type: str
       default: ""
     failure:
@@ -62,7 +62,7 @@ DOCUMENTATION:
       default: ""
     made_at:
       description:
-        - When the report was made, as the report shows it.
+        - The creation time to show in the report.
       type: str
       default: ""
 
@@ -83,8 +83,8 @@ RETURN:
         description: What happened, in one sentence.
         type: str
       html:
-        description: The page.
+        description: The report as an HTML page.
         type: str
       markdown:
-        description: The same as Markdown, its diagrams in Mermaid.
+        description: The report as Markdown, with Mermaid diagrams.
         type: str

@@ -7,9 +7,10 @@ DOCUMENTATION:
   author:
     - The redis_ha.sentinel authors (@redis-ha)
   version_added: 1.0.0
-  short_description: A topology as a table that a person can read
+  short_description: Format the result of topology_info as text tables
   description:
-    - Turns the masters that M(redis_ha.sentinel.topology_info) returns into lines, a table of the nodes and one of the Sentinels for each.
+    - Formats the masters that M(redis_ha.sentinel.topology_info) returns as lines of text. Each master gets a table of
+      its nodes and a table of its Sentinels.
   positional: _input
   options:
     _input:
@@ -19,7 +20,7 @@ DOCUMENTATION:
       required: true
 
 EXAMPLES: |
-  - name: Show who is what
+  - name: Show the nodes and Sentinels
     ansible.builtin.debug:
       msg: "{{ topology.masters | redis_ha.sentinel.topology_lines }}"
 

@@ -8,18 +8,21 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: sentinel
-short_description: Hosts and groups of Redis and Valkey deployments, as Sentinel sees them
+short_description: Build an inventory from the servers that Sentinel monitors
 version_added: 1.0.0
 description:
-  - Builds an inventory from the given Sentinels and every Sentinel and node that they know. Each server is queried once for all masters.
-  - The configuration file's name must end in C(sentinel.yml) or C(sentinel.yaml), for example C(redis_ha_sentinel.yml) or C(fleet.sentinel.yml).
+  - Builds an inventory from the given Sentinels and every Sentinel and node that they know. Each server is queried once
+    for all masters.
+  - The configuration file's name must end in C(sentinel.yml) or C(sentinel.yaml), for example C(redis_ha_sentinel.yml)
+    or C(fleet.sentinel.yml).
   - Unknown keys are refused.
-  - Groups are C(redis_masters), C(redis_replicas) and C(redis_sentinels), and for each master C(redis_NAME) with the children C(redis_master_of_NAME),
-    C(redis_replicas_of_NAME) and C(redis_sentinels_of_NAME). A character that a group name may not have becomes an underscore. If two masters would share a
-    group, the source fails.
-  - The master is the node that a majority of the answering Sentinels reports. Without a majority, a warning says what each of them said, and the nodes are in
-    neither C(redis_masters) nor C(redis_replicas) because of this master.
-  - A server that cannot be queried is still added, with the reason in its C(error). If no Sentinel can be queried, the source fails.
+  - Groups are C(redis_masters), C(redis_replicas) and C(redis_sentinels), and for each master C(redis_NAME) with the
+    children C(redis_master_of_NAME), C(redis_replicas_of_NAME) and C(redis_sentinels_of_NAME). A character that a group
+    name may not have becomes an underscore. If two masters would share a group, the source fails.
+  - The master is the node that a majority of the reachable Sentinels reports. If there is no majority, the plugin
+    warns, and does not add that master's nodes to C(redis_masters) or C(redis_replicas).
+  - A server that cannot be queried is still added, with the reason in its C(error). If no Sentinel can be queried, the
+    source fails.
   - A node that the Sentinels list but that belongs to another deployment is left out, and a warning names it.
   - Sends only read-only commands (C(INFO), C(ROLE), and C(SENTINEL) queries).
 author:

@@ -8,12 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: master
-short_description: The address of the current master, as a majority of the Sentinels reports it
+short_description: Look up the address of the current master
 version_added: 1.0.0
 description:
-  - Queries the named Sentinels, and the other Sentinels that they know, which node is the master. Returns the address that a majority of all of them names.
-  - Fails if no majority reports the same master, and lists each Sentinel's reply. A Sentinel that cannot be queried counts as disagreeing.
-  - Queries only Sentinels, each time it is evaluated. If several tasks need the same result, store it with M(ansible.builtin.set_fact).
+  - Asks the given Sentinels, and the others that they know, which node is the master. Returns the address that a
+    majority of them reports.
+  - Fails if no majority reports the same master, and lists each Sentinel's reply. A Sentinel that cannot be queried
+    counts as disagreeing.
+  - Queries only Sentinels, each time it is evaluated. If several tasks need the same result, store it with
+    M(ansible.builtin.set_fact).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -33,8 +36,8 @@ options:
     choices: [address, parts]
     default: address
 notes:
-  - Where neither an option nor the environment says anything, the variables of the roles count, such as C(redis_ha_sentinels) and
-    C(redis_ha_sentinel_password). They are not used for other Sentinels than those of the roles.
+  - A connection option that is set neither in the call nor in the environment is taken from its role variable, such as
+    C(redis_ha_sentinel_password). These variables are not used if you name Sentinels other than C(redis_ha_sentinels).
   - The address is the one that Sentinel announces, which applications use. O(address_map) only says how the Sentinels are reached from here.
 seealso:
   - plugin: redis_ha.sentinel.sentinel

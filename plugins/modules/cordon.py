@@ -12,12 +12,14 @@ module: cordon
 short_description: Keep the Redis or Valkey nodes on some hosts from being promoted
 version_added: 1.0.0
 description:
-  - M(redis_ha.sentinel.failover) and M(redis_ha.sentinel.drain) do not promote a cordoned replica, even if it is the target or the master is dead.
-    Sentinel promotes one only if no other replica is left.
-  - A master on these hosts stays the master. Its cordon applies once it is a replica.
+  - A I(cordon) marks the nodes on a host so that no master moves there, for example while its disk is failing.
+  - M(redis_ha.sentinel.failover) and M(redis_ha.sentinel.drain) do not promote a cordoned replica, even if it is the
+    target or the master is dead. Sentinel promotes one only if no other replica is left.
+  - A cordon does not move a master that is already on the host. Use M(redis_ha.sentinel.drain) for that.
   - A cordon adds 2000000000 to C(replica-priority), and O(state=absent) subtracts it again. A priority of 0 stays 0.
   - The module returns when every reachable Sentinel has read the new priorities. Sentinel reads them every ten seconds.
-  - A node that is down, or whose master is being moved, does not stop the others. The task then fails; run it again to change the remaining nodes.
+  - A node that is down, or whose master is being moved, does not stop the others. The task then fails; run it again to
+    change the remaining nodes.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -131,7 +133,7 @@ notes:
   elements: str
   sample: []
 error:
-  description: Error code, from the collection's list of errors. V(cordon_incomplete) if some nodes could not be changed. Null on success.
+  description: Error code, from docs/reference/errors.md. V(cordon_incomplete) if some nodes could not be changed. Null on success.
   returned: always
   type: str
   sample: cordon_incomplete
@@ -146,7 +148,7 @@ remedy:
   type: str
   sample: Fix the error of each node, and run again.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

@@ -9,17 +9,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drain
-short_description: Move every Redis or Valkey master away from some hosts without losing a write
+short_description: Move every Redis or Valkey master off one or more hosts without losing a write
 version_added: 1.0.0
 description:
-  - Moves every master on the given hosts to a replica on another host, several in parallel. Each move has the same checks and guarantees as
-    M(redis_ha.sentinel.failover).
-  - Each server is queried once for all masters. Unless Sentinel promotes, writes are paused on one master at a time, so no write pause is longer
-    than in a single move.
-  - Balances the new masters across the remaining hosts, by their current number of masters. Balancing only breaks ties between replicas that are equal in
-    O(prefer), C(replica-priority), version and availability zone.
-  - A master that cannot be moved does not stop the others. The task then fails at the end, with the outcome for each master.
-  - A second run moves the remaining masters, and completes any interrupted move.
+  - Switches over every master on the given hosts to a replica on another host. Use it before you patch or reboot a
+    host. Each switchover has the same checks and guarantees as M(redis_ha.sentinel.failover).
+  - Several switchovers run in parallel. They take turns pausing writes, so no pause is longer than usual. (Pauses can
+    overlap when Sentinel does the promotion.)
+  - If several replicas are equally good, the one whose host has the fewest masters is chosen.
+  - A master that cannot be moved does not stop the others. The task then fails at the end, with the outcome for each
+    master.
+  - A second run moves the remaining masters, and completes any interrupted switchover.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -43,7 +43,8 @@ options:
     required: true
   avoid:
     description:
-      - Hosts that must not get a master. Masters that are already there stay. At least one of these hosts must have a server.
+      - Other hosts that must not receive a master. Masters that are already there are not moved. At least one of these
+        hosts must have a server.
     type: list
     elements: str
     default: []
@@ -59,13 +60,13 @@ options:
     default: {}
   max_parallel:
     description:
-      - Maximum number of masters to move in parallel. From 1 to 32. If any move has the strategy V(coordinated), one runs at a time.
+      - Maximum number of masters to move in parallel. From 1 to 32. If any switchover has the strategy V(coordinated), one runs at a time.
     type: int
     default: 4
   stop_on_failure:
     description:
-      - Whether to start no further move after one has failed. Moves in progress are completed.
-      - If a move is refused before any has started, none is started.
+      - Whether to stop after the first failed switchover. Those already in progress are completed.
+      - If the plan already shows that one master cannot be moved, none is moved.
     type: bool
     default: false
 seealso:
@@ -82,7 +83,7 @@ EXAMPLES = r"""
   become: false
   register: drained
 
-- name: Show who would go where, and change nothing
+- name: Show the plan, and change nothing
   redis_ha.sentinel.drain:
     sentinels: ["192.0.2.11:26379"]
     hosts: [192.0.2.21]
@@ -103,7 +104,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 masters:
-  description: The result for each master, by name.
+  description: One entry for each master, with its result.
   returned: always
   type: list
   elements: dict
@@ -113,20 +114,21 @@ masters:
       type: str
     outcome:
       description:
-        - V(switched), it was moved.
-        - V(unchanged), it is on none of the hosts, O(targets) keeps it there, or only what an interrupted run had left was restored.
-        - V(planned), check mode.
-        - V(refused), its move did not begin. V(aborted), the move began and was rolled back.
-        - V(incomplete), something is left to do; usually it was moved.
-        - V(unknown), how the move ended could not be determined; it may still finish.
-        - V(not_begun), the run stopped before its move.
+        - "V(switched): the master moved."
+        - "V(unchanged): it did not need to move, or the run only cleaned up after an interrupted one."
+        - "V(planned): in check mode, it would move."
+        - "V(refused): its switchover never started."
+        - "V(aborted): its switchover started and was rolled back."
+        - "V(incomplete): it has usually moved, but a step is left."
+        - "V(unknown): the module could not tell how the switchover ended."
+        - "V(not_begun): the run stopped before it reached this master."
         - The last five fail the task.
       type: str
     changed:
       description: Whether something was changed for it.
       type: bool
     error:
-      description: Error code, from the collection's list of errors. Null on success.
+      description: Error code, from docs/reference/errors.md. Null on success.
       type: str
     msg:
       description: The error and how to fix it. Null on success.
@@ -135,16 +137,17 @@ masters:
       description: How to fix the error. Null on success.
       type: str
     phase:
-      description: The step in which its move ended, as M(redis_ha.sentinel.failover) returns it.
+      description: The step in which its switchover ended, as M(redis_ha.sentinel.failover) returns it.
       type: str
     strategy:
       description: The strategy that was used, or would be. Null if none.
       type: str
     promotion:
-      description: Who promoted the new master, or would, V(program) for the module or V(sentinel). Null if there is no promotion.
+      description:
+        - "Who promoted the new master: V(program) for this module, or V(sentinel). Null if there was no promotion."
       type: str
     old_master:
-      description: The master before the move, as C(host:port). Null if it could not be determined.
+      description: The master before the switchover, as C(host:port). Null if it could not be determined.
       type: str
     new_master:
       description: The master now, as C(host:port). Null if it could not be determined.
@@ -153,11 +156,12 @@ masters:
       description: The master that was planned, as C(host:port). Null where none was.
       type: str
     server_versions:
-      description: If a move was planned, product and version of each node, by address.
+      description: If a switchover was planned, product and version of each node, by address.
       type: dict
       version_added: 1.2.0
     lossless:
-      description: Whether no acknowledged write was lost. Null if it was not moved.
+      description:
+        - Whether the new master was verified to have every acknowledged write. Null if the master did not move.
       type: bool
     lossless_reason:
       description: The reason for RV(masters[].lossless).
@@ -166,13 +170,13 @@ masters:
       description: Its write pause in milliseconds, as M(redis_ha.sentinel.failover) returns it. Null if there was none, or if it is not known.
       type: float
     started_at:
-      description: When its move began, in UTC. Null if it did not.
+      description: When its switchover began, in UTC. Null if it did not.
       type: str
     fenced_at:
       description: When its writes stopped, in UTC. Null if they did not.
       type: str
     ended_at:
-      description: When its move ended, in UTC. Null if none began.
+      description: When its switchover ended, in UTC. Null if none began.
       type: str
     repaired:
       description: Leftovers of an interrupted run that this run restored.
@@ -187,7 +191,7 @@ masters:
       type: list
       elements: dict
     way_back:
-      description: The command that moves it back. Null if it was not moved, or if the old master runs an older version.
+      description: The failback command. Null if the master did not move, or if the old master runs an older version.
       type: str
   sample: []
 counts:
@@ -207,11 +211,11 @@ plan:
     action:
       description:
         - V(move), or V(refused).
-        - V(finish), V(join) or V(repair), for a move that was already started.
+        - V(finish), V(join) or V(repair), for a switchover that was already started.
         - V(nothing), if only leftover settings are restored.
       type: str
     old_master:
-      description: The master before the move, as C(host:port).
+      description: The master before the switchover, as C(host:port).
       type: str
     planned_master:
       description: The replica to promote, as C(host:port).
@@ -251,14 +255,13 @@ longest_write_gap_ms:
   sample: 14.2
 error:
   description:
-    - V(masters_left) if a master could not be moved, else a code from the list of errors in the documentation of the collection.
-    - Null on success.
+    - V(masters_left) if a master could not be moved, or another code from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: masters_left
 phase:
-  description: What failed before any move was planned, V(options) or V(check).
-  returned: when the task fails before any move was planned
+  description: What failed before any switchover was planned, V(options) or V(check).
+  returned: when the task fails before any switchover was planned
   type: str
   sample: options
 remedy:
@@ -267,7 +270,7 @@ remedy:
   type: str
   sample: Follow the remedy of each master in the result, and run again.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

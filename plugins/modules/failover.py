@@ -9,15 +9,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: failover
-short_description: Move a Redis or Valkey master under Sentinel without losing a write
+short_description: Switch over a Redis or Valkey master under Sentinel without losing a write
 version_added: 1.0.0
 description:
-  - Performs a switchover. Moves the master of a Redis or Valkey Sentinel deployment to a replica, verifies the result, and reports what happened.
-  - With the strategy V(fenced), no write that the old master acknowledged is lost, and writes pause only briefly.
-    The old master stops being a master before the new one becomes one.
-  - It never promotes a replica that M(redis_ha.sentinel.cordon) has cordoned.
-  - Runs its checks first. If any fails, nothing is changed, and one message lists all problems.
-  - An interrupted run is completed or rolled back by the next one.
+  - Makes a replica the master, verifies the result, and reports what happened.
+  - By default it pauses writes on the old master (the I(fence)), waits for the replica to catch up, and demotes the old
+    master before it promotes the new one. No acknowledged write is lost. Clients reconnect, and may have to retry.
+  - The module checks the deployment first. If a check fails, it changes nothing and lists all problems. If a run is
+    interrupted, the next one completes it or rolls it back.
+  - Set O(target) or O(avoid) to make the task idempotent. For more checks, hooks and a report, use the role
+    P(redis_ha.sentinel.failover#role).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -32,26 +33,21 @@ extends_documentation_fragment:
 attributes:
   action:
     description:
-      - Shows each step on the controller as it begins. If the module runs on another host, shows only that it runs there, and how it ended.
-      - The module does the same work without the action plugin, and then shows no progress.
+      - Prints each step as it begins. If the module runs on another host, only the start and the outcome are printed.
     support: full
   diff_mode:
     support: full
   idempotent:
     support: partial
     details:
-      - With O(target) or O(avoid), a second run changes nothing. With O(expected_master), and without O(target), it is refused.
-        With none of the three, every run moves the master, unless it only repairs an interrupted one.
+      - With O(target) or O(avoid), a second run changes nothing. With O(expected_master) but no O(target), a second run
+        fails. With none of these options, every run moves the master again.
 options:
   target:
     description:
-      - The replica to promote, as C(host:port). If it is already the master, nothing is done.
-      - If the host that runs the module is too slow, Sentinel may promote another replica. No write is lost, and the run then moves the master to the target.
-      - If omitted, a replica with a known loss, or with a difference from the master that is shown to hurt, is skipped. The others are ranked by
-        differences that may hurt, then by O(prefer), then by lowest C(replica-priority), then by version (the master's, then newer, then older), then by
-        the fewest other differences from the master, then by the master's C(availability-zone) on Valkey, and last by run id. A replica that
-        would refuse writes as master because of C(min-replicas-to-write) is skipped while the master answers. If the master is dead, the highest offset
-        counts in place of the version.
+      - The replica to promote, as C(host:port) or as an inventory host. You can leave out the port if the host has only
+        one node. If it is already the master, nothing is done.
+      - By default the module chooses the best eligible replica, as described in the notes.
     type: str
   avoid:
     description:
@@ -62,14 +58,17 @@ options:
     default: []
   expected_master:
     description:
-      - The node that must be the master now, as C(host:port). If another node is the master, nothing is done and the task fails.
-      - If an interrupted run started from another master, its move is completed only if it leads to O(target), or away from the hosts in O(avoid).
+      - The node that you expect to be the master now, as C(host:port). If another node is the master, the task fails
+        without changing anything. Use it to make sure that nothing has moved since you made your plan.
+      - An interrupted switchover that started from another master is completed only if it leads to O(target), or away
+        from the hosts in O(avoid).
     type: str
   save_roles:
     description:
-      - Whether a run that moves nothing sends C(CONFIG REWRITE) to every node whose role has changed since its start. Set it once after a run was killed.
-      - By default such a run rewrites a file only if it finds what an interrupted run has left, or if the statistics of a node show a change of role
-        and no rewrite. A rewrite undoes edits of the file that wait for a restart, and is reported as a change.
+      - Whether to save the nodes' current roles even if the master does not need to move. Set it once after a run was
+        killed. It sends C(CONFIG REWRITE) to every node whose role has changed since that node started.
+      - Without it, a run that moves nothing rewrites a file only if there are signs that a role was not saved. That is
+        because a rewrite overwrites any edits of the file that are waiting for a restart.
       - Has no effect if O(rewrite_config=false).
     type: bool
     default: false
@@ -79,6 +78,15 @@ options:
       - Deprecated, with no date of removal. It has no effect, and is accepted so that tasks which set it keep working.
     type: bool
     default: true
+notes:
+  - Without O(target), the module skips replicas that are cordoned (see M(redis_ha.sentinel.cordon)), lack data, or
+    differ from the master in a way that would break applications. While the master is up, it also skips those that
+    could not meet C(min-replicas-to-write).
+  - Among the rest, it prefers replicas without a risky difference from the master, then those in O(prefer), then the
+    lowest C(replica-priority). Next comes the version (the master's, then newer, then older), or the highest offset if
+    the master is dead. Ties go to the fewest other differences, Valkey's C(availability-zone), and the run id.
+  - If the host that runs the module is very slow, Sentinel may promote a replica other than O(target). No write is
+    lost, and the module then switches over a second time.
 seealso:
   - module: redis_ha.sentinel.topology_info
 """
@@ -91,7 +99,7 @@ EXAMPLES = r"""
   delegate_to: localhost
   run_once: true
 
-- name: Leave a host that is about to be patched, in a play with serial 1
+- name: Move the master off a host that is about to be patched, in a play with serial 1
   redis_ha.sentinel.failover:
     sentinels: ["192.0.2.11:26379", "192.0.2.12:26379"]
     master_name: mymaster
@@ -99,7 +107,7 @@ EXAMPLES = r"""
   delegate_to: localhost
   become: false
 
-- name: Move it to a certain replica, if the master is still where we think it is
+- name: Move it to a specific replica, if the master is still where we think it is
   redis_ha.sentinel.failover:
     sentinels: ["192.0.2.11:26379"]
     master_name: mymaster
@@ -121,39 +129,40 @@ EXAMPLES = r"""
 RETURN = r"""
 outcome:
   description:
-    - V(switched), the master was moved.
-    - V(unchanged), the master was already where it should be, or the run only restored what an interrupted run had left.
-    - V(planned), check mode.
-    - V(refused), the move did not begin; a priority that was raised for it was restored. V(aborted), the move began and was rolled back.
-    - V(incomplete), something is left to do; usually the master was moved.
-    - V(unknown), how the move ended could not be determined; it may still finish.
-    - The last four fail the task.
+    - "V(switched): the master moved."
+    - "V(unchanged): the master was already in the right place, or the run only cleaned up after an interrupted one."
+    - "V(planned): in check mode, the master would move."
+    - "V(refused): the switchover never started."
+    - "V(aborted): it started and was rolled back."
+    - "V(incomplete): the master has usually moved, but a step is left, such as repointing a replica."
+    - "V(unknown): the module could not tell how it ended. Writes may be failing now."
+    - The last four fail the task; see docs/runbooks/run-failed.md.
   returned: always
   type: str
   sample: switched
 phase:
   description:
-    - The step in which the run ended. The documentation of the collection describes each step (docs/internals/protocol.md).
-    - V(check) if the checks refused the move, V(options) if an option cannot be used.
+    - The step in which the run ended. The steps are described in docs/internals/protocol.md.
+    - It is V(check) if a check refused the switchover, and V(options) if an option is invalid.
   returned: always
   type: str
   sample: settle
 error:
-  description: Error code, from the collection's list of errors. Null on success.
+  description: Error code, from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: target_lagging
 remedy:
   description:
     - How to fix the error. Null on success.
-    - If it has commands, the controller lists them in the key C(remedy_commands), ready to paste.
+    - Any commands in it are also listed in C(remedy_commands), ready to paste.
   returned: always
   type: str
   sample: Wait until it has caught up, or raise max_lag_bytes.
 seen:
   description:
-    - Diagnostic details of the failure, for example every reason for a refusal under C(reasons).
-    - C(unwritable) lists the nodes that could not write their configuration files. C(outage) says why no write succeeds, if none does.
+    - Details of the failure. C(reasons) lists every reason for a refusal, and C(unwritable) the nodes that could not
+      save their configuration. If no node accepts writes, C(outage) says why.
   returned: when the task fails, or a node cannot save its role
   type: dict
   sample: {}
@@ -173,7 +182,8 @@ strategy:
   type: str
   sample: fenced
 promotion:
-  description: Who promoted the new master, or would, V(program) for the module or V(sentinel). Null if there is no promotion.
+  description:
+    - "Who promoted the new master: V(program) for this module, or V(sentinel). Null if there was no promotion."
   returned: always
   type: str
   sample: program
@@ -183,7 +193,7 @@ promotion_reason:
   type: str
   sample: Sentinel 192.0.2.11:26379 and the others accept a hello
 old_master:
-  description: The master before the move. Null if it could not be determined.
+  description: The master before the switchover. Null if it could not be determined.
   returned: always
   type: dict
   contains:
@@ -220,14 +230,15 @@ plan:
   contains:
     action:
       description:
-        - V(move), or V(nothing).
-        - V(finish) completes an interrupted run. V(join) follows a failover in progress. V(repair) only restores settings that an interrupted run left.
+        - V(move) for a new switchover, or V(nothing) if there is nothing to do.
+        - V(finish) completes an interrupted run. V(join) follows a failover in progress. V(repair) only restores
+          settings that an interrupted run left.
       type: str
     strategy:
       description: V(fenced), V(coordinated) or V(plain). Empty if nothing is moved.
       type: str
     old_master:
-      description: The master before the move.
+      description: The master before the switchover.
       type: dict
       contains:
         host:
@@ -265,8 +276,9 @@ plan:
       description: The reason for RV(plan.promotion). Null if no replica is promoted.
       type: str
     steering:
-      description: The replicas whose C(replica-priority) is raised during the failover, by address, with the original (C(from)) and the temporary (C(to))
-        value.
+      description:
+        - The temporary changes of C(replica-priority) that make Sentinel pick the chosen replica. Maps each address to
+          its original (C(from)) and temporary (C(to)) value.
       type: dict
     repairs:
       description: What is restored after an interrupted run.
@@ -307,8 +319,9 @@ plan:
   sample: {action: move, strategy: fenced}
 lossless:
   description:
-    - Whether no acknowledged write was lost. True only if the new master is verified to have reached the offset at which the old master was demoted.
-    - Null if nothing was moved, but false if an aborted move may have lost writes, for example with the error V(writes_lost).
+    - True if the module verified that the new master has every write that the old master acknowledged. False if writes
+      were lost, or if a loss cannot be ruled out; see RV(lossless_reason).
+    - Null if the master did not move. A rollback that may have lost writes gives false.
   returned: always
   type: bool
   sample: true
@@ -319,12 +332,10 @@ lossless_reason:
   sample: 192.0.2.22:6379 had applied offset 4711, the last that 192.0.2.21:6379 reached when it stopped being a master
 write_gap_ms:
   description:
-    - The write pause, in milliseconds. It begins when the old master stops acknowledging writes. It ends when the new master takes writes,
-      every Sentinel reports it, and the old master has answered the writes that waited. Null without a fence, and if that end was not reached.
-    - The time that a client takes to reconnect is not included.
-    - If an attempt was rolled back and the move was repeated, the longest of these times. A note has the time of each attempt that was rolled back.
-    - If Sentinel promoted another replica, the run tries to move the master a second time. This is then the longer of the two write pauses, and a note names
-      both. Null if one of them is not known.
+    - How long writes were paused, in milliseconds. This does not include the time that clients take to reconnect.
+    - The pause ends when the new master accepts writes, every Sentinel reports it, and the old master has answered the
+      waiting writes. Null if there was no fence, or if the module did not see the pause end.
+    - If the run needed several attempts, this is the longest pause, and RV(notes) has the others.
   returned: always
   type: float
   sample: 11.4
@@ -353,8 +364,8 @@ ended_at:
 phases_ms:
   description:
     - Milliseconds spent in each step, by the name of the step, as in RV(phase).
-    - Five keys are always there. C(agree) and C(steer) are 0 if the run did not take that step. C(release) repeats C(disconnect). C(align) and
-      C(await_tick) are 0. These three are deprecated, with no date of removal.
+    - "C(agree) and C(steer) are always present, and are 0 if the step was not needed. Three deprecated keys are also
+      always present, with no date of removal: C(align) and C(await_tick) are 0, and C(release) equals C(disconnect)."
   returned: always
   type: dict
   sample: {discover: 31.0, fence: 0.9}
@@ -407,7 +418,7 @@ replicas:
       description: Its state, or what it is waiting for.
       type: str
     resync:
-      description: V(partial), V(full) or V(unknown).
+      description: "The kind of resync that it needed: V(partial), V(full) or V(unknown)."
       type: str
     excused:
       description: Whether the module did not wait for it, because it was down before the run or is unreachable only from the module.
@@ -415,8 +426,9 @@ replicas:
   sample: []
 clients:
   description:
-    - Who is connected to the master before the move, by host, user and library, the largest group first. Behind a proxy the host is the proxy's.
-    - After 50 groups, one row with the host V(other hosts) counts the rest. Empty if no move is planned.
+    - The clients that were connected to the old master, grouped by host, user and library, with the largest group
+      first. Behind a proxy, the host is the proxy's.
+    - After 50 groups, one row with the host V(other hosts) counts the rest. Empty if no switchover is planned.
   returned: always
   type: list
   elements: dict
@@ -440,7 +452,7 @@ clients:
       description: How many of them are subscribers.
       type: int
     effect:
-      description: What these clients see of a move, at their library's default settings. Empty without a fence.
+      description: What these clients see of a switchover, at their library's default settings. Empty without a fence.
       type: str
     reached_new_master:
       description:
@@ -461,8 +473,9 @@ server_versions:
   sample: {'192.0.2.21:6379': redis 7.0.15}
 way_back:
   description:
-    - The command that moves the master back (the failback).
-    - Null if it was not moved, or if the old master runs an older version, which may lack writes by now. Also null with the error V(new_master_restarted).
+    - The failback command, which moves the master back.
+    - "Null if the master did not move, or if a failback could lose writes: when the old master runs an older version,
+      and after the error V(new_master_restarted)."
   returned: always
   type: str
   sample: >-

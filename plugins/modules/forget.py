@@ -12,12 +12,12 @@ module: forget
 short_description: Remove stale replicas and Sentinels from the Sentinels' lists
 version_added: 1.0.0
 description:
-  - Sentinel never forgets a server by itself. This module sends C(SENTINEL RESET) to each Sentinel that lists a stale entry, one at a time,
-    and continues when that Sentinel has rediscovered all running replicas and Sentinels.
-  - Always removes the stale address of a server that is listed twice, and the old run id of a Sentinel that restarted with a new one.
-    Without O(servers) and O(dead_for), it removes nothing else.
-  - Refuses to run while a master is down or being moved, if a selected server is still in use, if another server is down and would be
-    forgotten too, or if fewer Sentinels than the quorum would remain.
+  - Sentinel never forgets a server by itself, so use this module after you shut one down for good. It sends C(SENTINEL
+    RESET) to one Sentinel at a time, and waits until that Sentinel has rediscovered the running servers.
+  - Always removes the stale address of a server that is listed twice, and the old run id of a Sentinel that restarted
+    with a new one. Without O(servers) and O(dead_for), it removes nothing else.
+  - Refuses to run while a master is down or being moved, if a selected server is still in use, if another server is
+    down and would be forgotten too, or if fewer Sentinels than the quorum would remain.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -97,7 +97,7 @@ progress:
   elements: str
   sample: []
 error:
-  description: Error code, from the collection's list of errors. Null on success.
+  description: Error code, from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: server_in_use
@@ -107,7 +107,7 @@ remedy:
   type: str
   sample: Stop it first.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

@@ -9,14 +9,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: health_check
-short_description: Check a Redis or Valkey deployment under Sentinel before or after its master is moved
+short_description: Check a Redis or Valkey deployment before or after a switchover
 version_added: 1.0.0
 description:
   - Queries every Sentinel and every node, and runs a list of named checks. Each returns its finding and a remedy.
-  - Does not fail if the deployment is unhealthy. Test RV(healthy) instead.
-  - The collection's documentation (C(docs/reference/checks.md)) lists all checks, and what cannot be checked because servers do not expose it.
-  - Changes no role, setting or key. Some commands are tested in a transaction that is discarded, and C(PFCOUNT) is run on a nonexistent key.
-  - The former name C(health_info) is deprecated, with no date of removal. It is still the way to run this module with C(async).
+  - The task does not fail if the deployment is unhealthy. Test RV(healthy), or use the role
+    P(redis_ha.sentinel.precheck#role), which does fail.
+  - The checks are described in docs/reference/checks.md.
+  - Changes no role, setting or key. Some commands are tested in a transaction that is discarded, and C(PFCOUNT) is run
+    on a nonexistent key.
+  - The former name C(health_info) is deprecated, with no date of removal. It is still the way to run this module with
+    C(async).
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -45,7 +48,7 @@ options:
   phase:
     description:
       - V(before) checks whether the master can be moved safely.
-      - V(after) checks whether the move has completed correctly.
+      - V(after) checks whether the switchover has completed correctly.
     type: str
     choices: [before, after]
     default: before
@@ -78,19 +81,21 @@ options:
     default: 30.0
   baseline:
     description:
-      - The RV(snapshot) that an earlier run returned. Some checks of the phase V(after) compare with it, and are left out without it.
+      - The RV(snapshot) from a run before the switchover. With O(phase=after), it enables the checks that compare the
+        state before and after.
     type: dict
   check_config_writable:
     description:
-      - Whether to test that each Sentinel can save its configuration, by running C(SENTINEL FLUSHCONFIG). Sentinel rewrites its own file, as it does on every
-        change. The task then reports a change, because files are written.
-      - Also runs C(CONFIG REWRITE) on the nodes whose role a move changes, as Sentinel and the failover do. With O(phase=before), these are the master and
-        every replica. With O(phase=after) and O(baseline), they are the old and the new master.
+      - Whether to test that the servers can save their configuration. The test rewrites their files, so the task
+        reports a change.
+      - It runs C(SENTINEL FLUSHCONFIG) on each Sentinel. With O(phase=before) it runs C(CONFIG REWRITE) on every node,
+        and with O(phase=after) and O(baseline) on the old and the new master.
     type: bool
     default: false
   patience:
     description:
-      - Time in seconds to retry the checks while a problem may be transient, for example while Sentinel connects again after a failover. From 0 to 600.
+      - How many seconds to keep retrying checks whose problem may clear up by itself, for example while Sentinel
+        reconnects after a failover. From 0 to 600.
     type: float
     default: 3.0
 seealso:
@@ -99,7 +104,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Look whether the deployment is fit for its master to be moved
+- name: Check whether a switchover would be safe
   redis_ha.sentinel.health_check:
     sentinels: ["192.0.2.11:26379"]
     master_name: mymaster
@@ -107,12 +112,12 @@ EXAMPLES = r"""
   delegate_to: localhost
   register: before
 
-- name: Refuse to go on where something is critical
+- name: Stop if a check is critical
   ansible.builtin.assert:
     that: before.healthy
     fail_msg: "{{ before.checks | selectattr('status', 'eq', 'critical') | map(attribute='detail') | join('; ') }}"
 
-- name: Check whether the move has ended as it should
+- name: Verify the deployment after the switchover
   redis_ha.sentinel.health_check:
     sentinels: ["192.0.2.11:26379"]
     master_name: mymaster
@@ -159,7 +164,9 @@ checks:
       description: Name of the check, the same whatever its status.
       type: str
     status:
-      description: V(ok), V(warning) or V(critical). If no server shows what a check looks for, it is V(ok), and the detail begins with C(not known).
+      description:
+        - V(ok), V(warning) or V(critical). If the servers do not provide the information that a check needs, its status
+          is V(ok) and its detail begins with C(not known).
       type: str
     detail:
       description: What was found, and where.
@@ -198,7 +205,8 @@ snapshot:
   type: dict
   contains:
     format:
-      description: Format version of this dictionary. A O(baseline) in a newer format than the release writes is refused.
+      description:
+        - Format version of this dictionary. A O(baseline) in a format that this release does not know yet is refused.
       type: int
     master_name:
       description: Name of the master.
@@ -219,7 +227,7 @@ snapshot:
       elements: dict
   sample: {format: 2, master_name: mymaster, taken_at: "2026-10-05T03:12:45Z", master: "192.0.2.21:6379", sentinels: [], nodes: []}
 error:
-  description: Error code, from the collection's list of errors.
+  description: Error code, from docs/reference/errors.md.
   returned: when the task fails
   type: str
   sample: master_unknown
@@ -234,7 +242,7 @@ remedy:
   type: str
   sample: Use a name that `redis_ha.sentinel.topology_info` lists.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

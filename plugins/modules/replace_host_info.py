@@ -99,7 +99,7 @@ nodes:
       type: bool
   sample: [{master_name: mymaster, old: "192.0.2.21:6379", new: "192.0.2.24:6379", is_master: true}]
 has_master:
-  description: Whether one of these nodes is a master.
+  description: Whether the old host still has a master.
   returned: always
   type: bool
   sample: true
@@ -116,7 +116,7 @@ sentinels:
   elements: str
   sample: ["192.0.2.21:26379"]
 sentinel_runs:
-  description: Whether one of them still monitors a master.
+  description: Whether a Sentinel on the old host still monitors a master.
   returned: always
   type: bool
   sample: true
@@ -145,7 +145,7 @@ notes:
   elements: str
   sample: []
 error:
-  description: Error code, from the collection's list of errors.
+  description: Error code, from docs/reference/errors.md.
   returned: on failure
   type: str
   sample: replica_not_empty
@@ -155,7 +155,7 @@ remedy:
   type: str
   sample: Start an empty server there.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

@@ -12,12 +12,13 @@ module: replica
 short_description: Attach a server to the current master, or remove a replica
 version_added: 1.0.0
 description:
-  - With O(state=present), makes a running server a replica of the current master, saves its role, and waits until it is in sync and
-    every Sentinel lists it. Until then it has the worst priority for promotion.
-  - Refuses a server that cannot log in to the master, runs an incompatible version, or lacks a database that the master uses.
-    Without O(accept_loss), also refuses one that holds data, has replicas, or belongs to another deployment.
-  - With O(state=absent), sets the replica's priority to 0, makes it a replica of itself (with TLS, of port 1 on its own host), removes it
-    from the Sentinels as M(redis_ha.sentinel.forget) does, and disconnects its clients. The node keeps its data and rejects writes.
+  - With O(state=present), makes a running server a replica of the current master, and saves its role. The module waits
+    until the replica is in sync and every Sentinel lists it. Until then, the replica is last in line for promotion.
+  - Refuses a server that cannot log in to the master, runs an incompatible version, or lacks a database that the master
+    uses. Without O(accept_loss), also refuses one that holds data, has replicas, or belongs to another deployment.
+  - With O(state=absent), detaches a replica, makes the Sentinels forget it, and disconnects its clients. The node keeps
+    its data and rejects writes. To achieve that, the module sets its priority to 0 and makes it a replica of itself
+    (with TLS, of port 1 on its own host).
   - Refuses to remove the master, or to leave too few replicas.
   - Does not start or stop servers.
 author:
@@ -131,7 +132,7 @@ progress:
   elements: str
   sample: []
 error:
-  description: Error code, from the collection's list of errors. Null on success.
+  description: Error code, from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: server_in_use
@@ -141,7 +142,7 @@ remedy:
   type: str
   sample: Stop it first.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

@@ -111,7 +111,7 @@ replicas:
       type: str
   sample: []
 error:
-  description: Error code, V(marker_not_written), V(marker_not_arrived) or another from the collection's list of errors. Null on success.
+  description: Error code, V(marker_not_written), V(marker_not_arrived) or another from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: marker_not_arrived
@@ -121,7 +121,7 @@ remedy:
   type: str
   sample: Look at the link of this replica.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

@@ -12,11 +12,12 @@ module: status_info
 short_description: Show the status of every Redis or Valkey master under Sentinel
 version_added: 1.0.0
 description:
-  - Runs the pre-move checks of M(redis_ha.sentinel.health_check) for each master, and finds the replica that would be promoted.
-  - Leaves out the checks C(persistence) and C(sentinel_placement), whose findings may be deliberate.
-  - One run covers all masters. It queries the servers once, and does not retry on transient problems.
-  - Changes no role, no setting and no key. It needs the permissions of M(redis_ha.sentinel.health_check).
-  - Shows the rows as a table, unless O(brief) is set. The playbook C(redis_ha.sentinel.status) shows only that table.
+  - Checks every monitored master, and prints a table with its health and the replica that a switchover would promote.
+    It changes nothing. For the table alone, run the playbook C(redis_ha.sentinel.status).
+  - It runs the same checks as M(redis_ha.sentinel.health_check) before a switchover, and needs the same permissions. It
+    leaves out C(persistence) and C(sentinel_placement), because those warn about things that you may have chosen
+    deliberately.
+  - The servers are queried only once, so a run just after a failover may report a problem that clears up by itself.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -67,7 +68,8 @@ status:
   type: str
   sample: ok
 masters:
-  description: The row of each master, by its name. The keys below are those of each row.
+  description:
+    - Maps each master's name to its status. The keys below are within each entry, as in C(masters.mymaster.status).
   returned: if the masters could be checked
   type: dict
   contains:
@@ -93,10 +95,12 @@ masters:
       description: How many Sentinels are known.
       type: int
     sentinels_agreeing:
-      description: The size of the largest group of them that report one master.
+      description: How many Sentinels agree on the master. If they disagree, the size of the largest group.
       type: int
     would_promote:
-      description: The replica that a move without a target would promote. Null if it would be refused, or would first finish something else.
+      description:
+        - The replica that a switchover without a target would promote. Null if the switchover would be refused, or if
+          an earlier one has to be finished first.
       type: str
     cordoned:
       description: The nodes that M(redis_ha.sentinel.cordon) has cordoned, each as C(host:port). The master may be among them.
@@ -118,7 +122,7 @@ masters:
           type: list
           elements: dict
         plan:
-          description: The plan of a move, as in RV(redis_ha.sentinel.failover#module:plan). Null if it would be refused.
+          description: The plan of a switchover, as in RV(redis_ha.sentinel.failover#module:plan). Null if it would be refused.
           type: dict
         refusal:
           description: Why a switchover would be refused, and what to do about it.
@@ -146,7 +150,7 @@ masters:
       findings: []
       details: null
 error:
-  description: Error code, from the collection's list of errors.
+  description: Error code, from docs/reference/errors.md.
   returned: when the task fails
   type: str
   sample: not_well
@@ -161,7 +165,7 @@ remedy:
   type: str
   sample: Start it, or open the network to it.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

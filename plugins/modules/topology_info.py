@@ -41,7 +41,7 @@ EXAMPLES = r"""
   delegate_to: localhost
   register: topology
 
-- name: Show who is master of what
+- name: Show the address of each master
   ansible.builtin.debug:
     msg: "{{ dict(topology.masters.keys() | zip(topology.masters.values() | map(attribute='master'))) }}"
 
@@ -55,8 +55,10 @@ EXAMPLES = r"""
 RETURN = r"""
 masters:
   description:
-    - What the servers report of each master, by its name. The keys below are those of each of them.
-    - What a server does not report is null. So is everything of a server that could not be queried, beside its address, C(error) and C(error_code).
+    - Maps each master's name to what the servers report. The keys below are within each entry, as in
+      C(masters.mymaster.nodes).
+    - A value that a server does not report is null. A server that could not be queried has only its address, C(error)
+      and C(error_code).
   returned: success
   type: dict
   contains:
@@ -84,7 +86,7 @@ masters:
           description: Its own id. Redis 6.0 does not report it.
           type: str
         tilt:
-          description: Whether it is in TILT.
+          description: Whether it is in TILT mode, in which it takes no action after a clock jump or a stall.
           type: bool
         tilt_total:
           description: How often it has been in TILT since it started. Only Valkey 9 and later report it.
@@ -180,7 +182,7 @@ masters:
               description: Its id.
               type: str
             flags:
-              description: This Sentinel's flags for the replica.
+              description: This Sentinel's flags for the other Sentinel.
               type: list
               elements: str
             down:
@@ -233,17 +235,19 @@ masters:
             - If it cannot be queried, what the Sentinels read last.
           type: bool
         held:
-          description: Whether M(redis_ha.sentinel.recover) holds it, so that it copies no master.
+          description:
+            - Whether M(redis_ha.sentinel.recover) has put it on hold, so that no resync can overwrite its data.
           type: bool
         hold_remedy:
-          description: How its hold ends, with the command. Null if it is not held.
+          description: How to release the hold, with the command. Null if the node is not on hold.
           type: str
         state:
           description:
-            - The state by which every module judges the node.
+            - The node's overall state.
             - V(master) and V(in_sync) are healthy. V(behind) means a lag of more than 10 MiB.
-            - The others are V(cannot_save), V(waiting_for_snapshot), V(syncing), V(loading), V(connecting), V(link_down), V(cannot_log_in),
-              V(cannot_read_format), V(held), V(follows_another), V(second_master), V(demoted), V(no_access), V(unreachable), V(dead) and V(foreign).
+            - The others are V(cannot_save), V(waiting_for_snapshot), V(syncing), V(loading), V(connecting),
+              V(link_down), V(cannot_log_in), V(cannot_read_format), V(held), V(follows_another), V(second_master),
+              V(demoted), V(no_access), V(unreachable), V(dead) and V(foreign).
           type: str
         in_sync:
           description: Whether it is a replica that follows the master directly, with its link up and a lag of at most 10 MiB.
@@ -252,7 +256,7 @@ masters:
           description: Seconds since it started.
           type: int
         process_id:
-          description: The id of its process, as it sees it.
+          description: Its process id, from C(INFO server).
           type: int
           version_added: 1.1.0
         role:
@@ -293,10 +297,10 @@ masters:
           description: C(min-replicas-max-lag).
           type: int
         full_resyncs:
-          description: Full synchronizations that it has served since it started.
+          description: Full resyncs that it has served since it started.
           type: int
         partial_resyncs:
-          description: Partial synchronizations that it has served since it started.
+          description: Partial resyncs that it has served since it started.
           type: int
         replication:
           description: Its replication state.
@@ -312,22 +316,22 @@ masters:
               description: How long that link has been down.
               type: int
             sync_in_progress:
-              description: Whether it is in the middle of a full synchronization.
+              description: Whether it is in the middle of a full resync.
               type: bool
             sync_read_bytes:
-              description: Bytes of the full synchronization read so far.
+              description: Bytes of the full resync read so far.
               type: int
             sync_left_bytes:
               description: Bytes left to read.
               type: int
             sync_total_bytes:
-              description: Total size of the full synchronization in bytes.
+              description: Total size of the full resync in bytes.
               type: int
             replid:
               description: Its replication id.
               type: str
             replid2:
-              description: Its previous replication id, under which a partial synchronization is still possible.
+              description: Its previous replication id, under which a partial resync is still possible.
               type: str
             offset:
               description: Offset that it has reached.
@@ -351,7 +355,7 @@ masters:
               description: State of a C(FAILOVER) of its own, V(no-failover) if there is none.
               type: str
             backlog_active:
-              description: Whether it keeps a backlog for partial synchronizations.
+              description: Whether it keeps a backlog for partial resyncs.
               type: bool
             backlog_size_bytes:
               description: Size of the backlog in bytes.
@@ -385,7 +389,7 @@ masters:
       sentinels: []
       nodes: []
 error:
-  description: Error code, from the collection's list of errors.
+  description: Error code, from docs/reference/errors.md.
   returned: when the task fails
   type: str
   sample: master_unknown
@@ -400,7 +404,7 @@ remedy:
   type: str
   sample: Start it, or open the network to it.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

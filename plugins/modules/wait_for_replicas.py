@@ -14,7 +14,7 @@ version_added: 1.0.0
 description:
   - Waits until the Sentinels agree on one master, no failover is in progress, and every replica follows that master with its link up and
     little lag.
-  - Shows each replica's state while it waits. The progress of a full synchronization is shown in bytes, and in percent if the server knows the total.
+  - Shows each replica's state while it waits. The progress of a full resync is shown in bytes, and in percent if the server knows the total.
   - Waits up to O(timeout), and fails earlier if there is no progress for O(stall_timeout).
   - Changes nothing on any server.
 author:
@@ -81,9 +81,10 @@ replicas:
       type: int
     state:
       description:
-        - V(in_sync), V(catching_up), V(waiting_for_snapshot) (the master saves its data for it), V(full_sync), V(loading), V(connecting),
-          V(link_down), V(held), V(follows_another), V(is_master) or V(unreachable).
-        - A node that M(redis_ha.sentinel.recover) keeps beside the master is V(held), and not waited for.
+        - V(in_sync), V(catching_up), V(waiting_for_snapshot) (the master saves its data for it), V(full_sync),
+          V(loading), V(connecting), V(link_down), V(held), V(follows_another), V(is_master) or V(unreachable).
+        - V(held) means that M(redis_ha.sentinel.recover) has stopped the node from replicating, to protect its data.
+          The module does not wait for a node that was set aside in this way.
       type: str
     detail:
       description: The state in human-readable form.
@@ -92,7 +93,7 @@ replicas:
       description: Whether it follows the master with its link up and little lag.
       type: bool
     received_bytes:
-      description: How much of a full synchronization has arrived, or has been loaded. Null where the server does not report it.
+      description: How much of a full resync has arrived, or has been loaded. Null where the server does not report it.
       type: int
     total_bytes:
       description: Total size in bytes. Null if the server does not know it.
@@ -104,7 +105,7 @@ replicas:
       description: How far it is behind the master. Null while its link is down.
       type: int
     excused:
-      description: Whether it is not waited for.
+      description: Whether the module skipped waiting for this replica.
       type: bool
     remedy:
       description: What to do if the state persists. Null if it is in sync.
@@ -169,9 +170,8 @@ progress:
   sample: []
 error:
   description:
-    - Null on success. V(replicas_stalled), no progress for O(stall_timeout). V(replicas_timeout), O(timeout) has passed. V(master_unknown), no Sentinel that
-      answered at the beginning knows this master.
-    - Otherwise a code from the collection's list of errors.
+    - V(replicas_stalled) if there was no progress for O(stall_timeout), V(replicas_timeout) if O(timeout) expired, or
+      another code from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: replicas_stalled
@@ -181,7 +181,7 @@ remedy:
   type: str
   sample: Start it, or fix the network to it; it then follows by itself.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

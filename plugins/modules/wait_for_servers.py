@@ -9,12 +9,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: wait_for_servers
-short_description: Wait until every server of many masters is back, in sync, and seen by every Sentinel
+short_description: Wait until all nodes and Sentinels are back and in sync after a restart
 version_added: 1.0.0
 description:
-  - Waits until every node of the masters answers and follows its master with little lag, and every Sentinel answers, agrees with the others, and sees
-    all of them.
-  - Covers many masters at once, for example after a host with many servers was down. M(redis_ha.sentinel.wait_for_replicas) shows more detail for one master.
+  - Waits until every node is reachable and in sync with its master, and until the Sentinels agree and see all the
+    servers.
+  - Covers many masters at once, for example after a host with many servers was down.
+    M(redis_ha.sentinel.wait_for_replicas) shows more detail for one master.
   - Shows what is still missing while it waits.
   - Changes nothing on any server, except with O(demote).
 author:
@@ -33,8 +34,10 @@ attributes:
 options:
   expected:
     description:
-      - Maps a master's name to the servers to wait for, in the lists C(nodes) and C(sentinels) of C(host:port). Collect them before the hosts are taken down.
-      - If empty, every server that the Sentinels currently list, for every master. If none of the given Sentinels responds yet, the module waits for one.
+      - The servers to wait for. Maps each master's name to a dictionary with two lists of C(host:port), C(nodes) and
+        C(sentinels). Collect them before you take the hosts down.
+      - If empty, every server that the Sentinels currently list, for every master. If none of the given Sentinels
+        responds yet, the module waits for one.
     type: dict
     default: {}
   demote:
@@ -90,7 +93,7 @@ missing:
       description: What to do if the state persists.
       type: str
     silent:
-      description: Whether the server does not answer.
+      description: Whether the server is unreachable.
       type: bool
   sample: []
 second_masters:
@@ -118,8 +121,8 @@ progress:
   sample: []
 error:
   description:
-    - Null on success. V(servers_stalled), no progress for O(stall_timeout). V(servers_timeout), O(timeout) has passed.
-    - Otherwise a code from the collection's list of errors.
+    - V(servers_stalled) if there was no progress for O(stall_timeout), V(servers_timeout) if O(timeout) expired, or
+      another code from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: servers_stalled
@@ -129,7 +132,7 @@ remedy:
   type: str
   sample: Start it, or fix the network to it.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

@@ -12,12 +12,14 @@ module: watch_failover
 short_description: Watch an automatic Sentinel failover, and time each phase
 version_added: 1.0.0
 description:
-  - Polls every node and every Sentinel many times a second, until the master has stopped responding, Sentinel has promoted a replica, and all other replicas
-    follow it.
-  - If C(min-replicas-to-write) is still unmet then, it goes on until the new master accepts writes, O(timeout) expires, or the old master has stayed away for
-    another 20 seconds. None of these is a failure.
+  - Polls every node and every Sentinel many times a second, until the master has stopped responding, Sentinel has
+    promoted a replica, and all other replicas follow it.
+  - If the new master still has too few replicas for C(min-replicas-to-write), the module keeps watching until it
+    accepts writes. It gives up, without failing, when O(timeout) expires or the old master has been down for another 20
+    seconds.
   - All times are measured from the last reply of the old master, by the clock of the host that runs the module.
-  - Sends only read-only commands. To see a failover, stop the master while the module is running, as the role P(redis_ha.sentinel.drill#role) does.
+  - Sends only read-only commands. To see a failover, stop the master while the module is running, as the role
+    P(redis_ha.sentinel.drill#role) does.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -125,10 +127,10 @@ figures_ms:
       description: Until a replica is a master.
       type: float
     named:
-      description: Until every Sentinel that answers reports it.
+      description: Until every reachable Sentinel reports the new master.
       type: float
     followed:
-      description: Until every other replica that was there before follows it, with its link up.
+      description: Until all the other replicas follow the new master, with their links up.
       type: float
   sample: {detected: 5120.3, agreed: 5180.0, elected: 5290.1, promoted: 5510.7, named: 6530.2, followed: 6610.9}
 write_gap_ms:
@@ -167,9 +169,8 @@ notes:
   sample: []
 error:
   description:
-    - Null on success. V(master_not_stopped), the master kept responding. V(master_came_back), it responds again and was not failed over. V(watch_timeout),
-      O(timeout) has expired.
-    - Otherwise a code from the collection's list of errors.
+    - V(master_not_stopped) if the master kept responding, V(master_came_back) if it returned before a failover,
+      V(watch_timeout) if O(timeout) expired, or another code from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: master_not_stopped
@@ -179,7 +180,7 @@ remedy:
   type: str
   sample: Check the stop command.
 remedy_commands:
-  description: The commands in RV(remedy), ready to paste. A nested remedy has the same key beside it.
+  description: The commands in RV(remedy), ready to paste. Other remedies in the result have this key, too.
   returned: when the remedy has commands
   type: list
   elements: str

@@ -109,7 +109,11 @@ def record_stored(commit: str, tree: Path, folder: Path) -> None:
         run = run_examples([commit], deployment, workspace, environment)
         _demand(run)
         (folder / "results.txt").write_text(as_text(result_keys(run)))
-        baseline = run.result("Look whether the deployment is fit")["snapshot"]
+        # The example of health_check had the first of these names up to 1.2.0.
+        (checked,) = run.results("Look whether the deployment is fit") or run.results(
+            "Check whether a switchover would"
+        )
+        baseline = checked["snapshot"]
         (folder / "baseline.json").write_text(json.dumps(baseline) + "\n")
         if (tree / "playbooks/history.yml").exists():
             record_history(deployment, workspace, environment, folder)

@@ -59,29 +59,30 @@ class MoveOption:
 MOVE_OPTIONS = {
     "prefer": MoveOption(
         "list",
-        "Preferred hosts for the new master, by name or IP address, in any order.",
+        "Hosts on which you would like the new master to be, by name or IP address. Their order does not matter.",
         (
-            "A replica there is chosen regardless of its version and of its C(replica-priority), unless that is 0. "
-            "This option does not decide whether a master is moved, and an explicit target takes precedence.",
-            "A preferred replica is skipped if it is not eligible, or differs from the master in a way that may "
-            "affect applications. A note gives the reason.",
-            "The move is refused if none of these hosts has a server. The result lists those that have none.",
+            "A replica on one of them is chosen ahead of replicas with a better C(replica-priority) or a closer "
+            "version. It is skipped if it is not eligible, has priority 0, or differs from the master in a way that "
+            "may affect applications. A note in the result then gives the reason.",
+            "This option only influences which replica is chosen, not whether the master moves. An explicit target "
+            "overrides it.",
+            "The switchover is refused if none of these hosts has a server, since that is probably a typo.",
         ),
         default=[],
         is_for_failback=False,
     ),
     "strategy": MoveOption(
         "str",
-        "How the master is moved.",
+        "How to switch over. V(auto) uses a method that loses no writes as long as the master is up.",
         (
-            "V(fenced) pauses writes on the old master, waits for the replica to catch up, demotes the old master, "
-            "and then promotes the replica. Requires access to the data nodes.",
+            "V(fenced) pauses writes on the old master (the I(fence)), waits for the replica to catch up, demotes the "
+            "old master, and then promotes the replica. It needs access to the data nodes.",
             "V(coordinated) uses C(SENTINEL FAILOVER ... COORDINATED) of Valkey 9. Use it if you have access to the "
             "Sentinels only.",
-            "V(plain) only sends C(SENTINEL FAILOVER). Use it when the master is down. On a healthy master, writes "
-            "are lost until Sentinel demotes it.",
-            "V(auto) selects the first that applies of V(fenced), V(plain) if the Sentinels agree that the master is "
-            "down, and V(coordinated) if Sentinel supports it. If none applies, the task fails with the reasons.",
+            "V(plain) only sends C(SENTINEL FAILOVER). Use it when the master is down. B(A running master keeps "
+            "accepting writes until Sentinel demotes it, and those writes are lost.)",
+            "V(auto) uses V(fenced) if it can. Otherwise it uses V(plain) if the Sentinels agree that the master is "
+            "down, or else V(coordinated) if Sentinel supports it. If none is possible, the task fails and says why.",
         ),
         default=AUTO,
         choices=(AUTO, *map(str, Strategy)),
@@ -89,24 +90,30 @@ MOVE_OPTIONS = {
     ),
     "promotion": MoveOption(
         "str",
-        "Who promotes the replica with the strategy V(fenced). In both cases a Sentinel leads the failover and "
-        "assigns its epoch.",
+        "Who promotes the replica in a V(fenced) switchover: this collection (V(program)) or Sentinel (V(sentinel)).",
         (
             "With V(program), the module promotes the replica and notifies every Sentinel immediately. This gives the "
             "shortest write pause.",
-            "With V(sentinel), Sentinel does both. The write pause lasts until Sentinel's next C(INFO) shows the "
-            "promotion.",
-            "V(auto) selects V(program) if the module can publish to the Sentinels, its latency is low enough to be "
-            "faster than they are, and none of them has a C(client-reconfig-script). Otherwise it selects "
-            "V(sentinel). Such a script is called as C(leader) only if Sentinel promotes.",
+            "With V(sentinel), the write pause is longer, because it lasts until Sentinel's next C(INFO) shows the "
+            "promotion. In both cases a Sentinel leads the failover and assigns its epoch.",
+            "V(auto) normally selects V(program). It selects V(sentinel) if the module may not publish to the "
+            "Sentinels, or is too far away to be faster than they are. It also does so if a Sentinel has a "
+            "C(client-reconfig-script), because that script is called as C(leader) only when Sentinel promotes.",
         ),
         default=AUTO,
         choices=(AUTO, *map(str, PromotedBy)),
     ),
     "accept_loss": MoveOption(
         "bool",
-        "Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) unless the master "
-        "is dead, is seen down by all Sentinels or loads a snapshot, and the replica has had a link to it since its own start.",
+        "Whether to go ahead although acknowledged writes may be lost. This allows the strategy V(plain) on a running "
+        "master, and B(also allows promoting a replica that is known to lack data).",
+        (
+            "A replica lacks data if, for example, it has evicted keys, has fewer keys at the same offset, or is "
+            "missing a database that the master uses.",
+            "You do not normally need this option to replace a dead master. You do need it if more than the usual "
+            "replication lag would be lost: when the replica has not connected to the master since its own restart, "
+            "when the master is loading an append-only file, or when someone has already promoted another replica.",
+        ),
         default=False,
         is_for_failback=False,
     ),
@@ -124,22 +131,28 @@ MOVE_OPTIONS = {
     "min_sentinels": MoveOption(
         "int",
         "Number of Sentinels that must respond, from 1 to 1000. Defaults to all known Sentinels.",
-        ("Set it to move the master while a Sentinel is down. Quorum and majority are always required.",),
+        ("Lower it to switch over while a Sentinel is down. Sentinel's quorum and a majority are always required.",),
         limits=(1, 1000),
         is_shared=True,
     ),
     "max_lag_bytes": MoveOption(
         "int",
-        "Maximum replication lag in bytes of the replica to promote, at the start of the run. At least 0.",
+        "How many bytes a replica may be behind the master at the start and still be eligible. At least 0.",
+        (
+            "This is not an amount of data that may be lost. In a V(fenced) switchover, the replica catches up "
+            "completely before it is promoted.",
+        ),
         default=10 * 1024 * 1024,
         limits=(0, 2**53),
         is_shared=True,
     ),
     "catch_up_timeout": MoveOption(
         "float",
-        "Maximum write pause in seconds while the replicas catch up. From 0.05 to 60, and capped at half of the "
-        "Sentinels' smallest C(down-after-milliseconds). On timeout, writes resume and nothing is moved.",
+        "How many seconds writes may stay paused while the replicas catch up. If they need longer, writes resume and "
+        "the master is not moved. From 0.05 to 60.",
         (
+            "The value is capped at half of the Sentinels' smallest C(down-after-milliseconds), so that they do not "
+            "mistake the pause for an outage.",
             "Before pausing writes, the module verifies that the replica can reach the master's offset within this "
             "time.",
         ),
@@ -149,10 +162,11 @@ MOVE_OPTIONS = {
     ),
     "timeout": MoveOption(
         "float",
-        "Time in seconds to wait for the promotion, and then for all replicas together to follow. From 5 to 86400.",
+        "How many seconds to wait for the promotion, and then for the replicas to follow the new master. From 5 to "
+        "86400.",
         (
-            "If a replica may need a full synchronization, allow enough time for it. Replicas do their full "
-            "synchronizations one at a time.",
+            "Raise it if replicas may need a full resync. They resync one at a time, and the timeout covers all of "
+            "them.",
             "If Sentinel promotes a different replica and the run moves the master a second time, the timeout applies "
             "again.",
         ),
@@ -162,19 +176,19 @@ MOVE_OPTIONS = {
     ),
     "waivers": MoveOption(
         "list",
-        "Names of checks of M(redis_ha.sentinel.health_check) that may fail.",
+        "Names of checks whose failure you accept, such as V(takeover_settings).",
         (
-            "A waiver allows a move despite a difference between the master and its replica. A known data loss "
-            "requires O(accept_loss), and the prerequisites of a move cannot be waived.",
+            "Use it to switch over despite a difference between the master and its replica. docs/reference/checks.md "
+            "lists the checks, and says which can be waived. No waiver allows a known loss of data; that takes "
+            "O(accept_loss).",
         ),
         default=[],
         is_shared=True,
     ),
     "rewrite_config": MoveOption(
         "bool",
-        "Whether the nodes save their new roles with C(CONFIG REWRITE). Set to V(false) if their configuration "
-        "files are read-only or managed elsewhere. The module then rewrites no file, and notes that a restarted "
-        "node takes the role in its file.",
+        "Whether the nodes save their new roles with C(CONFIG REWRITE). Set to V(false) if their configuration files "
+        "are read-only or managed elsewhere. A node that restarts then comes back in the role that its file gives it.",
         (
             "A rewrite also saves every other setting that was changed at run time. If C(loadmodule) or C(replicaof) "
             "is in an included file, a node may fail to start after a rewrite, or start in its old role.",
@@ -184,14 +198,15 @@ MOVE_OPTIONS = {
     ),
     "disconnect_clients": MoveOption(
         "str",
-        "When the connections to the old and the new master are closed, with the strategy V(fenced).",
+        "When a V(fenced) switchover closes client connections, which makes the clients look up the new master.",
         (
-            "V(auto) closes blocking reads before the demotion, so that job workers keep running. It does the same "
-            "for ioredis and Lettuce, which then resend their writes; while they are in use, writes pause for up to 50 ms "
-            "longer. Other connections are closed last. The plan warns if there are too many to close in time. "
-            "The connections that the new master had as a replica are closed with its promotion.",
-            "V(late) closes the connections of both masters last, when the Sentinels report the new one. Blocking reads "
-            "of the old master fail with C(UNBLOCKED).",
+            "V(auto) picks the best moment for each connection. Most are closed at the end. Blocking reads such as "
+            "C(BLPOP) are closed before the demotion, so that job workers reconnect instead of failing. Clients that "
+            "were reading from the promoted replica are disconnected at its promotion.",
+            "V(auto) also disconnects ioredis and Lettuce early, because they then resend their writes. This adds up "
+            "to 50 ms to the write pause. The plan warns if there are too many connections to close in time.",
+            "V(late) closes all connections to both nodes at the end, once the Sentinels report the new master. "
+            "Blocking reads on the old master then fail with C(UNBLOCKED).",
         ),
         default=AUTO,
         choices=(AUTO, LATE),
@@ -199,13 +214,15 @@ MOVE_OPTIONS = {
     ),
     "client_libraries": MoveOption(
         "list",
-        "The library of the connections that show none, as on servers before Redis 7.2. Each entry is C(LIBRARY) for "
-        "all of them, C(host:ADDRESS=LIBRARY) for an IP address or a network, or C(user:NAME=LIBRARY).",
+        "Which client libraries your applications use, so that each connection is closed at the right moment. Only "
+        "needed if C(CLIENT LIST) does not show the library, as before Redis 7.2.",
         (
+            "Write C(LIBRARY) for all connections, C(host:ADDRESS=LIBRARY) for those from an IP address or network, "
+            "or C(user:NAME=LIBRARY) for those of an ACL user.",
             f"The libraries are {', '.join(f'V({name})' for name in sorted(LIBRARIES))}, and V({OTHER}) for any other.",
-            "A name that the server shows wins. Then the first matching host or user counts, and then the entry for "
-            "all.",
-            "The library decides when a connection is closed. A wrong name can make a client apply a write twice.",
+            "If the server reports a connection's library, that is used. Otherwise the first matching host or user "
+            "entry applies, and then the entry for all connections.",
+            "B(Naming the wrong library can make a client apply a write twice.)",
         ),
         default=[],
         is_shared=True,

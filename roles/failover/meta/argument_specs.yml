@@ -77,28 +77,28 @@ argument_specs:
       # BEGIN generated: move variables. Edit plugins/module_utils/_model/move_options.py, and run make generate.
       failover_prefer:
         description:
-          - Preferred hosts for the new master, by name or IP address, in any order.
+          - Hosts on which you would like the new master to be, by name or IP address. Their order does not matter.
           - Accepts a comma-separated string. See O(redis_ha.sentinel.failover#module:prefer).
         type: list
         elements: str
       failover_strategy:
         description:
-          - How the master is moved.
+          - How to switch over. V(auto) uses a method that loses no writes as long as the master is up.
           - See O(redis_ha.sentinel.failover#module:strategy).
         type: str
         choices: ["auto", "fenced", "coordinated", "plain"]
         default: "auto"
       failover_promotion:
         description:
-          - Who promotes the replica with the strategy V(fenced). In both cases a Sentinel leads the failover and assigns its epoch.
+          - "Who promotes the replica in a V(fenced) switchover: this collection (V(program)) or Sentinel (V(sentinel))."
           - See O(redis_ha.sentinel.failover#module:promotion).
         type: str
         choices: ["auto", "program", "sentinel"]
         default: "auto"
       failover_accept_loss:
         description:
-          - Whether to accept the loss of acknowledged writes. Required for the strategy V(plain) unless the master is dead, is seen down by all Sentinels
-            or loads a snapshot, and the replica has had a link to it since its own start.
+          - Whether to go ahead although acknowledged writes may be lost. This allows the strategy V(plain) on a running master, and B(also allows promoting
+            a replica that is known to lack data).
           - See O(redis_ha.sentinel.failover#module:accept_loss).
         type: bool
         default: false
@@ -110,47 +110,47 @@ argument_specs:
         default: 0
       failover_max_lag_bytes:
         description:
-          - Maximum replication lag in bytes of the replica to promote, at the start of the run. At least 0.
+          - How many bytes a replica may be behind the master at the start and still be eligible. At least 0.
           - Defaults to C(redis_ha_max_lag_bytes). See O(redis_ha.sentinel.failover#module:max_lag_bytes).
         type: int
         default: 10485760
       failover_catch_up_timeout:
         description:
-          - Maximum write pause in seconds while the replicas catch up. From 0.05 to 60, and capped at half of the Sentinels' smallest
-            C(down-after-milliseconds). On timeout, writes resume and nothing is moved.
+          - How many seconds writes may stay paused while the replicas catch up. If they need longer, writes resume and the master is not moved. From 0.05
+            to 60.
           - See O(redis_ha.sentinel.failover#module:catch_up_timeout).
         type: float
         default: 1.0
       failover_timeout:
         description:
-          - Time in seconds to wait for the promotion, and then for all replicas together to follow. From 5 to 86400.
+          - How many seconds to wait for the promotion, and then for the replicas to follow the new master. From 5 to 86400.
           - See O(redis_ha.sentinel.failover#module:timeout).
         type: float
         default: 120.0
       failover_waivers:
         description:
-          - Names of checks of M(redis_ha.sentinel.health_check) that may fail.
+          - Names of checks whose failure you accept, such as V(takeover_settings).
           - Accepts a comma-separated string. Adds to C(redis_ha_waivers). See O(redis_ha.sentinel.failover#module:waivers).
         type: list
         elements: str
       failover_rewrite_config:
         description:
           - Whether the nodes save their new roles with C(CONFIG REWRITE). Set to V(false) if their configuration files are read-only or managed elsewhere.
-            The module then rewrites no file, and notes that a restarted node takes the role in its file.
+            A node that restarts then comes back in the role that its file gives it.
           - Defaults to C(redis_ha_rewrite_config). See O(redis_ha.sentinel.failover#module:rewrite_config).
         type: bool
         default: true
       failover_disconnect_clients:
         description:
-          - When the connections to the old and the new master are closed, with the strategy V(fenced).
+          - When a V(fenced) switchover closes client connections, which makes the clients look up the new master.
           - Defaults to C(redis_ha_disconnect_clients). See O(redis_ha.sentinel.failover#module:disconnect_clients).
         type: str
         choices: ["auto", "late"]
         default: "auto"
       failover_client_libraries:
         description:
-          - The library of the connections that show none, as on servers before Redis 7.2. Each entry is C(LIBRARY) for all of them, C(host:ADDRESS=LIBRARY)
-            for an IP address or a network, or C(user:NAME=LIBRARY).
+          - Which client libraries your applications use, so that each connection is closed at the right moment. Only needed if C(CLIENT LIST) does not show
+            the library, as before Redis 7.2.
           - Accepts a comma-separated string. Defaults to C(redis_ha_client_libraries). See O(redis_ha.sentinel.failover#module:client_libraries).
         type: list
         elements: str
