@@ -44,4 +44,5 @@ build_ignore:
   - tests/slow
   - tests/tools
   - tests/unit
+  - venv
   - "*.tar.gz"

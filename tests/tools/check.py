@@ -38,7 +38,6 @@ from lab.errors import SKIPPED_FILE
 from lab.servers import SERVERS_VARIABLE, further_specs
 
 ROOT = Path(__file__).resolve().parents[2]
-COLLECTION = ".cache/collections/ansible_collections/redis_ha/sentinel"
 
 # All shell scripts of the checkout. tests/contract/test_linters.py fails if the list is not complete.
 SCRIPTS = (
@@ -61,7 +60,7 @@ LINTERS: dict[str, tuple[Command, ...]] = {
         ("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--validate-collection-refs", "all", "."),
         ("python", "tests/tools/docs_site.py"),
     ),
-    "types": (("mypy", "--no-color-output", f"{COLLECTION}/plugins"),),
+    "types": (("mypy", "--no-color-output"),),
     "style": (
         ("ruff", "check", "--output-format", "concise"),
         ("ruff", "format", "--check", "--diff", "--quiet"),
