@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Checks, builds and publishes each tag that `make release` has set.
+# Tests each tag that `make release` has set, and publishes it if the tests pass. They include the checks of the archive.
 ---
 name: Publish
 on:
@@ -10,7 +10,10 @@ on:
 permissions:
   contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
   publish:
+    needs: test
     runs-on: ubuntu-latest
     environment: galaxy
     container:
@@ -21,9 +24,9 @@ jobs:
       - uses: actions/checkout@v7
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Check the archive and its changelog
-        run: make artifact changelog sanity
-      - name: Build it
+      - name: Install Ansible
+        run: make setup-run
+      - name: Build the archive
         run: .cache/venv/bin/ansible-galaxy collection build
         env:
           LC_ALL: C.UTF-8 # Ansible demands a UTF-8 locale.

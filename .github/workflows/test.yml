@@ -12,17 +12,25 @@ on:
   schedule:
     - cron: "17 1 * * 1"
   workflow_dispatch:
+  workflow_call:
 permissions:
   contents: read
 jobs:
-  # The linters that need no servers, and answer within minutes.
+  # The linters that need nothing but pip, and answer within minutes.
   lint:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7
-      - name: Lint
-        run: make --keep-going style types floor changelog licences
+      - name: Install the linters
+        run: |
+          python3 -m venv .venv
+          .venv/bin/pip install -r requirements/lint.txt -c requirements/constraints.txt
+          echo "$PWD/.venv/bin" >>"$GITHUB_PATH"
+      - name: Lint Python, shell scripts, changelog and licences
+        run: PYTHONPATH=tests python tests/tools/check.py style types floor changelog licences
+      - name: Lint roles and playbooks
+        run: ansible-lint
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 90
