@@ -1,10 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# The settings that all scenarios share. Each scenario has its own playbooks converge.yml and verify.yml, and its hosts in inventory/, with what their
-# servers need in their variables. The playbooks in molecule/shared make and remove its deployments.
+# Settings for all scenarios. A lab scenario has its own converge.yml, verify.yml and inventory/, and the playbooks in
+# molecule/shared start and remove its servers. The default scenario replaces the inventories and playbooks named here.
 ---
-shared_state: true
 prerun: false
 dependency:
   name: galaxy
@@ -37,10 +36,12 @@ ansible:
         - --extra-vars=network_prefix=198.${LAB_SECOND_OCTET}
         - --extra-vars=third_octet=${LAB_THIRD_OCTET}
   playbooks:
+    create: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/create.yml
     prepare: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/prepare.yml
     cleanup: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/cleanup.yml
 scenario:
   test_sequence:
+    - create
     - prepare
     - converge
     - verify

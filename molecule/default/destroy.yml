@@ -2,30 +2,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-- name: Remove what the scenarios share
+- name: Remove the containers and their network
   hosts: localhost
+  gather_facts: false
   tasks:
-    - name: Find the hosts that a failed scenario left
-      community.docker.docker_host_info:
-        containers: true
-        containers_all: true
-        containers_filters:
-          label: ["{{ run_label }}={{ run }}"]
-      register: left
+    # Without Docker there is nothing to remove, and create.yml explains what is missing.
+    - name: Look for the network
+      ansible.builtin.command: docker network inspect {{ network }}
+      register: found
+      changed_when: false
+      failed_when: false
 
-    - name: Remove them
-      community.docker.docker_container:
-        name: "{{ item.Id }}"
-        state: absent
-        force_kill: true
-      loop: "{{ left.containers }}"
-      loop_control:
-        label: "{{ item.Names | first }}"
+    # One at a time: after parallel removals, Docker 20.10 may believe that the network is still in use.
+    - name: Remove the containers
+      ansible.builtin.command: docker rm --force --volumes {{ hostvars[item].container }}
+      loop: "{{ groups['redis'] }}"
+      changed_when: true
+      when: found.rc == 0
 
     - name: Remove the network
-      community.docker.docker_network:
-        name: "{{ network }}"
-        state: absent
-      register: removed
-      # Docker may count wrongly (see sweep_run in tests/lab/leftovers.py). What is really left is reported after the run.
-      failed_when: removed is failed and 'has active endpoints' not in removed.msg
+      ansible.builtin.command: docker network rm {{ network }}
+      changed_when: true
+      when: found.rc == 0

@@ -9,6 +9,7 @@
     - name: Remove the containers
       ansible.builtin.raw: docker rm --force --volumes {{ ansible_play_hosts_all | map('extract', hostvars, 'container') | join(' ') }} >/dev/null
       changed_when: true
+      when: run | length > 0
       run_once: true
       delegate_to: localhost
       vars:

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import jinja2
 import yaml
+from tools.scenarios import SCENARIO_NUMBERS
 
 from lab.machine import HOST_TOO_SLOW
 
@@ -27,13 +28,15 @@ def test_each_scenario_has_a_number_of_its_own() -> None:
     groups = [yaml.safe_load(file.read_text())["all"] for file in INVENTORIES if file.parts[-3] != "shared"]
     numbers = [group["vars"]["scenario_number"] for group in groups]
     assert sorted(set(numbers)) == sorted(numbers)
-    assert set(numbers) <= set(range(16))
+    assert set(numbers) <= set(range(SCENARIO_NUMBERS))
 
 
 def test_each_scenario_has_an_inner_network_of_its_own() -> None:
     shared = yaml.safe_load((INVENTORIES[0].parents[2] / "shared/inventory/group_vars/all.yml").read_text())
     name = jinja2.Template(shared["inner_network"])
-    assert len({name.render(run="run", scenario_number=number) for number in range(16)}) == 16
+    assert (
+        len({name.render(run="run", scenario_number=number) for number in range(SCENARIO_NUMBERS)}) == SCENARIO_NUMBERS
+    )
 
 
 def test_the_scenario_failover_knows_a_slow_machine_by_the_same_words_as_other_tests() -> None:

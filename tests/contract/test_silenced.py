@@ -25,11 +25,11 @@ SWITCH = re.compile(r"""--(?:skip|ignore|exclude|disable(?!-pip-version))[a-z-]*
 MYPY_DEMANDS = frozenset(
     {
         *("strict", "warn_unreachable", "enable_error_code", "follow_untyped_imports"),
-        *("python_version", "mypy_path", "namespace_packages", "explicit_package_bases", "cache_dir", "module"),
+        *("python_version", "files", "namespace_packages", "explicit_package_bases", "cache_dir", "module"),
     }
 )
 """Settings that make mypy stricter or tell it where files are. Any other setting counts as silencing a rule."""
-LINT_DEMANDS = frozenset({"profile", "offline"})
+LINT_DEMANDS = frozenset({"profile"})
 """The same for ansible-lint."""
 
 

@@ -9,6 +9,9 @@
     scenarios.py images                  only make the images, so that a later run finds them
     scenarios.py engine -- docker ps     a command beside the engine
 
+The default scenario needs nothing from this program but an engine, and runs first, as a plain `molecule test`. The
+others are the lab scenarios. They share the images and one network, which this program creates.
+
 If no Docker engine answers, this program starts Debian's as root, and stops it at the end (lab.engine). That engine has its own socket and its
 own data folder, .cache/docker, which keeps the images. The engine and all programs that speak to its containers are in their own network
 namespace: no address, route or filter of the machine is touched, and no packet leaves it.
@@ -32,17 +35,28 @@ import time
 from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from lab.engine import EngineUnusableError, answers, end_with_parent, own_engine
 from lab.interruption import interruptible, listen
-from lab.leftovers import Swept, folder_of_this_run, remove_folders_of_dead_runs, sweep_engine, sweep_run, traces
+from lab.leftovers import (
+    RUN_LABEL,
+    EngineTroubleError,
+    Swept,
+    docker,
+    folder_of_this_run,
+    remove_folders_of_dead_runs,
+    sweep_engine,
+    sweep_run,
+    traces,
+)
 
 ROOT = Path(__file__).resolve().parents[2]
 IN_PARALLEL = ("--workers=3", "--continue-on-failure")
 MAIN = ("default", "partition", "on_sentinel_host", "site")
-"""The scenarios of `make test`: only hosts of their own can show what they show. `default` makes what the others share."""
+"""The scenarios of `make test`: the core use case, and what cannot be tested on loopback."""
 LONGEST = ("examples", "site", "rolling_maintenance", "partition", "failover", "passwords", "precheck_refuses")
 """These scenarios start first because they take longest. They mostly wait, so the others run beside them."""
 _END_S = 20
@@ -51,7 +65,11 @@ _SHOWN_LINES = 40
 # Molecule colours the line of a failed step even when colours are switched off.
 _STEP = re.compile(r"(INFO|ERROR) +\[(?P<name>\w+) > \w+\] (\x1b\[\d+m)?Execut(ing|ed)")
 _RECAP = re.compile(r"(?P<name>\w+) +: actions=\d+ .* failed=(?P<failed>\d+)")
-_BLOCKS = [(second, third) for second in (18, 19) for third in range(0, 256, 16)]
+_PREFIX_BITS = 19
+SCENARIO_NUMBERS = 2 ** (24 - _PREFIX_BITS)
+"""How many lab scenarios there can be. Each has one /24 of the run's network."""
+_BLOCKS = [(second, third) for second in (18, 19) for third in range(0, 256, SCENARIO_NUMBERS)]
+_PLAIN_TEST = ("test",)
 # Ansible, Molecule and the image builder write their temporary files to a folder of this run, not to the home folder of the user.
 _FOLDER_VARIABLES = (
     *("ANSIBLE_ASYNC_DIR", "ANSIBLE_LOCAL_TEMP", "ANSIBLE_REMOTE_TMP"),
@@ -101,7 +119,6 @@ class Run:
         now_s = time.monotonic()
         if step := _STEP.match(line):
             self.took_s[step["name"]] = now_s - self.first_seen_s.setdefault(step["name"], now_s)
-        # The scenario `default` is listed up to three times, because it makes and removes what the others share.
         if recap := _RECAP.match(line):
             self.failed[recap["name"]] = self.failed.get(recap["name"], False) or recap["failed"] != "0"
 
@@ -124,8 +141,8 @@ def main(words: Sequence[str]) -> int:
     # The scenario `site` selects its tests by this.
     os.environ.setdefault("LAB_MARKERS", "" if words else "not exhaustive")
     try:
-        code = _do(_words_for(wanted) if wanted else words, run)
-    except (EngineUnusableError, TroubleError) as trouble:
+        code = _do([_PLAIN_TEST, _words_for(wanted - {"default"})] if wanted else [words], run)
+    except (EngineTroubleError, EngineUnusableError, TroubleError) as trouble:
         print(f"scenarios: {trouble}", file=sys.stderr)
         code = 1
     except SystemExit as end:
@@ -163,18 +180,20 @@ def _words_for(scenarios: set[str]) -> list[str]:
     return ["test", *IN_PARALLEL, *(word for name in names for word in ("-s", name))]
 
 
-def _do(words: Sequence[str], run: Run) -> int:
-    answering = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")
-    theirs = answers(answering)
-    if words[:1] == ["images"] or not theirs:
-        code = _make_images(answering if theirs else None, run)
-        if code or words[:1] == ["images"]:
-            return code
-    if theirs:
-        return _beside(words, run, answering, ())
-    with own_engine(isolated=True) as (docker_host, inside):
-        _clear(docker_host)
-        return _beside(words, run, docker_host, inside)
+def _do(commands: Sequence[Sequence[str]], run: Run) -> int:
+    """Build the images, and run all commands on one engine. Return the exit code of the first one that failed, or 0."""
+    docker_host = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")
+    theirs = answers(docker_host)
+    code = _make_images(docker_host if theirs else None, run)
+    if code or commands[0][0] == "images":
+        return code
+    with contextlib.ExitStack() as stack:
+        inside: Sequence[str] = ()
+        if not theirs:
+            docker_host, inside = stack.enter_context(own_engine(isolated=True))
+            _clear(docker_host)
+        codes = [_beside(words, run, docker_host, inside) for words in commands]
+    return next(filter(None, codes), 0)
 
 
 def _beside(words: Sequence[str], run: Run, docker_host: str, inside: Sequence[str]) -> int:
@@ -187,16 +206,39 @@ def _beside(words: Sequence[str], run: Run, docker_host: str, inside: Sequence[s
         finally:
             command.terminate()
             command.wait()
-    with _block_of_addresses(inside) as block, _environment(run, docker_host) as environment:
-        environment["LAB_SECOND_OCTET"], environment["LAB_THIRD_OCTET"] = str(block[0]), str(block[1])
+    molecule = _run_plain if tuple(words) == _PLAIN_TEST else _run_in_lab
+    with _environment(run, docker_host) as environment:
         ended = False
         try:
-            code = _watch([*_together(inside), "molecule", *words], environment, run)
+            code = molecule(words, run, environment, inside)
             ended = True
         finally:
             run.swept(sweep_run(docker_host, run.name, isolated=bool(inside)), expected=not ended)
         results = sorted(Path(environment["LAB_RESULTS"]).glob("*.json"))
-        run.figures = [json.loads(path.read_text()) for path in results]
+        run.figures += [json.loads(path.read_text()) for path in results]
+    return code
+
+
+def _run_plain(words: Sequence[str], run: Run, environment: Mapping[str, str], inside: Sequence[str]) -> int:
+    """Run Molecule as a contributor would, without the search paths that make exports."""
+    unset = ("env", "-u", "PYTHONPATH", "-u", "ANSIBLE_COLLECTIONS_PATH")
+    return _watch([*_together(inside), *unset, "molecule", *words], environment, run)
+
+
+def _run_in_lab(words: Sequence[str], run: Run, environment: Mapping[str, str], inside: Sequence[str]) -> int:
+    """Create the network of the lab scenarios, run Molecule, and remove the network with the hosts that are left."""
+    engine = partial(docker, environment["DOCKER_HOST"])
+    label = f"label={RUN_LABEL}={run.name}"
+    with _block_of_addresses(inside) as (second, third):
+        addresses = (f"--subnet=198.{second}.{third}.0/{_PREFIX_BITS}", f"--gateway=198.{second}.{third}.1")
+        engine("network", "create", f"--{label}", *addresses, run.name)
+        octets = {"LAB_SECOND_OCTET": str(second), "LAB_THIRD_OCTET": str(third)}
+        code = _watch([*_together(inside), "molecule", *words], {**environment, **octets}, run)
+        # Docker may refuse (see `sweep_run`). The caller's sweep reports what is really left.
+        with contextlib.suppress(EngineTroubleError):
+            for container in engine("ps", "--all", "--quiet", "--filter", label).split():
+                engine("rm", "--force", "--volumes", container)
+            engine("network", "rm", run.name)
     return code
 
 
@@ -322,10 +364,10 @@ def _tell(figures: list[dict[str, Any]]) -> None:
 
 @contextlib.contextmanager
 def _block_of_addresses(inside: Sequence[str]) -> Iterator[tuple[int, int]]:
-    """Reserve a /20 of 198.18.0.0/15 that nobody on this machine uses, until the context ends. Yield its second and its third octet."""
+    """Reserve a block of 198.18.0.0/15 that nobody on this machine uses, until the context ends. Yield its second and its third octet."""
     listing = subprocess.run([*inside, "ip", "-4", "-json", "route"], capture_output=True, text=True, check=True).stdout
     used = set(re.findall(r'"dst":\s*"198\.(18|19)\.(\d+)\.', listing))
-    taken = {(int(second), int(third) // 16 * 16) for second, third in used}
+    taken = {(int(second), int(third) // SCENARIO_NUMBERS * SCENARIO_NUMBERS) for second, third in used}
     for block in _BLOCKS:
         # An abstract socket is the reservation. It vanishes with its process, even if that process is killed.
         with socket.socket(socket.AF_UNIX) as reservation:

@@ -12,7 +12,7 @@ controller_address: "{{ network_prefix }}.{{ third_octet }}.1"
 deployment: "{{ inventory_hostname | regex_replace('-[0-9]+$') }}"
 container: "{{ run }}-{{ inventory_hostname }}"
 image: redis-7.0
-# Each scenario has a number of its own, from 0 to 15, and with it addresses of its own.
+# Each scenario has a number of its own, from 0 to 31, and with it addresses of its own.
 address: "{{ network_prefix }}.{{ third_octet | int + scenario_number | int }}.{{ (groups['all'] | sort).index(inventory_hostname) + 11 }}"
 container_networks:
   - name: "{{ network }}"
