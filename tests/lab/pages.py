@@ -56,6 +56,10 @@ RUN_ELSEWHERE = {
 _TYPED = "tests/contract/test_make.py types it, and sees that the program which it reaches understands it"
 # Commands that no test runs as they stand, by how they begin: why not, and what runs instead.
 NOT_RUN = {
+    **dict.fromkeys(
+        ("python3 -m venv .venv", "source .venv/bin/activate", "pip install -r requirements/dev.txt"),
+        "takes minutes; tests/tools/setup.sh installs the same requirements for these tests",
+    ),
     "make molecule": f"needs containers; {_TYPED}, and the suite molecule runs the same scenario",
     "make quick": f"is a part of the tests, of which this is one; {_TYPED}",
     "make test": f"is all tests, of which this is one; {_TYPED}",
