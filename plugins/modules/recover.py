@@ -20,8 +20,11 @@ description:
   - It holds nodes whose data are in danger, and reports a change. A held node copies no master, and Sentinel normally does not promote it. A run
     leaves a hold on purpose only if something shows that the node has writes which the master lacks, and only this module ends it.
   - If no node is proved to have every write of the others, it refuses, and asks for O(target) with O(keep_diverged) or O(accept_loss).
-  - Without O(target) or O(accept_loss), it promotes no replica of a silent master while Sentinel still could. It goes on when Sentinel cannot act,
-    has seen the master down for 10 s, or the master has refused connections for 30 s.
+  - Without O(target) or O(accept_loss), it leaves an unreachable master to Sentinel, if Sentinel will mark it down at
+    least 10 s before O(timeout) ends. Otherwise a master that refuses connections gets 30 s to restart. The module
+    goes on sooner if Sentinels that can elect a leader have no replica to promote, or have seen the master down for 10 s.
+  - If the master times out and the Sentinels cannot elect a leader, the master may be alive behind a network partition.
+    The module then refuses, unless you confirm the promotion with O(target), O(accept_loss) or O(min_sentinels).
   - It waits for nodes that load, for a silent master that no Sentinel sees down, and for a failover that is making progress.
     A replica that has outlived a master which loads a snapshot is usually promoted at once.
   - It refuses while a replica or a Sentinel still hears a master that does not answer the module. It leaves nodes of other deployments alone.
@@ -77,6 +80,7 @@ options:
     description:
       - Number of Sentinels that must respond. From 1 to 1000. By default a majority.
       - Fewer than a majority also need O(accept_loss), because the others may have a master.
+      - Setting it also allows replacing a master that times out while the Sentinels cannot elect a leader.
     type: int
   rewrite_config:
     description:

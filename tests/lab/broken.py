@@ -19,8 +19,8 @@ from lab.deployment import Deployment
 from lab.process import Process
 
 NAME = "mymaster"
-DOWN_AFTER_MS = 120_000
-"""So long that Sentinel does not move a dead master before the test has."""
+DOWN_AFTER_MS = 300_000
+"""So long that Sentinel does not move a dead master before the test has, and recover does not wait for that."""
 DEAD_PORT = 9
 
 

@@ -31,6 +31,7 @@ from .members import Members, is_agreed_master, is_reported
 from .plan import is_recovery_needed
 from .rules import is_contested_by_evidence, targets_to_offer
 from .settings import MIN_REPLICAS, current_or_new_hold, original_priority, replicas_needed
+from .turn import cut_off_master
 
 _UNDECIDED = "no node is known to have every write"
 _OPTION_BY_REDIS_CLI_FLAG = {"--user": "redis_username"}
@@ -100,6 +101,7 @@ class Advice:
         if not found and not is_recovery_needed(self.evidence.snapshot, choice, self.request):
             return None
         found += [*self._missing_sentinel_errors(), *self._unreachable_node_errors(choice)]
+        found += self._cut_off_master_errors(choice.master)
         if not found:
             return self._plan_changed_error(choice)
         # To start a silent node comes before giving up the silent Sentinels, which may start with it.
@@ -160,6 +162,24 @@ class Advice:
                 "sentinels_missing",
                 f"only {count}",
                 remedy="Make sure that the others are down.",
+            )
+
+    def _cut_off_master_replaced_by(self, chosen: NodeView) -> NodeView | None:
+        """Return the master that may still be taking writes behind a partition, if ``chosen`` would replace it."""
+        snapshot = self.evidence.snapshot
+        has_taken_over = chosen.is_master and is_reported(snapshot, chosen)
+        return None if has_taken_over else cut_off_master(snapshot, self.members)
+
+    def _cut_off_master_errors(self, chosen: NodeView) -> Iterator[FailoverError]:
+        request, master = self.request, self._cut_off_master_replaced_by(chosen)
+        is_confirmed = request.target or request.accept_loss or request.min_sentinels
+        # Without a majority, another error already asks the operator to confirm that the other hosts are down.
+        if master is not None and not is_confirmed and not self._lacks_sentinel_majority:
+            yield failure(
+                "master_heard",
+                f"the master {master.address} is unreachable, but may only be cut off and still take writes,"
+                " and the Sentinels cannot elect a leader",
+                remedy="Repair the network, or make sure that the master is down.",
             )
 
     def _why_candidate_may_be_stale(self, master: NodeView) -> str:
@@ -255,6 +275,8 @@ class Advice:
             fate = ", and keep the others' data" if is_contested else ", and overwrite the others' data"
         elif self.request.target or is_barred_from_promotion(self.evidence.snapshot, node) or self.members.doubtful:
             options = {"target": node.address, "keep_diverged": bool(options), **options}
+        elif not options and self._cut_off_master_replaced_by(node):
+            options = {"target": node.address}
         name = f"the current master {node.address}" if node is self.evidence.agreed_master else node.address
         if loss := self._what_is_given_up(node):
             label = f"For {name}, giving up {loss}" if offered[1:] else f"To give up {loss}, and go on with {name}"

@@ -73,6 +73,11 @@ def hello_sender(snapshot: Snapshot, view: SentinelView) -> PeerEntry | None:
     return next(iter([*sorted(listed, key=lambda peer: peer.down), *others]), None)
 
 
+def resets_lone_sentinel(snapshot: Snapshot) -> bool:
+    """Whether announcing a master resets a Sentinel that has no peers, which makes it forget the nodes that it lists."""
+    return any(hello_sender(snapshot, view) is None for view in snapshot.monitoring_sentinels)
+
+
 def hello_commands(snapshot: Snapshot, view: SentinelView, master: Address, epoch: int) -> list[tuple[object, ...]]:
     """The ``PUBLISH`` commands that announce ``master`` to one Sentinel.
 

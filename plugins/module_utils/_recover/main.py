@@ -26,7 +26,7 @@ from .advice import Advice
 from .announce import require_sentinel_permissions
 from .choice import Choice, RecoverRequest, evaluate_candidate
 from .comparison import comparison_lines
-from .hellos import hello_sender
+from .hellos import resets_lone_sentinel
 from .members import is_linked
 from .plan import (
     is_recovery_needed,
@@ -311,7 +311,7 @@ class _RecoverRun:
         for note in notes_on_kept(self._triage.evidence.nodes, kept):
             self._job.note(note)
         advice, snapshot = self._triage.advice, self._triage.evidence.snapshot
-        if any(hello_sender(snapshot, view) is None for view in snapshot.monitoring_sentinels):
+        if resets_lone_sentinel(snapshot):
             # A lone Sentinel is reset by the announcement, and never learns of a held node again.
             nodes = tuple(dict.fromkeys((*advice.request.nodes, *kept)))
             advice = replace(advice, request=replace(advice.request, nodes=nodes))

@@ -33,9 +33,10 @@ from .._model.snapshot import NodeView, Snapshot
 from .advice import Advice
 from .announce import announce
 from .choice import Choice, choose, endangered, evaluate_candidate
-from .hellos import hello_sender
+from .hellos import resets_lone_sentinel
 from .holds import Holds, accepts_config_set, lock
 from .members import (
+    follows,
     follows_itself,
     is_agreed_master,
     is_downstream_of,
@@ -57,6 +58,7 @@ from .settings import (
     unfence_commands,
 )
 from .survey import refresh_snapshot, survey
+from .turn import may_copy_old_data_at_once
 
 MAX_DEMOTION_ROUNDS = 3
 """Maximum rounds of choosing the master and demoting the others.
@@ -133,7 +135,7 @@ class Recovery:
         self._promote(order)
         if not is_agreed_master(self._snapshot, self.choice.master):
             snapshot = self._snapshot
-            if any(hello_sender(snapshot, view) is None for view in snapshot.monitoring_sentinels):
+            if resets_lone_sentinel(snapshot):
                 self._repoint_before_reset()
             self.unfinished.update(announce(self.job, snapshot, self.choice.master.address))
         self._close_the_rest(order)
@@ -459,7 +461,17 @@ class Recovery:
             for node in self._evidence.loaded
             if not (node is master and master.is_master)
             and not (follows_itself(snapshot, node) or is_downstream_of(snapshot, master, node))
+            and not self._can_stay_with_unreachable_master(node)
         ]
+
+    def _can_stay_with_unreachable_master(self, node: NodeView) -> bool:
+        """Whether a replica follows an unreachable master whose return would not put its data at risk.
+
+        Detaching has its own risk: if the run is killed before the promotion and the master returns, that master has no
+        replicas, and the next failover loses all its new writes.
+        """
+        is_orphaned = any(follows(self._snapshot, node, master) for master in self.advice.members.silent)
+        return is_orphaned and not may_copy_old_data_at_once(node)
 
     def _make_replicas_of_themselves(self, step: str, nodes: Iterable[NodeView]) -> None:
         """Make each node a replica of itself: it keeps its data and its replication id, and refuses writes."""

@@ -48,7 +48,14 @@ from .rules import healing, lasting_holds, left_for_sentinel, master_to_return_t
 from .settings import fence_commands, has_leftovers, is_fenced, postpones_syncs, unfence_commands
 from .summary import unfit_target
 from .survey import any_finished_loading, refresh_snapshot, survey
-from .turn import is_sentinels_turn, needs_hold_meanwhile, refuses_connections, silent_master
+from .turn import (
+    LONGEST_RESTART_S,
+    can_elect_leader,
+    is_sentinels_turn,
+    needs_hold_meanwhile,
+    refuses_connections,
+    silent_master,
+)
 
 POLL_S = 0.25
 LOADING_POLL_S = 0.02
@@ -318,11 +325,13 @@ class Triage:
         master = silent_master(snapshot, self.members)
         if master is None or chosen.is_master or request.target or request.accept_loss:
             return ""
-        if not is_sentinels_turn(snapshot, chosen, self.job.clock.now_s() - self._refused_since_s):
+        now_s = self.job.clock.now_s()
+        if not is_sentinels_turn(snapshot, chosen, now_s - self._refused_since_s, self.job.deadline_s - now_s):
             return ""
-        return (
-            f"the master {master.address} does not answer, but may only be restarting, so Sentinel has the first turn"
-        )
+        reason = f"the master {master.address} does not answer, but may only be restarting"
+        if can_elect_leader(snapshot):
+            return f"{reason}, so Sentinel has the first turn"
+        return f"{reason}, so it gets {LONGEST_RESTART_S} s to come back"
 
     def give_sentinel_its_turn(self, chosen: NodeView) -> None:
         """Wait until the master answers, a Sentinel leads a failover, a role changes, or ``chosen`` may be promoted.
@@ -346,7 +355,8 @@ class Triage:
             has_changed = self._roles() != roles or why_failing_over(self.evidence.snapshot)
             if has_changed or not self.why_sentinel_goes_first(chosen):
                 return
-        raise failure("master_heard", why, remedy="Wait for Sentinel, or rerun with a longer timeout.")
+        first = "Wait for Sentinel" if can_elect_leader(self.evidence.snapshot) else "Wait for the master"
+        raise failure("master_heard", why, remedy=f"{first}, or rerun with a longer timeout.")
 
     def _roles(self) -> set[tuple[str, bool]]:
         return {(node.run_id, node.is_master) for node in self.evidence.nodes}

@@ -34,7 +34,9 @@ def promoted_after_s(model, **options):
     return round(found[0])
 
 
-@pytest.mark.parametrize(("down_after_ms", "waited_s"), [(5000, 15), (30_000, 40), (120_000, 30)])
+@pytest.mark.parametrize(
+    ("down_after_ms", "waited_s"), [(5000, 15), (30_000, 40), (60_000, 70), (95_000, 30), (120_000, 30)]
+)
 def test_the_run_goes_on_when_sentinel_is_overdue_or_the_master_has_refused_for_long(down_after_ms, waited_s):
     assert promoted_after_s(just_died(down_after_ms)) == waited_s
 
@@ -51,12 +53,14 @@ def test_the_run_does_not_wait_for_sentinels_that_list_no_replica():
     assert promoted_after_s(model, nodes=NODES) == 0
 
 
-@pytest.mark.parametrize(("link_down_s", "waits"), [(1, False), (6, True)])
-def test_without_a_quorum_the_replica_s_own_count_of_its_lost_link_gives_the_master_time(link_down_s, waits):
+@pytest.mark.parametrize(
+    ("link_down_s", "refused_s", "waits"), [(1, 0, True), (1, 30, False), (1, -1, False), (6, -1, True)]
+)
+def test_without_a_quorum_a_master_that_refuses_connections_gets_time_to_restart(link_down_s, refused_s, waits):
     views = [sentinel_view(it, master=master_entry(quorum=3, last_ok_ping_ms=1000)) for it in (L0, L1)]
     link = {"link_up": False, "link_down_s": link_down_s, "backlog_active": True}
     replica = replica_node(R, link=link, info={"loading": "0", "uptime_in_seconds": "600"})
-    assert is_sentinels_turn(snapshot(views, (unreachable(OM), replica)), replica, refused_s=0) == waits
+    assert is_sentinels_turn(snapshot(views, (unreachable(OM), replica)), replica, refused_s, 100) == waits
 
 
 def test_a_run_that_would_refuse_does_so_at_once():

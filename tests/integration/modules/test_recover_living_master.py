@@ -1,0 +1,112 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The module recover must not replace a master that would have come back with all its writes."""
+
+from __future__ import annotations
+
+import time
+from typing import Any
+
+import pytest
+
+from lab import Deployment, broken
+from lab.broken import info, write
+from lab.modules import RunningModule
+from lab.outages import APPEND_ONLY, acting, arguments, assert_whole, exhaustive, follow, hurry, printed, recover
+from lab.tripwire import Tripwire
+
+
+def wait_until_seen_down(deployment: Deployment) -> None:
+    """Wait until the two Sentinels on the replicas' hosts see the master down."""
+    hurry(deployment, 4000)
+    deployment.wait_for(
+        lambda: all("s_down" in broken.entry(it)["flags"] for it in deployment.sentinels[1:]), 60, "s_down"
+    )
+
+
+def cut_off_first_host(deployment: Deployment) -> None:
+    """Make the master time out, and take one Sentinel away."""
+    deployment.sentinels[0].kill()
+    deployment.nodes()[0].pause()
+    wait_until_seen_down(deployment)
+
+
+def test_without_a_quorum_a_master_that_times_out_is_replaced_only_by_the_printed_command() -> None:
+    with acting(quorum=3) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        cut_off_first_host(deployment)
+        refused = recover(deployment, connect_timeout=2)
+        assert (refused["error"], refused["changed"], refused["held"]) == ("master_heard", False, []), refused
+        assert "cannot elect a leader" in refused["msg"]
+        assert f"To give up writes only on {a.address}" in refused["remedy"]
+        assert [info(it)["master_port"] for it in (b, c)] == [a.port, a.port]
+
+        result = follow(refused["remedy"])
+        assert result["outcome"] == "switched", result
+        a.kill()
+        assert_whole(deployment, deployment.process(printed(refused["remedy"])[0]["target"]), keys)
+
+
+@exhaustive
+@pytest.mark.parametrize("confirmation", [{"accept_loss": True}, {"min_sentinels": 2}], ids=str)
+def test_other_options_also_confirm_that_the_master_is_down(confirmation: dict[str, Any]) -> None:
+    with acting(quorum=3) as deployment:
+        a, b, c = deployment.nodes()
+        write(deployment, a, "key", [b, c])
+        cut_off_first_host(deployment)
+        result = recover(deployment, connect_timeout=2, **confirmation)
+        assert result["outcome"] == "switched", result
+
+
+def test_without_a_quorum_a_master_that_refuses_connections_gets_time_to_restart() -> None:
+    with acting(quorum=3, node_config=APPEND_ONLY) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        deployment.sentinels[0].kill()
+        a.kill()
+        result = recover(deployment, timeout=5)
+        assert (result["error"], result["changed"]) == ("master_heard", False), result
+        assert "gets 30 s to come back" in result["msg"]
+        a.start()
+        assert_whole(deployment, a, keys)
+
+
+def test_a_slow_restart_is_waited_for_if_sentinel_would_act_within_the_timeout() -> None:
+    with acting(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        a.kill()
+        with RunningModule("recover", **arguments(deployment, timeout=180)) as running:
+            # The length of the outage is the input: more than the 30 s that any restart gets.
+            time.sleep(38)
+            a.start()
+            keys |= write(deployment, a, "afterwards")
+            result = running.result()
+        assert (result["outcome"], result["held"]) == ("unchanged", []), result
+        assert_whole(deployment, a, keys)
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [APPEND_ONLY, pytest.param(["repl-diskless-sync yes", "repl-diskless-sync-delay 5"], marks=exhaustive)],
+    ids=["append-only", "delayed resync"],
+)
+def test_a_run_that_is_killed_before_the_promotion_leaves_the_master_its_replicas(lines: list[str]) -> None:
+    with acting(node_config=lines, down_after_ms=300_000) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        a.command("SAVE")
+        a.kill()
+        with (
+            Tripwire([b.address, c.address, *deployment.sentinel_addresses], "NO ONE") as wire,
+            RunningModule(
+                "recover", **arguments(deployment, target=b.address, address_map=wire.address_map)
+            ) as running,
+        ):
+            running.process.communicate(timeout=120)
+        assert wire.struck
+        assert [info(it)["master_port"] for it in (b, c)] == [a.port, a.port]
+        a.start()
+        assert_whole(deployment, a, keys | write(deployment, a, "afterwards", [b, c]))
