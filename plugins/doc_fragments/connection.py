@@ -14,11 +14,13 @@ options:
   # BEGIN generated: module options. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
   sentinels:
     description:
-      - Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.
+      - The Sentinels to connect to, each as C(host:port), or as C(host) for port 26379. Accepts a comma-separated string. One is enough, because the
+        others are discovered, but list several in case one is down.
       - Write IPv6 as C([address]:port). Separate entries by commas, semicolons, spaces or newlines. C(host port), URLs such as
         C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) also work. A URL with a password is refused.
-      - Here and in every other option that names a host or a server, a module also takes hosts and groups of the inventory.
-      - All known Sentinels must respond, not only those listed here.
+      - Modules, roles and playbooks also accept inventory hosts and groups. For example, C(redis:26379) means port 26379 on every host of the group
+        C(redis).
+      - By default a switchover needs every Sentinel of the deployment to be reachable, not only those listed here.
       - If not set, the environment variable E(REDIS_SENTINELS) is used.
     type: list
     elements: raw
@@ -42,7 +44,7 @@ options:
     type: str
   redis_password:
     description:
-      - Password for the data nodes.
+      - Password for the data nodes, that is, the master and its replicas.
       - In an ad-hoc command, a password in the arguments is visible in the process list. Use the environment variable, or a variables file that is
         encrypted with Ansible Vault.
       - If not set, the environment variable E(REDIS_PASSWORD) is used.

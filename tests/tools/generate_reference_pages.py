@@ -27,7 +27,7 @@ def _error_row(key: str, row: Row) -> tuple[str, str, str]:
 def _error_section(section: Section) -> str:
     outcome = f" (`{section.outcome}`)" if section.outcome else ""
     rows = map(_error_row, section.rows, section.rows.values())
-    return f"## {section.title}{outcome}\n\n{table(('code', 'meaning', 'remedy'), rows)}"
+    return f"## {section.title}{outcome}\n\n{table(('Code', 'Meaning', 'What to do'), rows)}"
 
 
 def errors_page() -> str:
@@ -46,7 +46,7 @@ def _check_names(chosen: Callable[[CheckSpec], object]) -> str:
 
 def _check_table(chosen: Callable[[CheckSpec], object]) -> str:
     rows = ((f"`{it.name}`", ", ".join(it.statuses), it.text) for it in _checks(chosen))
-    return table(("check", "may be", "what it checks"), rows)
+    return table(("Check", "Severity", "What it checks"), rows)
 
 
 def checks_page() -> str:

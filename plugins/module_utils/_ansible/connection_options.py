@@ -65,13 +65,16 @@ _KEEP_SECRET = (
 OPTIONS = {
     "sentinels": Option(
         "list",
-        "Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.",
+        "The Sentinels to connect to, each as C(host:port), or as C(host) for port 26379. Accepts a comma-separated "
+        "string. One is enough, because the others are discovered, but list several in case one is down.",
         (
             "Write IPv6 as C([address]:port). Separate entries by commas, semicolons, spaces or newlines. C(host port), URLs such as "
             "C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) also work. A URL with a password is "
             "refused.",
-            "Here and in every other option that names a host or a server, a module also takes hosts and groups of the inventory.",
-            "All known Sentinels must respond, not only those listed here.",
+            "Modules, roles and playbooks also accept inventory hosts and groups. For example, C(redis:26379) means "
+            "port 26379 on every host of the group C(redis).",
+            "By default a switchover needs every Sentinel of the deployment to be reachable, not only those listed "
+            "here.",
         ),
         default=["127.0.0.1:26379"],
         elements="raw",
@@ -91,7 +94,11 @@ OPTIONS = {
         environment="REDIS_USERNAME",
     ),
     "redis_password": Option(
-        "str", "Password for the data nodes.", (_KEEP_SECRET,), environment="REDIS_PASSWORD", is_secret=True
+        "str",
+        "Password for the data nodes, that is, the master and its replicas.",
+        (_KEEP_SECRET,),
+        environment="REDIS_PASSWORD",
+        is_secret=True,
     ),
     "tls": Option(
         "bool",

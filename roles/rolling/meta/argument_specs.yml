@@ -241,7 +241,8 @@ argument_specs:
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - Sentinels to connect to, each as C(host:port) or C(host). Accepts a comma-separated string. One is enough, the others are discovered.
+          - The Sentinels to connect to, each as C(host:port), or as C(host) for port 26379. Accepts a comma-separated string. One is enough, because the
+            others are discovered, but list several in case one is down.
           - If omitted or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
@@ -264,7 +265,7 @@ argument_specs:
         type: str
       redis_ha_redis_password:
         description:
-          - Password for the data nodes.
+          - Password for the data nodes, that is, the master and its replicas.
           - If omitted or empty, the environment variable E(REDIS_PASSWORD).
           - Keep it in Ansible Vault.
         type: str

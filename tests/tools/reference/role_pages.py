@@ -107,16 +107,27 @@ def role_readme(role: str) -> str:
     return README_TABLE.sub(lambda found: f"{found[1]}\n{variables}\n\n{found[2]}", readme)
 
 
+def _under_shared_names(role: str) -> Fields:
+    """Summarize a role's variables, each under its `redis_ha_` name if it has one."""
+    fields = {}
+    for name, field in _own_variables(role).items():
+        option = name.removeprefix(f"{role}_")
+        key = f"redis_ha_{option}" if option in catalog.COMMON_ROLE_OPTIONS else name
+        summary, *details = field["description"]
+        limits = [text for text in details if text.startswith(f"C({key})")]
+        fields[key] = {**field, "description": [summary.replace(f" Defaults to C({key}).", ""), *limits]}
+    return fields
+
+
 def _playbook_variables(name: str) -> Iterator[str]:
     known = _shared_variables() | {key: it for role in catalog.ROLES for key, it in _own_variables(role).items()}
     if name in READ_ONLY_PLAYBOOKS:
+        known["failover_history_file"] = {"description": ["The file to read, on the controller."], "type": "path"}
         fields = {key: known[key] for key in READ_ONLY_PLAYBOOKS[name]}
     else:
         role = catalog.PLAYBOOKS[name].roles[0]
         fields = {key: known[key] for key in catalog.FLEET_PLAY_VARIABLES if name == "fleet"}
-        for key, field in _summaries(_own_variables(role)).items():
-            option = key.removeprefix(f"{role}_")
-            fields[f"redis_ha_{option}" if option in catalog.COMMON_ROLE_OPTIONS else key] = field
+        fields |= _under_shared_names(role)
         yield f"The playbook runs the role {NESTED.link('role', role)}, whose page has more on each variable."
         yield _inner_roles(role)
     short = catalog.short_names(name)
