@@ -75,9 +75,8 @@ def test_every_page_that_a_message_or_a_comment_names_is_there() -> None:
     assert dead(iter(sorted(named))) == []
 
 
-@pytest.mark.parametrize("page", ["CONTRIBUTING.md", "docs/reference/glossary.md"])
-def test_every_file_that_a_map_of_the_code_names_is_there(page: str) -> None:
-    named = re.findall(r"`((?:_[a-z]+|plugins|tests)/[a-z_/.]+)`", read(page))
+def test_every_file_that_the_map_of_the_code_names_is_there() -> None:
+    named = re.findall(r"`((?:_[a-z]+|plugins|tests)/[a-z_/.]+)`", read("CONTRIBUTING.md"))
     assert named
     folders = (CHECKOUT, CHECKOUT / "plugins/module_utils")
     assert [path for path in named if not any((folder / path).exists() for folder in folders)] == []

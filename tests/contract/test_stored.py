@@ -97,7 +97,7 @@ def test_every_format_up_to_the_newest_is_read(name: str) -> None:
         assert read({**data, "format": named}) == read(data)
     (row,) = (
         line
-        for line in (CHECKOUT / "docs/reference/compatibility.md").read_text().splitlines()
+        for line in (CHECKOUT / "docs/internals/stored-formats.md").read_text().splitlines()
         if line.startswith(f"| {name} ")
     )
     assert row.split("|")[3].strip() == str(newest)

@@ -37,7 +37,7 @@ RUN_ELSEWHERE = {
     "ansible-playbook awx/setup.yml": "tests/integration/awx/test_setup.py",
     "ansible-playbook redis_ha.sentinel.drill": "tests/integration/roles/test_drill.py",
     "ansible-playbook redis_ha.sentinel.failover -e @window.yml": "tests/integration/roles/test_failover.py",
-    "ansible-playbook redis_ha.sentinel.failover -i site/hosts.yml": "tests/integration/roles/test_variables.py",
+    "ansible-playbook redis_ha.sentinel.failover -i inventory": "tests/integration/roles/test_variables.py",
     "ansible-playbook redis_ha.sentinel.failover -i hosts": "tests/integration/roles/test_site.py",
     f"{_FLEET} -e fleet_role=failover --check": "tests/integration/roles/test_fleet.py",
     f"{_FLEET} -e fleet_role=failover --forks 10": "tests/integration/roles/test_fleet.py",

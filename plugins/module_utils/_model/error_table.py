@@ -478,7 +478,7 @@ SECTIONS = (
             "delegate_lost": Row("The module's host was lost.", "Run it again."),
             "leader_lost": Row("The host acting for the others is gone.", "Check the status."),
             "fence_left": Row(
-                "An unreachable node still refuses writes ([repair by hand](../runbooks/run-failed.md#repair-by-hand)).",
+                "An unreachable node still refuses writes ([repair by hand](../runbooks/run-interrupted.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
                 "Run again as soon as this node is reachable: the run restores min-replicas-to-write. By hand: CONFIG SET {settings}",
             ),
@@ -491,7 +491,7 @@ SECTIONS = (
             ),
             "demotion_in_doubt": Row(
                 "Contact was lost during the demotion. No write is lost unless one passed the fence or the master crashed."
-                " [Sentinel usually steps in](../runbooks/run-failed.md#if-nobody-runs-it-again).",
+                " [Sentinel usually steps in](../runbooks/run-interrupted.md#if-nobody-runs-it-again).",
                 "Run again: that finishes the move.",
                 "If the old master is still a master, writes continue. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
                 " No write is lost either way, unless the demotion came after the write pause had ended, and the replica was behind.",

@@ -27,6 +27,12 @@ from lab.playbooks import Workspace
 pytestmark = pytest.mark.timeout(420)
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 BLOCKS = tuple(blocks())
+SHOWS_OUTPUT_OF = {
+    "README.md": "-e target=",
+    "docs/guides/maintenance-window.md": "-e avoid=",
+    "docs/guides/drain.md": "-e drain_hosts=",
+}
+"""For each page, a part of the command whose output it shows."""
 
 
 def to_run() -> Iterator[tuple[Block, tuple[str, ...]]]:
@@ -58,8 +64,9 @@ def folder(deployment: Deployment, workspace: Workspace) -> Path:
     """The folder in which the commands run. It holds what the pages assume there: a checkout, and the files that they show or mention."""
     checkout = workspace.folder / "checkout"
     shutil.copytree(CHECKOUT, checkout, ignore=shutil.ignore_patterns(".*", "__pycache__", "output", "*.tar.gz"))
-    source = next(block for block in BLOCKS if block.text.startswith("# sentinel.yml"))
-    (checkout / "sentinel.yml").write_text(with_addresses(deployment, source.text))
+    for name in ("sentinel.yml", "switchover.yml"):
+        shown = next(block for block in BLOCKS if block.text.startswith(f"# {name}"))
+        (checkout / name).write_text(with_addresses(deployment, shown.text))
     rows = (f"redis-{host[-1]} ansible_host={host} ansible_connection=local" for host in HOSTS)
     (checkout / "inventory").write_text(
         "".join(f"{row} ansible_python_interpreter={workspace.python}\n" for row in rows)
@@ -110,16 +117,16 @@ def test_commands(
     output = run(["bash"], folder, environment(workspace, installs=installs), script)
     for word, count in re.findall(r"\b(failed|unreachable)=(\d+)", output):
         assert count == "0", (word, output[-4000:])
-    if block.page == "README.md" and "-e avoid=" in block.text:
-        assert [is_as_shown(page, output) for page in ("README.md", "docs/guides/maintenance-window.md")] == [
-            True
-        ] * 2, output
+    if "switchover.yml --check" in block.text:
+        assert re.findall(r"\bchanged=(\d+)", output) == ["1", "1", "0"]
+        assert deployment.master() is deployment.nodes()[1]
+    if block.page in SHOWS_OUTPUT_OF and SHOWS_OUTPUT_OF[block.page] in block.text:
+        assert is_as_shown(block.page, output), output
 
 
-def test_the_ten_lines_of_python(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+def test_the_python_example(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     lead_back(deployment)
     (block,) = (block for block in BLOCKS if block.page == "docs/guides/switchover.md" and block.language == "python")
-    assert len(block.text.splitlines()) == 10
     output = run([sys.executable, "-c", with_addresses(deployment, block.text)], tmp_path, environment(workspace))
     outcome, lossless, gap_ms = output.split()
     assert (outcome, lossless) == ("switched", "True")

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What docs/runbooks/run-failed.md says of a dead master is true, and its steps move the master without a loss of what the replicas have."""
+"""What docs/runbooks/master-down.md says of a dead master is true, and its steps move the master without a loss of what the replicas have."""
 
 from __future__ import annotations
 

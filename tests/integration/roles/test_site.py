@@ -271,8 +271,8 @@ def test_if_no_sentinel_answers_the_message_names_the_delegate(site, words, name
 
 
 @exhaustive
-def test_the_set_up_of_the_readme_moves_the_master(site):
-    (variables,) = (block.text for block in blocks() if block.page == "README.md" and "group_vars" in block.text)
+def test_the_set_up_for_several_deployments_moves_the_master(site):
+    (variables,) = (block.text for block in blocks() if block.text.startswith("# group_vars/staging/"))
     # In the lab each Sentinel has another port.
     variables = variables.replace("staging:26379", f"stg1:{site.staging.sentinels[0].port}")
     site.write("group_vars/staging", f"{variables}vault_redis_password: {PASSWORD}")

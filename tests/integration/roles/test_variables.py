@@ -211,15 +211,17 @@ def test_the_inventory_of_the_manual_with_its_aliases_and_its_vault(workspace):
     with OnePortForSentinels("redis-7.0", host=HOSTS, **logins) as site:
         site.ask_every_second()
         for block in blocks():
-            if named := re.match(r"# (site/\S+)", block.text):
-                file = workspace.folder / named[1]
+            if block.page == "docs/guides/inventory.md" and (named := re.match(r"# (inventory/\S+)", block.text)):
+                file = workspace.folder / "site" / named[1]
                 file.parent.mkdir(parents=True, exist_ok=True)
-                file.write_text(with_addresses(site, block.text).replace("26379", str(site.sentinels[0].port)))
+                # The page offers a group in place of the list of addresses.
+                text = re.sub(r'\["192.*\]', f'"redis:{site.sentinels[0].port}"', block.text)
+                file.write_text(with_addresses(site, text))
         secret = VaultLib().encrypt(json.dumps(passwords), VaultSecret(b"open"))
-        (workspace.folder / "site/group_vars/all/vault.yml").write_bytes(secret)
+        (workspace.folder / "site/inventory/group_vars/all/vault.yml").write_bytes(secret)
         (workspace.home / ".vault-password").write_text("open")
         status, output = workspace.type(
-            command_of_a_page("ansible-playbook redis_ha.sentinel.failover -i site/hosts.yml")
+            command_of_a_page("ansible-playbook redis_ha.sentinel.failover -i inventory").replace("-i ", "-i site/")
         )
         assert status == 0, output
         assert host(site.master()) != HOSTS[0]
