@@ -70,6 +70,7 @@
     rolling_hosts: due_certificate
     rolling_maintenance_tasks: restart
     rolling_resume: true
+    rolling_resume_with_new_hosts: true
 
 - name: Check what runs
   hosts: redis

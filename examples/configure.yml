@@ -61,6 +61,7 @@
     rolling_hosts: due_configure
     rolling_maintenance_tasks: tasks/install.yml
     rolling_resume: true
+    rolling_resume_with_new_hosts: true
 
 - name: Configure the Sentinels, and check what runs
   hosts: redis

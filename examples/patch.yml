@@ -56,6 +56,7 @@
     rolling_hosts: due_patch
     rolling_maintenance_tasks: tasks/upgrade.yml
     rolling_resume: true
+    rolling_resume_with_new_hosts: true
 
 - name: Check what runs
   hosts: redis

@@ -37,6 +37,7 @@ rolling_not_after: ""
 rolling_history_file: ""
 rolling_report: true
 rolling_resume: false
+rolling_resume_with_new_hosts: false
 rolling_set_stats: true
 rolling_delegate_to: "{{ redis_ha_delegate_to | default('localhost') }}"
 rolling_python_interpreter: "{{ redis_ha_python_interpreter | default('') }}"

@@ -214,6 +214,14 @@ argument_specs:
           - Whether to resume an unfinished maintenance whose last activity was more than seven days ago. Without it, such a state file is refused.
         type: bool
         default: false
+      rolling_resume_with_new_hosts:
+        description:
+          - Whether O(rolling_hosts) replaces the list of hosts of an unfinished maintenance. Without it, a different list is refused.
+          - Use it if your play works out on every run which hosts need maintenance. Every host in O(rolling_hosts) is then
+            maintained, even if the earlier run has done it. The host at which that run stopped is always finished first.
+        type: bool
+        default: false
+        version_added: 1.3.0
       rolling_set_stats:
         description:
           - Whether to export the result as C(redis_ha_rolling) with M(ansible.builtin.set_stats), for the next node of a workflow.

@@ -13,8 +13,14 @@
   delegate_to: "{{ item.host | default('localhost') }}"
   vars:
     # A delegated task keeps its own inventory_hostname. An address that is made from it would lead to another host.
-    ansible_host: "{{ __rolling_address }}"
-    __rolling_address: "{{ hostvars[__rolling_name | default(inventory_hostname)].ansible_host | default(__rolling_name | default(inventory_hostname)) }}"
+    # These variables override ansible_host. If we set that one, Ansible would print its template in every result line.
+    ansible_ssh_host: "{{ hostvars[__rolling_file_host].ansible_ssh_host | default(__rolling_address) }}"
+    ansible_docker_host: "{{ hostvars[__rolling_file_host].ansible_docker_host | default(__rolling_address) }}"
+    ansible_podman_host: "{{ hostvars[__rolling_file_host].ansible_podman_host | default(__rolling_address) }}"
+    ansible_lxd_host: "{{ hostvars[__rolling_file_host].ansible_lxd_host | default(__rolling_address) }}"
+    ansible_incus_host: "{{ hostvars[__rolling_file_host].ansible_incus_host | default(__rolling_address) }}"
+    __rolling_address: "{{ hostvars[__rolling_file_host].ansible_host | default(__rolling_file_host) }}"
+    __rolling_file_host: "{{ __rolling_name | default(inventory_hostname) }}"
   become: true
   check_mode: false # In check mode it only looks.
   register: __rolling_edits

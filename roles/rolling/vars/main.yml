@@ -33,6 +33,7 @@ __rolling_asked:
   not_after: "{{ __rolling_options.not_after }}"
   cordon: "{{ __rolling_options.cordon }}"
   resume: "{{ __rolling_options.resume }}"
+  resume_with_new_hosts: "{{ __rolling_options.resume_with_new_hosts }}"
   has_state_file: "{{ __rolling_path is ansible.builtin.exists }}"
   masters: "{{ __rolling_topology.masters }}"
   health: "{{ __rolling_health.results }}"

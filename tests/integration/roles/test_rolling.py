@@ -244,7 +244,7 @@ def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: W
     only = {"rolling_hosts": f"redis-{1 + HOSTS.index(host)}", "rolling_python_interpreter": str(python)}
     with Away(fleet) as away, Restarter(fleet, away) as restarter:
         stopped = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
-    assert ", while its masters were moved away: " in stopped.message
+    assert ", while trying to drain it: " in stopped.message
     assert "Done: none." in stopped.message
     assert restarter.restarted == []
 

@@ -258,18 +258,28 @@ def test_each_host_is_asked_at_its_own_address_if_that_is_made_from_its_name(
         inventory = f"[redis]\n{''.join(rows)}[redis:vars]\n{shared}"
         given = site.variables({"rolling_state_file": str(tmp_path / "state.json")})
         plan = workspace.run(PLAYBOOK, given, inventory=inventory, check=True)
+    assert "__rolling" not in plan.stdout
     lines = plan.result("Show the order of the hosts")["msg"][3:]
     assert [(line.split(":")[0], line.split()[-1]) for line in lines] == [
         (f"redis-{it}", f"redis-{it}.invalid") for it in (1, 2, 3)
     ]
 
 
-def test_the_edits_are_put_back_after_a_drain_that_fails(workspace: Workspace, tmp_path: Path) -> None:
+def test_a_refused_drain_puts_the_edits_back_and_is_not_reported_again_by_the_next_run(
+    workspace: Workspace, tmp_path: Path
+) -> None:
     with site_of(workspace, tmp_path) as site:
         site.template()
         given = {"rolling_hosts": "redis-1", "rolling_cordon": True, "rolling_move_strategy": "coordinated"}
-        assert site.roll(**given).artifacts["redis_ha_rolling"]["stage"] == "drain"
+        stopped = site.roll(**given)
+        assert stopped.artifacts["redis_ha_rolling"]["stage"] == "drain"
         assert site.nodes[0].config_path.read_text().endswith("maxmemory 200000000\nreplica-priority 2000000100\n")
+        assert "while trying to drain it" in stopped.message
+        assert "REFUSED" in stopped.stdout
+        resumed = site.roll(rolling_hosts="redis-1", rolling_cordon=True)
+        assert resumed.succeeded, resumed.stdout
+        assert "Every host is done: redis-1. 1 move." in resumed.stdout
+        assert ("REFUSED" in resumed.stdout, "{{" in resumed.stdout) == (False, False)
 
 
 @pytest.mark.parametrize("is_waived", [False, True])

@@ -166,13 +166,13 @@ STAGES = {
     "lost": "because a host is unreachable",
     "before": "in rolling_before_tasks",
     "edits": "while pending edits were kept",
-    "cordon": "while it was cordoned",
-    "drain": "while its masters were moved away",
+    "cordon": "while trying to cordon it",
+    "drain": "while trying to drain it",
     "maintenance": "during the maintenance itself",
     "wait": "while waiting for its servers",
     "postcheck": "in the post-check",
     "after": "in rolling_after_tasks",
-    "uncordon": "while its cordon was lifted",
+    "uncordon": "while trying to lift its cordon",
 }
 """Stage at which the maintenance of a host can stop -> how the message names it."""
 

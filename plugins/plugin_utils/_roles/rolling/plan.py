@@ -33,7 +33,16 @@ from .order import (
     with_stopped_sentinels,
 )
 from .refused_writes import refused_writes
-from .state_file import Record, read_record, refuse_other_deployment, resume_or_begin, stored_sentinels, with_checksums
+from .state_file import (
+    Record,
+    read_record,
+    refuse_other_deployment,
+    resume_or_begin,
+    stored_sentinels,
+    with_changed_hosts,
+    with_checksums,
+    without_refusals,
+)
 
 STALE_STATE_AGE_S = 7 * 86_400
 """The age from which a state file is resumed only with ``rolling_resume``. A maintenance may continue in next week's window."""
@@ -62,6 +71,7 @@ class PlanInput:
     give_back: bool
     cordon: bool
     resume: bool
+    resume_with_new_hosts: bool
     waivers: Names
     not_after: str
     now: str
@@ -93,12 +103,8 @@ def plan(results: Result) -> dict[str, Any]:
         refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
         groups = read_groups(inputs.masters, named_hosts_first(named, inputs.hosts))
         wanted = wanted_hosts(inputs.wanted, named, inventory, groups)
-        record = read_record(inputs.state)
-        stored = record
-        record = resume_or_begin(record, inputs.maintenance, wanted, groups, inputs.now, inputs.give_back)
-        is_resumed = record is stored
-        if is_resumed:
-            refuse_other_deployment(record, groups, inputs.hosts)
+        record, is_resumed = _starting_record(inputs, wanted, groups)
+        wanted = list(record.hosts)
         description = _state_file_lines(inputs, record, is_resumed)
         record, again = _with_edited_hosts_again(inputs, record)
         _refuse_after_deadline(inputs, inputs.now)
@@ -131,6 +137,19 @@ def plan(results: Result) -> dict[str, Any]:
         "state": record.as_result(),
         "sentinels": sentinels,
     }
+
+
+def _starting_record(inputs: PlanInput, wanted: Sequence[str], groups: Sequence[MasterGroup]) -> tuple[Record, bool]:
+    """Return the state with which this run starts, and whether it resumes an earlier run."""
+    stored = read_record(inputs.state)
+    if inputs.resume_with_new_hosts and not stored.ended_at and stored.maintenance == inputs.maintenance:
+        refuse_other_deployment(stored, groups, inputs.hosts)
+        return without_refusals(with_changed_hosts(stored, wanted, list(inputs.hosts))), True
+    record = resume_or_begin(stored, inputs.maintenance, wanted, groups, inputs.now, inputs.give_back)
+    if record is not stored:
+        return record, False
+    refuse_other_deployment(record, groups, inputs.hosts)
+    return without_refusals(record), True
 
 
 def connection(options: Result, state: object, hosts: Mapping[str, Sequence[str]]) -> dict[str, Any]:

@@ -211,11 +211,36 @@ def resume_or_begin(
         masters = {group.name: group.master for group in groups if group.master}
         return Record(maintenance, tuple(wanted), (), masters, now)
     if not is_same:
+        hint = " To resume it with the new list of hosts, set rolling_resume_with_new_hosts=true."
         raise RefusalError(
             f"rolling_state_file belongs to a maintenance of {', '.join(record.hosts)} that was begun at {record.began_at} "
             f"with rolling_maintenance_tasks={record.maintenance} and is not done. {_REMEDY}"
+            + (hint if record.maintenance == maintenance else "")
         )
     return record
+
+
+def with_changed_hosts(record: Record, wanted: Sequence[str], inventory: Sequence[str]) -> Record:
+    """Make ``wanted`` the hosts that an unfinished maintenance still has to do, even if it has done them before.
+
+    A host that was begun stays on the list, because its servers may be stopped or cordoned.
+
+    Raises:
+        RefusalError: Such a host is no longer in the inventory.
+    """
+    if unknown := [host for host in record.in_hand if host not in inventory]:
+        raise RefusalError(
+            f"The last run stopped at {', '.join(unknown)}, which is no longer in the inventory. "
+            "Add it again, or remove rolling_state_file to start over."
+        )
+    done = tuple(host for host in record.done if host in inventory and host not in wanted)
+    return replace(record, hosts=tuple(dict.fromkeys([*done, *record.in_hand, *wanted])), done=done)
+
+
+def without_refusals(record: Record) -> Record:
+    """Drop the switchovers that earlier runs never started. Those runs have reported them, and this one tries again."""
+    moves = (move for move in record.moves if move.changed or move.outcome not in ("refused", "not_begun"))
+    return replace(record, moves=tuple(moves))
 
 
 def refuse_other_deployment(record: Record, groups: Sequence[MasterGroup], hosts: Mapping[str, Iterable[str]]) -> None:

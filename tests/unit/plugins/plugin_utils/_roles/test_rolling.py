@@ -714,6 +714,21 @@ def test_the_state_file_is_understood_where_ansible_has_made_a_dictionary_of_its
     assert end(state, "now") == end(json.dumps(state), "now") == {**state, "ended_at": "now"}
 
 
+def test_a_run_resumes_with_other_hosts_only_when_asked_to() -> None:
+    begun = Record("restart", tuple(HOSTS)[1:], ("redis-3", "redis-4"), {}, NOW, in_hand=("redis-5",))
+    given = asked(MIXED, state=begun.as_result(), wanted="redis-1,redis-3")
+    assert "set rolling_resume_with_new_hosts=true" in plan(given)["refusal"]
+    given["resume_with_new_hosts"] = True
+    found = plan(given)
+    assert (found["order"], found["state"]["done"]) == (["redis-5", "redis-3", "redis-1"], ["redis-4"])
+    assert "redis-2" not in found["state"]["hosts"]
+    assert "rolling_maintenance_tasks=restart and is not done" in plan({**given, "maintenance": "reboot"})["refusal"]
+    for no_unfinished_run in ("", {**begun.as_result(), "ended_at": NOW}):
+        assert plan({**given, "state": no_unfinished_run})["order"] == ["redis-3", "redis-1"]
+    gone = {**begun.as_result(), "in_hand": ["redis-9"]}
+    assert "redis-9, which is no longer in the inventory" in plan({**given, "state": gone})["refusal"]
+
+
 def test_an_old_state_file_needs_a_word_and_an_empty_one_is_named():
     half = {"state": state(["redis-3"]), "now": "2027-04-05T02:00:00Z"}
     assert "last worked on 182 days ago. To resume it, set rolling_resume=true" in plan(asked(MIXED, **half))["refusal"]
