@@ -16,7 +16,8 @@ from .stuck_leader import stuck_leader_in
 
 @CheckSpec(
     "no_failover",
-    "No failover is in progress. Before a move it is usually a warning: the module joins it.",
+    "No failover is in progress. Before a switchover this is usually just a warning, because the module waits for "
+    "that failover.",
     before=80,
     after=80,
     may_recover=True,

@@ -74,10 +74,11 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "replica",
-    "One for each replica. Not eligible: down, unreachable, a master, held, cordoned, hidden, link down to a working master, chained, loading,"
-    " synchronizing, paused, too small, unable to take writes, or beyond `max_lag_bytes`, `max_info_age` or `max_link_silence`."
-    " Eligible with a warning: writable, skipped commands, other release series, less `maxmemory`, differing `noeviction`, backlog too small."
-    " Priority 0 is not eligible either, but by itself no warning.",
+    "The replica is eligible for promotion: it is reachable, listed by Sentinel, and replicating directly from the "
+    "master within `max_lag_bytes`, `max_info_age` and `max_link_silence`. It is not on hold, cordoned, loading, "
+    "resyncing or paused, and it could hold the data and accept writes. An eligible replica still gets a warning if "
+    "it is writable, has skipped commands, runs another major.minor version, has less `maxmemory`, differs in "
+    "`noeviction`, or has too small a backlog. Priority 0 makes it ineligible without a warning.",
     before=240,
     statuses=(WARNING,),
     may_recover=True,

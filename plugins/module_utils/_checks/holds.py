@@ -22,7 +22,8 @@ from .spec import CheckSpec
 
 @CheckSpec(
     "no_hold",
-    "`recover` holds no node. A kept one only warns.",
+    "No node is on hold, which is how `recover` stops a node from replicating. A node that you kept with "
+    "`keep_diverged` is only a warning.",
     before=145,
     after=155,
     codes=("node_held",),

@@ -29,8 +29,8 @@ FIRST_TO_CRASH_ON_DISK_ERRORS = (7, 0, 0)
 
 @CheckSpec(
     "master_role",
-    "The master answers, is not loading, is the only one, runs 6.0 or later, is in no `FAILOVER`, and would be read-only once demoted. No node follows"
-    " itself with data that the master may lack.",
+    "There is exactly one master. It is reachable, runs 6.0 or later, is neither loading nor running `FAILOVER`, and "
+    "would be read-only as a replica. No node that was made a replica of itself has data that the master may lack.",
     before=150,
     codes=("last_copy", "master_is_replica", "master_loading", "two_masters"),
     may_recover=True,
@@ -217,7 +217,8 @@ def check_one_master(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "master_writable",
-    "No failed save stops writes (`-MISCONF`). A move away is allowed.",
+    "The master is not refusing writes after a failed save (`-MISCONF`). You can still switch over to get away from "
+    "such a master.",
     before=155,
     after=165,
     statuses=(CRITICAL,),

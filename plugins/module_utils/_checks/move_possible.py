@@ -20,8 +20,8 @@ from .spec import DECLARED, CheckSpec
 
 @CheckSpec(
     "move_possible",
-    "The module would plan to move this master without further options, or first join, finish or repair; the detail says how. If not, it gives reasons"
-    " that no other check gives, or is left out.",
+    "The `failover` module could switch over with its default options, perhaps after finishing an earlier run. If it "
+    "could not, this check lists the reasons that no other check has reported.",
     before=1000,
     statuses=(CRITICAL,),
     may_recover=True,

@@ -17,7 +17,8 @@ from .spec import CheckSpec, Required
 
 @CheckSpec(
     "quorum",
-    "Each Sentinel sees quorum and majority (`CKQUORUM`). A warning if a failover needs all of several Sentinels.",
+    "Each Sentinel reaches enough others for the quorum and a majority (`SENTINEL CKQUORUM`). With several Sentinels, "
+    "it warns if losing one of them would prevent a failover.",
     before=50,
     after=50,
     codes=("no_quorum",),

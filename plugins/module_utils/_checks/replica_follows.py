@@ -44,8 +44,8 @@ def check_replica_follows(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "no_chain",
-    "No replica that Sentinel knows follows another, and none follows the old master. Any other chain counts as wanted."
-    " An unreachable one is left to Sentinel.",
+    "No replica replicates from the old master, and none that Sentinel knows replicates from another replica. Other "
+    "chains are assumed to be deliberate. Sentinel is left to repoint unreachable replicas.",
     after=240,
     statuses=(CRITICAL,),
     may_recover=True,

@@ -165,7 +165,8 @@ def check_old_master(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "resynchronised",
-    "The new master has served no full synchronization since the baseline. It counts them, but not for whom.",
+    "No replica has needed a full resync from the new master since the baseline. The server only keeps a count, so "
+    "the check cannot name the replica.",
     after=260,
     statuses=(WARNING,),
 )
@@ -193,7 +194,8 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "priorities_restored",
-    "Every node that was and is a replica has the baseline's `replica-priority`, cordons and raised priorities aside.",
+    "Each replica has the same `replica-priority` as in the baseline. Cordons and the temporary changes of a "
+    "switchover are ignored.",
     after=330,
     statuses=(WARNING,),
 )

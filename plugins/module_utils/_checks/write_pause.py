@@ -64,7 +64,7 @@ def _writes_by_itself(context: CheckContext, node: NodeView, module: str) -> boo
 
 @CheckSpec(
     "pause_budget",
-    "`down-after-milliseconds` is at least 2000, so the write pause may last long enough.",
+    "`down-after-milliseconds` is at least 2000. A lower value leaves little time for the write pause.",
     before=360,
     statuses=(WARNING,),
 )
