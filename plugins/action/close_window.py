@@ -34,7 +34,16 @@ from ..plugin_utils._roles.batch import result_variable
 from ..plugin_utils._roles.changes import planned_changes
 from ..plugin_utils._roles.checks import precheck_artifacts
 from ..plugin_utils._roles.commands import origins, resume
-from ..plugin_utils._roles.window import Verdict, concerned, history_of, judge, labelled, read_window, verdict_lines
+from ..plugin_utils._roles.window import (
+    Verdict,
+    concerned,
+    failed_outcome,
+    history_of,
+    judge,
+    labelled,
+    read_window,
+    verdict_lines,
+)
 from ..plugin_utils._terminal.moves import failover_lines
 
 REPORT_OPTIONS = ("title", "operator", "job", "directory", "name", "formats")
@@ -240,7 +249,9 @@ class ActionModule(WindowAction):
             return list(self.description["lines"])
         if self._has_one_master:
             name = str(self.options["master_name"])
-            return [*self.description.get("checks", ()), *failover_lines(parse(Switchover, result), name, headline)]
+            notes = [note for note in result["notes"] if note not in self.description.get("shown_notes", ())]
+            switchover = parse(Switchover, {**result, "notes": notes})
+            return [*self.description.get("checks", ()), *failover_lines(switchover, name, headline)]
         return verdict_lines(verdict, with_masters=not self.description.get("has_shown_masters"))
 
     def _resume_command(self, verdict: Verdict, deadlines: Sequence[str]) -> str:
@@ -258,6 +269,7 @@ class ActionModule(WindowAction):
         again = self._resume_command(verdict, deadlines)
         withheld = self.invocation.withheld if verdict.failback or again else ()
         facts = [
+            ("outcome", failed_outcome(verdict, self.description)),
             ("note", note),
             ("failback", verdict.failback),
             ("resume", again),

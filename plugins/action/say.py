@@ -13,7 +13,7 @@ from ansible.release import __version__
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.terminal import Terminal
 from ..plugin_utils._common.display import quiet
-from ..plugin_utils._common.results import SAID_AT_THE_END
+from ..plugin_utils._common.results import without_remedy
 
 _FAILS_AS_JSON = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
 """Whether Ansible prints a failure only as one line of JSON, from which no command can be copied."""
@@ -32,8 +32,9 @@ class ActionModule(ActionBase):
         del tmp
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
         failure = printable(str(self._task.args.get("failure") or ""))
-        if is_said_later := bool(failure and self._task.args.get("is_said_later")):
-            failure, result["is_said_later"] = SAID_AT_THE_END, is_said_later
+        if failure and self._task.args.get("is_said_later"):
+            # The role fails again after its summary, and gives the remedy then.
+            failure, result["is_said_later"] = without_remedy(failure, self._task.args.get("remedy")), True
         if _FAILS_AS_JSON and "\n" in failure:
             lines += failure.splitlines()
         if lines:
@@ -41,6 +42,7 @@ class ActionModule(ActionBase):
         if warning := printable(str(self._task.args.get("warning") or "")):
             self._display.warning(warning)
         if failure:
-            cause = {key: self._task.args[key] for key in ("error", "remedy") if key in self._task.args}
+            keys = ("error",) if "is_said_later" in result else ("error", "remedy")
+            cause = {key: self._task.args[key] for key in keys if key in self._task.args}
             return {**result, **cause, "changed": False, "failed": True, "msg": failure}
         return quiet({**result, "changed": False, "msg": lines}, self._display.verbosity)

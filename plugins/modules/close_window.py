@@ -33,7 +33,7 @@ options:
       - C(changed), C(has_plan) and C(is_unfinished) decide the outcome where the moves do not. With C(is_one_way) no failback is offered.
       - C(artifact) is exported as C(redis_ha_ROLE). C(lines) replace the lines for the terminal; C(has_shown_masters) shortens them.
       - With C(result), the report is the detailed one on one master. It shows the checks C(before) and C(after), and a C(drill). C(checks) are
-        lines to show first.
+        lines to show first, and C(shown_notes) are notes that are on the terminal already.
       - C(topology) is a result of M(redis_ha.sentinel.topology_info) from before the moves.
       - C(state) is the state of a rolling maintenance, which C(stores_state) writes last. C(can_resume) prints the command that repeats the run,
         without its deadline if C(is_late). With C(skips_report), no report is written.

@@ -11,7 +11,7 @@ from __future__ import annotations
 from .._model.address import Address
 from .context import BEFORE, CheckContext
 from .markers import fenced_nodes, overridden_nodes
-from .result import CRITICAL, WARNING, Check, Status, finding, joined, not_known, ok
+from .result import CRITICAL, WARNING, Check, Status, finding, joined, not_known, ok, with_verb
 from .saving import lacks_config_file
 from .spec import CheckSpec
 
@@ -92,6 +92,8 @@ def check_no_pause(context: CheckContext) -> list[Check]:
     unknown = [address for address, text in held.items() if text is None]
     if unknown:
         return [
-            not_known(f"{joined(unknown)} permits neither PFCOUNT nor CLIENT LIST, and does not show a pause by itself")
+            not_known(
+                f"{with_verb(unknown, 'permits', 'permit')} neither PFCOUNT nor CLIENT LIST, and INFO shows no pause"
+            )
         ]
     return [ok("writes are not paused on any reachable node")]

@@ -18,7 +18,7 @@ from .context import AFTER, CheckContext
 from .eligibility import assess_replicas
 from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from .node_state import node_state
-from .result import WARNING, Check, counted, finding, joined, not_known, ok, refusal
+from .result import WARNING, Check, counted, finding, joined, not_known, ok, refusal, with_verb
 from .saving import how_to_save
 from .spec import CheckSpec
 
@@ -100,7 +100,8 @@ def check_writes_without(snapshot: Snapshot, promoted: Address, hosts: Sequence[
     return [
         finding(
             WARNING,
-            f"while {joined(hosts)} is down, {node.address} refuses writes: its min-replicas-to-write is {wanted_replicas(node)},"
+            f"while {with_verb(hosts, 'is', 'are')} down, {node.address} refuses writes:"
+            f" its min-replicas-to-write is {wanted_replicas(node)},"
             f" and it has {counted(left, 'replica')} elsewhere",
             "Lower that setting for the maintenance (docs/guides/deployments.md#one-replica).",
         )

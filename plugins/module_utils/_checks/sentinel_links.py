@@ -15,7 +15,7 @@ from .._model.replies import MasterEntry
 from .._model.snapshot import Snapshot
 from .context import AFTER, CheckContext
 from .node_state import DEAD_AFTER_MS, why_cannot_save
-from .result import CRITICAL, WARNING, Check, finding, joined, ok, refusal
+from .result import CRITICAL, WARNING, Check, finding, joined, ok, refusal, with_verb
 from .sentinels import CALLED_DOWN
 from .spec import CheckSpec, Required
 
@@ -76,7 +76,7 @@ def unanswered(snapshot: Snapshot, master: Address, entries: Mapping[Address, Ma
         return finding(CRITICAL, _cannot_log_in(refused, f"the master {master}"), login_remedy(snapshot))
     return finding(
         CRITICAL,
-        f"Sentinel {joined(entries)} has had no answer from the master {master}",
+        f"{with_verb(entries, 'has', 'have', 'Sentinel')} had no answer from the master {master}",
         f"Check that the host of that Sentinel can open a connection to {master}: the firewall, the node's bind, and the certificates of both.",
     )
 

@@ -18,7 +18,7 @@ from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
 from .access import DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
 from .context import CheckContext
-from .result import OK, WARNING, Check, counted, critical, finding, joined, ok, refusal
+from .result import OK, WARNING, Check, counted, critical, finding, joined, ok, refusal, with_verb
 from .spec import CheckSpec, Required
 
 HELLO_MAX_AGE_MS = 10_000
@@ -151,7 +151,8 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
     return [
         refusal(
             "sentinels_disagree",
-            f"Sentinel {joined(not_monitoring)} knows no master named {snapshot.master_name!r}, the others do",
+            f"{with_verb(not_monitoring, 'knows', 'know', 'Sentinel')}"
+            f" no master named {snapshot.master_name!r}, the others do",
             "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. A run then does not see the masters of the"
             " other Sentinels: before a host is taken down, drain it with those, too (docs/guides/deployments.md#several-masters).",
         )

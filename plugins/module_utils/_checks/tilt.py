@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from .._model.snapshot import Snapshot
 from .context import CheckContext
-from .result import OK, WARNING, Check, finding, joined, ok, refusal
+from .result import OK, WARNING, Check, finding, ok, refusal, with_verb
 from .spec import CheckSpec, Required
 
 
@@ -38,7 +38,7 @@ def check_no_tilt(context: CheckContext) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"Sentinel {joined(again)} has been in TILT since the baseline",
+            f"{with_verb(again, 'has', 'have', 'Sentinel')} been in TILT since the baseline",
             "Check for an overloaded or suspended host: a Sentinel in TILT does nothing for 30 s.",
         )
     ]
@@ -52,7 +52,8 @@ def check_tilt(snapshot: Snapshot) -> list[Check]:
     return [
         refusal(
             "tilt",
-            f"Sentinel {joined(tilted)} is in TILT: its clock jumped, or its process stalled for two seconds",
+            f"{with_verb(tilted, 'is in TILT: its', 'are in TILT: on each, its', 'Sentinel')} clock jumped,"
+            " or its process stalled for two seconds",
             "Wait 30 s: it leaves TILT by itself. If TILT comes back, check for an overloaded or suspended host.",
         )
     ]

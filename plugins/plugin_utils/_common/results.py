@@ -16,15 +16,17 @@ from .text import listed
 
 Result = Mapping[str, Any]
 
-SAID_AT_THE_END = "The run stops here. Its last task says why."
-"""The message of a failure that the role rescues, and fails with later. Ansible prints every failure twice."""
-
 NOT_KNOWN_WHY = "no message was returned"
 
 
 def unless_skipped(result: Any) -> Result:
     """What a task has returned; empty if it did not run."""
     return result if isinstance(result, Mapping) and not result.get("skipped") else {}
+
+
+def without_remedy(message: str, remedy: str | None) -> str:
+    """The part of an error message that comes before its remedy; all of it if it does not contain the remedy."""
+    return (message.partition(remedy)[0].strip() if remedy else "") or message
 
 
 def server_ids(masters: Result) -> set[tuple[str, str]]:

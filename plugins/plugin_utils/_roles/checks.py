@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._common.results import NOT_KNOWN_WHY, Result, is_waived, unless_skipped, waive
-from .._records.health import Health
+from .._common.results import NOT_KNOWN_WHY, Result, is_waived, unless_skipped, waive, without_remedy
+from .._records.health import Check, Health
 from .._records.parser import parse
-from .._terminal.checks import check_lines
+from .._terminal.checks import check_lines, root_causes
 from .._terminal.clients import client_lines
 
 CURED_BY_A_MOVE = ("master_writable",)
@@ -32,15 +32,17 @@ def waived_for_a_move(health: Health, waivers: Sequence[str]) -> dict[str, Any]:
     return waive(health.raw, waivers_for_a_move(health, waivers))
 
 
-def precheck(result: Result, options: Result, before_a_move: bool = False) -> dict[str, Any]:
-    """The ``lines`` to show, and the message of the ``failure``, which is empty if the pre-check has passed."""
+def precheck(result: Result, options: Result, before_a_move: bool = False, is_verbose: bool = False) -> dict[str, Any]:
+    """The ``lines`` to show, and the message of the ``failure``, which is empty if the pre-check has passed.
+
+    ``cause`` is that message without the remedies.
+    """
     if "checks" not in result:
-        return {"lines": [], "failure": result.get("msg") or NOT_KNOWN_WHY}
+        message = result.get("msg") or NOT_KNOWN_WHY
+        return {"lines": [], "failure": message, "cause": without_remedy(message, result.get("remedy"))}
     health = parse(Health, result)
     waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
-    verdict = _verdict(
-        result["checks"], waivers, f"{options['master_name']} is not ready for a switchover", before_a_move
-    )
+    verdict = _verdict(result["checks"], waivers, f"{options['master_name']} is not ready for a switchover", is_verbose)
     clients = [] if verdict["failure"] else client_lines(health.clients)
     artifacts = precheck_artifacts(health, options)
     ready = [] if verdict["failure"] or before_a_move else [_ready_line(artifacts["redis_ha_precheck"])]
@@ -77,12 +79,14 @@ def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:
     return {"redis_ha_precheck": found, "expected_master": health.snapshot.master}
 
 
-def postcheck(health: Result, options: Result, wait: Result, marker: Result, is_brief: bool = False) -> dict[str, Any]:
+def postcheck(
+    health: Result, options: Result, wait: Result, marker: Result, is_verbose: bool = False
+) -> dict[str, Any]:
     """The ``lines`` and the ``failure`` message of the post-check. The wait for replicas and the test write count as checks, and can be waived."""
     if "checks" not in health:
         return {"lines": [], "failure": f"The post-check did not run: {health.get('msg') or NOT_KNOWN_WHY}"}
     checks = [*(wait.get("unsettled") or ()), *_marker_checks(unless_skipped(marker)), *health["checks"]]
-    return _verdict(checks, options["waivers"], f"{options['master_name']} failed the post-check", is_brief)
+    return _verdict(checks, options["waivers"], f"{options['master_name']} failed the post-check", is_verbose)
 
 
 def _marker_checks(marker: Result) -> list[dict[str, str]]:
@@ -94,9 +98,15 @@ def _marker_checks(marker: Result) -> list[dict[str, str]]:
     return [{"name": "marker", "status": "critical" if has_failed else "ok", "detail": detail, "remedy": ""}]
 
 
-def _verdict(checks: Sequence[Result], waivers: Sequence[str], verdict: str, is_brief: bool) -> dict[str, Any]:
+def _verdict(checks: Sequence[Result], waivers: Sequence[str], verdict: str, is_verbose: bool) -> dict[str, Any]:
     failed = [check for check in checks if check["status"] == "critical" and check["name"] not in waivers]
     if not failed:
-        return {"lines": check_lines(checks, waivers, is_brief), "failure": ""}
+        return {"lines": check_lines(checks, waivers, not is_verbose), "failure": "", "cause": ""}
     headline = f"{verdict}: {len(failed)} of {len(checks)} checks failed."
-    return {"lines": [], "failure": "\n".join([headline, *check_lines(failed)])}
+    first, *others = root_causes([parse(Check, check) for check in failed])
+    more = f" (and {len(others)} more)" if others else ""
+    return {
+        "lines": [],
+        "failure": "\n".join([headline, *check_lines(failed, is_brief=not is_verbose)]),
+        "cause": f"{verdict}: {first.detail.rstrip('.')}{more}.",
+    }

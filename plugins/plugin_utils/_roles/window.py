@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ...module_utils._model.error_table import ERRORS
 from .._common.results import Result, unless_skipped
 from .._common.text import clean
 from .._records.move import Move, cost, loss_warning, read_move, read_moves, shared_notes
@@ -243,6 +244,20 @@ def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
     shown = [move for move in verdict.moves if with_masters or move.interrupted]
     rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
     return [*rows, verdict.headline, *(labelled("note", note) for note in shared_notes(verdict.moves))]
+
+
+def failed_outcome(verdict: Verdict, description: Result) -> str:
+    """The outcome and the error codes of a failed run, by which the manual is indexed. Empty if it has not failed."""
+    window = verdict.window
+    if not window.failure:
+        return ""
+    outcome = description["result"]["outcome"] if window.role == "failover" else verdict.outcome
+    sources = (description.get("failure"), description.get("artifact"), *description.get("results", ()))
+    found = [*(it.get("error") for it in sources if isinstance(it, Mapping)), *(move.error for move in window.moves)]
+    # The failure may be that of a user's hook, in whose result ``error`` can be anything.
+    known = {row.code for row in ERRORS.values()}
+    codes = list(dict.fromkeys(code for code in map(str, found) if code in known))
+    return f"{outcome} (error code{'s' * (len(codes) > 1)} {', '.join(codes)})" if codes else str(outcome)
 
 
 def labelled(label: str, text: str) -> str:

@@ -25,12 +25,17 @@ _LABELS = {"failed": "FAILED", "waived": "waived", "warning": "warning"}
 
 
 def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = (), is_brief: bool = False) -> list[str]:
-    """The lines: the failed checks, the waived ones and the warnings, then the checks that passed: their names, or only their number if ``is_brief``."""
+    """List the failed checks, the waived ones, the warnings, and then the checks that passed.
+
+    With ``is_brief``, the checks that passed are only counted, and symptoms are only named below their root cause.
+    """
     waived = set(waivers)
     groups: dict[str, list[Check]] = {"failed": [], "waived": [], "warning": [], "fine": []}
     for check in (parse(Check, row) for row in checks):
         groups[_group(check, waived)].append(check)
-    lines = _findings((label, check) for group, label in _LABELS.items() for check in groups[group])
+    symptoms = _symptoms(groups["failed"], groups["warning"]) if is_brief else []
+    shown = [(label, check) for group, label in _LABELS.items() for check in groups[group] if check not in symptoms]
+    lines = _findings(shown, symptoms)
     fine = list(dict.fromkeys(check.name for check in groups["fine"]))
     if fine:
         lines += _wrapped(
@@ -48,17 +53,42 @@ def _group(check: Check, waived: set[str]) -> str:
     return {"critical": "failed", "warning": "warning"}.get(check.status, "fine")
 
 
-def _findings(labelled: Iterable[tuple[str, Check]]) -> list[str]:
-    """Each finding with its remedy. One cause can fail many checks, so a remedy is not printed twice in a row."""
-    lines, last = [], ""
+def root_causes(failed: Sequence[Check]) -> list[Check]:
+    """The failed checks that are not merely symptoms of another one among them."""
+    symptoms = _symptoms(failed)
+    return [check for check in failed if check not in symptoms]
+
+
+def _symptoms(failed: Sequence[Check], warnings: Sequence[Check] = ()) -> list[Check]:
+    """The findings whose root cause is among ``failed``. If that was waived, they must speak for themselves."""
+    causes = {check.name for check in failed if not check.caused_by}
+    return [check for check in (*failed, *warnings) if check.caused_by in causes]
+
+
+def _findings(labelled: Iterable[tuple[str, Check]], symptoms: Sequence[Check]) -> list[str]:
+    """Each finding with its remedy. Findings that differ only in their server are printed once."""
+    alike: dict[tuple[str, str], list[Check]] = {}
     for label, check in labelled:
+        alike.setdefault((label, _without_server(check)), []).append(check)
+    lines, last = [], ""
+    for (label, _text), (check, *others) in alike.items():
         lines += _wrapped(label, f"{check.name}: {check.headline}")
         if check.differences:
             lines += table(DIFFERENCE_COLUMNS, check.difference_rows, " " * 9)
         if remedy := check.remedy:
             lines += remedy_lines("as above." if remedy == last else remedy, check.remedy_commands)
             last = remedy
+        if servers := [server for other in others for server in other.servers if server not in check.servers]:
+            lines += _wrapped("", f"The same applies to {', '.join(servers)}.")
+        if related := dict.fromkeys(it.name for it in symptoms if it.caused_by == check.name):
+            lines += _wrapped("", f"Related findings, shown with -v: {', '.join(related)}")
     return lines
+
+
+def _without_server(check: Check) -> str:
+    """A key that is equal for findings that differ only in their server, unless each has its own command to paste."""
+    text = repr((check.name, check.detail, check.remedy, check.difference_rows))
+    return text.replace(check.servers[0], "") if len(check.servers) == 1 and not check.remedy_commands else text
 
 
 def remedy_lines(remedy: str, commands: Sequence[str]) -> list[str]:

@@ -31,6 +31,7 @@
     - name: Fail if the plan is refused
       redis_ha.sentinel.say:
         failure: "{{ __drain_flow.failure }}"
+        remedy: "{{ drain_plan.remedy | default(omit, true) }}"
         is_said_later: true
       when: __drain_flow.stop
 

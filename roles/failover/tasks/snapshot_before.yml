@@ -15,5 +15,6 @@
 - name: Fail if the snapshot could not be taken
   redis_ha.sentinel.say:
     failure: "{{ __failover_snapshot_before.msg | default('no message was returned', true) }}"
+    remedy: "{{ __failover_snapshot_before.remedy | default(omit, true) }}"
     is_said_later: true
   when: __failover_snapshot_before.checks is not defined

@@ -32,6 +32,8 @@ __failover_seen:
   before: "{{ __failover_before }}"
   precheck_waivers: "{{ __failover_guard.precheck.waivers }}"
   plan: "{{ failover_plan }}"
+  is_verbose: "{{ ansible_verbosity > 0 }}"
+  has_precheck: "{{ __failover_options.precheck }}"
   confirm: "{{ __failover_options.confirm }}"
   answer: "{{ __window_answer }}"
   move: "{{ __failover_move }}"

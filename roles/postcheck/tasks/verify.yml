@@ -13,5 +13,7 @@
     lines: "{{ __postcheck_verdict.lines }}"
     failure: "{{ __postcheck_verdict.failure }}"
   vars:
-    __postcheck_verdict: "{{ postcheck_result | redis_ha.sentinel.decide('postcheck', __postcheck_options, postcheck_wait, postcheck_marker_result) }}"
+    __postcheck_verdict: >-
+      {{ postcheck_result | redis_ha.sentinel.decide('postcheck', __postcheck_options, postcheck_wait,
+           postcheck_marker_result, ansible_verbosity > 0) }}
   register: __postcheck_shown

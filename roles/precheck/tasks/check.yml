@@ -21,13 +21,15 @@
 - name: Show the result of the pre-check
   redis_ha.sentinel.say:
     lines: "{{ __precheck_verdict.lines }}"
-    failure: "{{ __precheck_verdict.failure }}"
+    failure: "{{ __precheck_verdict['cause' if __precheck_is_said_later | default(false) else 'failure'] }}"
     # The end of the run prints only the message of a module that has failed.
     error: "{{ __precheck_cause.error | default(omit, true) }}"
     remedy: "{{ __precheck_cause.remedy if __precheck_cause.remedy | default('', true) not in __precheck_verdict.failure else omit }}"
     is_said_later: "{{ __precheck_is_said_later | default(false) }}"
   vars:
-    __precheck_cause: "{{ {} if 'checks' in precheck_result else precheck_result }}"
-    __precheck_verdict: "{{ precheck_result | redis_ha.sentinel.decide('precheck', __precheck_options, __precheck_before_a_move | default(false)) }}"
+    __precheck_cause: "{{ {'error': 'precheck_failed'} if 'checks' in precheck_result else precheck_result }}"
+    __precheck_verdict: >-
+      {{ precheck_result | redis_ha.sentinel.decide('precheck', __precheck_options,
+           __precheck_before_a_move | default(false), ansible_verbosity > 0) }}
   register: __precheck_shown
   when: precheck_result is not failed

@@ -12,7 +12,8 @@ from dataclasses import replace
 from typing import Any
 
 from ....module_utils._model.no_log import is_masked
-from ..._common.results import SAID_AT_THE_END, Result, waive
+from ..._common.results import Result, waive
+from ..._records.health import WARNING, Check
 from ..._records.parser import parse
 from ..._records.switchover import Switchover
 from ..checks import postcheck, precheck, waived_for_a_move
@@ -46,7 +47,7 @@ def flow(registered: Result) -> dict[str, Any]:
     checked = _postcheck_verdict(results)
     if results.hook_failed:
         results = replace(results, error=results.hook_error)
-    elif results.error.cause.msg == SAID_AT_THE_END:
+    elif results.error.cause.raw.get("is_said_later"):
         results = replace(results, error=_error_said_at_the_end(results))
     elif checked["failure"] and not results.error.raw:
         error = {"cause": {"msg": checked["failure"]}, "task": "Run the post-check"}
@@ -61,17 +62,18 @@ def flow(registered: Result) -> dict[str, Any]:
             "before": waived_for_a_move(results.before, results.precheck_waivers),
             "after": waive((results.postcheck or results.look_after).raw, results.postcheck_waivers),
             "checks": checked["lines"],
+            "shown_notes": [check.detail for check in _precheck_warnings(results)],
             "failure": concluded.failure.get("msg", ""),
         },
     }
 
 
 def _error_said_at_the_end(results: TaskResults) -> Failure:
-    """The refusal of the plan or else of the pre-check, whose task has not said it."""
+    """The refusal of the plan or else of the pre-check, whose task has given only the cause."""
     cause = results.plan.raw or results.before.raw
     if not results.plan and "checks" in cause:
         options = {"master_name": results.master_name, "waivers": results.precheck_waivers}
-        cause = {"msg": precheck(cause, options, before_a_move=True)["failure"]}
+        cause = {"msg": precheck(cause, options, before_a_move=True, is_verbose=results.is_verbose)["failure"]}
     return parse(Failure, {"cause": cause, "task": results.error.task})
 
 
@@ -83,4 +85,14 @@ def _postcheck_verdict(results: TaskResults) -> dict[str, Any]:
     if not results.postcheck:
         return {"lines": [], "failure": ""}
     options = {"master_name": results.master_name, "waivers": results.postcheck_waivers}
-    return postcheck(results.postcheck.raw, options, results.wait.raw, results.marker, is_brief=True)
+    health = results.postcheck.raw
+    if "checks" in health and not results.is_verbose:
+        warned = {check.name for check in _precheck_warnings(results)}
+        news = [it for it in health["checks"] if not (it["status"] == WARNING and it.get("caused_by") in warned)]
+        health = {**health, "checks": news}
+    return postcheck(health, options, results.wait.raw, results.marker, results.is_verbose)
+
+
+def _precheck_warnings(results: TaskResults) -> tuple[Check, ...]:
+    """The warnings that the pre-check has printed. The summary does not repeat them."""
+    return results.before.of_status(WARNING) if results.has_precheck else ()

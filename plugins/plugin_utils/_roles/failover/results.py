@@ -84,6 +84,8 @@ class TaskResults:
     """
 
     master_name: str
+    is_verbose: bool
+    has_precheck: bool
     confirm: bool
     answer: Result
     plan: Switchover

@@ -82,7 +82,7 @@ CASES = [
         "no_pause",
         before(held={OM: None, R: "", S: ""}),
         "ok",
-        ("not known: 10.0.0.1:6379 permits neither PFCOUNT nor CLIENT LIST, and does not show a pause by itself",),
+        ("not known: 10.0.0.1:6379 permits neither PFCOUNT nor CLIENT LIST, and INFO shows no pause",),
     ),
     case_after(
         id="no fence",

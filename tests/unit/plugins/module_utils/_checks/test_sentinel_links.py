@@ -49,7 +49,7 @@ CASES = [
         context=after(views_after(master=replace(UNANSWERED, address=R, config_epoch=2))),
         status="critical",
         details=(
-            "Sentinel 10.0.0.1:26379, 10.0.0.2:26379, 10.0.0.3:26379 has had no answer from the master 10.0.0.2:6379",
+            "Sentinels 10.0.0.1:26379, 10.0.0.2:26379, 10.0.0.3:26379 have had no answer from the master 10.0.0.2:6379",
         ),
     ),
 ]

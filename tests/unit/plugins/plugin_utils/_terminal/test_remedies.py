@@ -14,8 +14,8 @@ REMEDY = f"Run: {COMMAND} Then wait."
 
 def shown(*remedies):
     checks = [
-        {"name": "quorum", "status": "critical", "detail": "lost", "remedy": it, "remedy_commands": [COMMAND]}
-        for it in remedies
+        {"name": "quorum", "status": "critical", "detail": f"lost {number}", "remedy": it, "remedy_commands": [COMMAND]}
+        for number, it in enumerate(remedies)
     ]
     return [line.strip() for line in check_lines(checks) if not line.startswith("FAILED")]
 

@@ -1,0 +1,120 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a new user reads when something is wrong: the cause, once, and a remedy that works on their nodes."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from lab import Deployment, find_server
+from lab.modules import run_module
+from lab.playbooks import Workspace
+from lab.remedies import follow
+from lab.unwritable import unwritable_files
+
+
+def options(deployment: Deployment, **more: Any) -> dict[str, Any]:
+    return {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster", **more}
+
+
+@pytest.fixture(scope="module")
+def without_files() -> Iterator[Deployment]:
+    """Nodes that are started as `redis-server --include FILE`, and so have no file to rewrite."""
+    server = find_server("redis-7.0")
+    with Deployment(replace(server, argv=(*server.argv, "--include")), sentinel_server=server) as started:
+        started.ask_every_second()
+        yield started
+
+
+def test_remedies_work_on_nodes_without_a_file(without_files: Deployment) -> None:
+    def remedies() -> dict[str, str]:
+        checks = run_module("health_check", **options(without_files))["checks"]
+        return {check["name"]: check["remedy"] for check in checks if check["status"] != "ok"}
+
+    without_files.wait_ready()
+    replica = without_files.replicas()[0]
+    replica.command("CONFIG", "SET", "maxclients", "500")
+    found = remedies()
+    follow(found["takeover_settings"], replica)
+    follow(found["persistence"], *without_files.nodes())
+    assert "start-up arguments" in found["persistence"]
+    assert remedies().keys() == {"config_file"}
+
+
+@pytest.mark.parametrize("precheck", [True, pytest.param(False, marks=pytest.mark.exhaustive)])
+def test_missing_files_are_mentioned_once(without_files: Deployment, workspace: Workspace, precheck: bool) -> None:
+    without_files.wait_ready()
+    run = workspace.run("failover.yml", options(without_files, failover_precheck=precheck, failover_postcheck=precheck))
+    assert run.succeeded, run.stdout
+    screen = " ".join(run.stdout.split())
+    assert screen.count("configuration file") == screen.count("have no configuration file") == 1, run.stdout
+    assert sum("no configuration file" in note for note in run.result("Move the master")["notes"]) == 1
+
+
+def test_avoiding_the_only_host_suggests_a_target_that_works(deployment: Deployment) -> None:
+    deployment.wait_ready()
+    refused = run_module("failover", **options(deployment, avoid=[deployment.master().host]))
+    assert (refused["error"], "fewer hosts" in refused["msg"]) == ("avoid_leaves_nobody", False)
+    (target,) = re.findall(r"target=(\S+)", refused["msg"])
+    assert run_module("failover", **options(deployment, target=target))["outcome"] == "switched"
+    assert deployment.master().address == target
+
+
+@pytest.mark.exhaustive
+def test_unwritable_files_are_found_beforehand_and_reported_once(deployment: Deployment, workspace: Workspace) -> None:
+    deployment.wait_ready()
+    with unwritable_files(deployment):
+        before = workspace.run("precheck.yml", options(deployment, precheck_check_config_writable=True))
+        run = workspace.run("failover.yml", options(deployment))
+    assert (before.message.count("node_config_writable"), "The same applies to" in before.message) == (1, True)
+    assert "outcome   incomplete (error code left_to_do)" in run.stdout
+    assert "timed out" not in run.stdout
+    assert all(node.address in run.message for node in deployment.nodes())
+    # Ansible itself prints each failure twice.
+    assert 1 <= run.stdout.count("Is a directory") <= 2, run.stdout
+
+
+UNKNOWN = ({"master_name": "mymastr"}, "'mymastr'", "master_unknown")
+FURTHER_REFUSALS = [
+    ("failover", *UNKNOWN),
+    ("failover", {"failover_precheck": False, **UNKNOWN[0]}, *UNKNOWN[1:]),
+    ("failover", {"target": "127.0.0.9:1", "confirm": True}, "127.0.0.9:1", "target_unknown"),
+    ("drain", {"drain_hosts": "127.0.0.9"}, "no server is on 127.0.0.9", "hosts_unknown"),
+    ("cordon", {"cordon_hosts": "127.0.0.9"}, "no server is on 127.0.0.9", "hosts_unknown"),
+    ("recover", *UNKNOWN),
+]
+
+
+@pytest.mark.parametrize(
+    ("playbook", "variables", "cause", "code"),
+    [
+        ("failover", {"precheck_min_fit_replicas": 3, "precheck_patience": 0}, "3 are required", "precheck_failed"),
+        *(pytest.param(*case, marks=pytest.mark.exhaustive) for case in FURTHER_REFUSALS),
+    ],
+)
+def test_the_first_error_has_the_cause_and_the_summary_has_the_code(
+    deployment: Deployment, workspace: Workspace, playbook: str, variables: dict[str, Any], cause: str, code: str
+) -> None:
+    deployment.wait_ready()
+    run = workspace.run(f"{playbook}.yml", options(deployment, **variables))
+    assert cause in run.failures[0], run.stdout
+    assert f"outcome   refused (error code {code})" in run.stdout, run.stdout
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("playbook", ["precheck", "status"])
+def test_checks_that_passed_are_named_only_with_v(deployment: Deployment, workspace: Workspace, playbook: str) -> None:
+    deployment.wait_ready()
+    variables = " ".join(f"-e {name}={value}" for name, value in options(deployment).items())
+    brief, verbose = (
+        workspace.run_typed(f"ansible-playbook redis_ha.sentinel.{playbook} {variables} {flag}", inventory="").stdout
+        for flag in ("", "-v")
+    )
+    assert (" checks passed" in brief, "no_tilt" in brief) == (True, False), brief
+    assert re.search(r"ok +\d+ checks: ", verbose), verbose
