@@ -236,7 +236,10 @@ SECTIONS = (
             "targets_unknown": Row(
                 "`targets` names a master outside the drain.", "Correct it, or add it to `master_names`."
             ),
-            "avoid_leaves_nobody": Row("Every listed replica is on a host to avoid.", "Drain fewer hosts."),
+            "avoid_leaves_nobody": Row(
+                "Every listed replica is on a host to avoid.",
+                "Drain fewer hosts. If all nodes share one host, use `target` instead of `avoid`.",
+            ),
             "no_suitable_replica": Row("No replica is eligible.", "Fix what `msg` names."),
             "target_down": Row(
                 "Sentinel sees the replica down, or gets no answer.",
