@@ -27,9 +27,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main impor
 
 from lab import Deployment, Process
 from lab.modules import CHECKOUT, run_module
+from lab.servers import known_specs, specs_to_test
 
 PAGE = (CHECKOUT / "docs/reference/permissions.md").read_text(encoding="utf-8")
-NODE_USER, SENTINEL_USER, SENTINELS_OWN_USER, REPLICAS_USER, PEER_USER = (
+FULL_NODE_USER, FULL_SENTINEL_USER, NODE_USER, SENTINEL_USER, SENTINELS_OWN_USER, REPLICAS_USER, PEER_USER = (
     line.split() for line in re.findall(r"^```text\nuser (.+)\n```$", PAGE, re.MULTILINE)
 )
 SELDOM = "+config|set"
@@ -86,6 +87,35 @@ def fail_over(deployment: Deployment, **options: Any) -> dict[str, Any]:
         strategy="fenced",
         **options,
     )
+
+
+@pytest.mark.parametrize(
+    "server",
+    [
+        it if it == "redis-7.0" else pytest.param(it, marks=pytest.mark.exhaustive)
+        for it in specs_to_test(*known_specs())
+    ],
+)
+def test_the_lines_to_paste_find_a_user_that_only_the_master_has(server: str) -> None:
+    users = {"node_config": [f"user {' '.join(FULL_NODE_USER)}"]}
+    login = {"redis_username": "failover", "redis_password": "PASSWORD"}
+    if server != "redis-6.0":
+        users["sentinel_config"] = [f"user {' '.join(FULL_SENTINEL_USER)}"]
+        login |= {"sentinel_username": "failover", "sentinel_password": "PASSWORD"}
+    application = ["shop", "on", ">secret", "~*", "+@all"]
+    with Deployment(server, replicas=1, sentinels=1, **users) as deployment, deployment.master().client() as client:
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **login}
+        allow([deployment.master()], application)
+        client.execute_command("AUTH", "shop", "secret")
+        refused = run_module("failover", **options)
+        assert (refused["outcome"], refused["error"]) == ("refused", "takeover_users"), refused["msg"]
+        allow(deployment.replicas(), application)
+        assert run_module("failover", **options)["outcome"] == "switched"
+
+
+def test_the_lines_to_paste_include_the_minimal_ones() -> None:
+    assert {*NODE_USER, "+acl|list", "+acl|dryrun"} <= set(FULL_NODE_USER)
+    assert set(SENTINEL_USER) <= set(FULL_SENTINEL_USER)
 
 
 @pytest.mark.timed
@@ -303,11 +333,9 @@ def documented(certain: bool) -> Steps:
         certain: Whether to return only what every undisturbed run sends, and not all that a run may send.
     """
     steps: dict[tuple[str, str, str], set[str]] = {}
-    for kind, title in (
-        ("node", "## The collection's user on the nodes"),
-        ("sentinel", "## The collection's user on the Sentinels"),
-    ):
-        section = PAGE.partition(f"{title}\n")[2].partition("\n## ")[0]
+    for kind, noun in (("node", "nodes"), ("sentinel", "Sentinels")):
+        titles = (f"### The collection's user on the {noun}\n", f"### Commands sent to the {noun}\n")
+        section = "\n".join(PAGE.split(title)[1].partition("\n### ")[0] for title in titles)
         everybody = ALL_NODES if kind == "node" else ALL_SENTINELS
         for commands, where, phases in re.findall(
             r"^\| (`.+?`) \| ([^|]+) \| ([^|]+) \| [^|]+ \|$", section, re.MULTILINE

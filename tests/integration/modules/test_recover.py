@@ -273,7 +273,7 @@ def killed_and_finished(name: str, spec: str | None, at: int | str) -> bool:
 
 def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
     page = (CHECKOUT / "docs/reference/permissions.md").read_text()
-    on_nodes, on_sentinels = (it.split() for it in re.findall(r"^user (failover .+)$", page, re.MULTILINE))
+    on_nodes, on_sentinels = (it.split() for it in re.findall(r"^user (failover .+)$", page, re.MULTILINE)[-2:])
     login = {
         f"{kind}_{part}": value
         for kind in ("redis", "sentinel")

@@ -189,7 +189,7 @@ def test_a_removal_is_finished_although_it_was_killed_and_sentinel_attaches_the_
 
 def test_the_documented_permissions_are_enough_over_tls(tmp_path):
     page, certificates = (CHECKOUT / "docs/reference/permissions.md").read_text(), make_certificates(tmp_path)
-    on_nodes, on_sentinels = re.findall(r"^user failover .+$", page, re.MULTILINE)
+    on_nodes, on_sentinels = re.findall(r"^user failover .+$", page, re.MULTILINE)[-2:]
     options = {
         **dict.fromkeys(("redis_username", "sentinel_username"), "failover"),
         **dict.fromkeys(("redis_password", "sentinel_password"), "PASSWORD"),

@@ -31,8 +31,8 @@ from lab.servers import find_server, known_specs, specs_to_test
 
 Result = dict[str, Any]
 PERMISSIONS = (CHECKOUT / "docs/reference/permissions.md").read_text(encoding="utf-8")
-DOCUMENTED = {line.split()[1]: line for line in reversed(re.findall(r"^user .+$", PERMISSIONS, re.MULTILINE))}
-"""The users that the page has for the nodes, by name."""
+DOCUMENTED = {line.split()[1]: line for line in reversed(re.findall(r"^user .+$", PERMISSIONS, re.MULTILINE)[2:])}
+"""The minimal users that the page has for the nodes, by name."""
 
 
 def move(deployment: Deployment, **options: Any) -> Result:

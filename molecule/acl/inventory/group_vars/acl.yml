@@ -5,9 +5,10 @@
 # This is long, so that no server counts as down because the machine is busy.
 down_after_ms: 20000
 # The users are read from the page, in its order: the collection's user on the nodes, its user on the Sentinels, the user of Sentinel on the nodes,
-# the user of the replicas, and the user of Sentinel on the other Sentinels.
+# the user of the replicas, and the user of Sentinel on the other Sentinels. The first two lines of the page are
+# skipped, because this scenario tests the minimal ones.
 page: "{{ lookup('ansible.builtin.file', lookup('ansible.builtin.env', 'LAB_ROOT') ~ '/docs/reference/permissions.md') }}"
-documented: "{{ page | regex_findall('(?m)^```text\\n(user .+)\\n```$') | map('replace', 'PASSWORD', password) }}"
+documented: "{{ (page | regex_findall('(?m)^```text\\n(user .+)\\n```$'))[2:] | map('replace', 'PASSWORD', password) }}"
 password: not-a-secret
 application: user application on >{{ password }} -@all +@connection +info +role
 administrator: user administrator on >{{ password }} ~* allchannels +@all
