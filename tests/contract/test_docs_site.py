@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from tools.docs_site import check_links, menu
-from tools.readme_menu import links_to_pages
+from tools.docs_site import check_links, for_the_site, menu
+from tools.manual_menu import parse_index
 
 
 def test_dead_links_are_found_and_others_are_not(tmp_path: Path) -> None:
@@ -25,7 +25,17 @@ def test_dead_links_are_found_and_others_are_not(tmp_path: Path) -> None:
     assert external == ["https://example.org/x"]
 
 
-def test_a_menu_has_the_pages_that_are_linked_to() -> None:
-    text = "- [A page](a.md): words, [a heading](b.md#x), [elsewhere](https://example.org/c.md), ![picture](d.svg)"
-    assert links_to_pages(text) == [("A page", "a")]
-    assert menu("Start", ["A page <docs/a>"]) == "\n```{toctree}\n:hidden:\n:caption: Start\nA page <docs/a>\n```\n"
+def test_the_menu_has_the_pages_that_the_index_lists() -> None:
+    text = (
+        "# Manual\n- [Before any section](x.md)\n"
+        "## Start\n| [A page](a.md) | See also [this](b.md) |\n| [Elsewhere](https://example.org/c.md) | |\n"
+        "## Project\n- [`Notes`](../CHANGELOG.md): words\n- [A heading](b.md#x)\n"
+    )
+    found = parse_index(text, "docs")
+    assert found == {"Start": [("A page", "docs/a.md")], "Project": [("Notes", "CHANGELOG.md")]}
+    assert menu("Start", found["Start"]) == "\n```{toctree}\n:hidden:\n:caption: Start\nA page </docs/a>\n```\n"
+
+
+def test_only_links_to_the_top_readme_lead_to_the_first_page() -> None:
+    text = "[manual](../README.md) [top](../../README.md#install)"
+    assert for_the_site(Path("docs/guides/a.md"), text) == "[manual](../README.md) [top](../../index.md#install)"

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
-from tools.readme_menu import sections
+from tools.manual_menu import INDEX, reference_entries, sections
 
 from lab.modules import CHECKOUT
 from lab.pages import PAGES
@@ -57,15 +57,11 @@ def test_a_dead_link_is_found() -> None:
     assert dead(links(page, text)) == [("docs/reference/gone.md", ""), ("README.md", "gone"), (page, "gone")]
 
 
-def test_the_menu_of_the_readme_has_every_page() -> None:
-    """The roles' pages are reached through the list of variables."""
-    linked = {f"{page}.md" for pages in sections().values() for _title, page in pages}
-    linked |= {
-        path
-        for path, _anchor in links("docs/reference/variables.md", read("docs/reference/variables.md"))
-        if "roles/" in path
-    }
-    assert set(PAGES) - linked == {"README.md", "roles/window/README.md"}
+def test_the_menu_has_every_page_once() -> None:
+    """A role's README is not listed, because the menu has the role's reference page."""
+    listed = [page for pages in (*sections().values(), reference_entries()) for _title, page in pages]
+    assert len(listed) == len(set(listed))
+    assert {page for page in PAGES if not page.startswith("roles/")} - set(listed) == {"README.md", INDEX}
 
 
 def test_every_page_that_a_message_or_a_comment_names_is_there() -> None:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make the documentation site below .cache/site: the pages of the checkout, and the reference of plugins and roles that antsibull-docs writes.
+"""Build the documentation site in .cache/site from the Markdown pages of the checkout.
 
 Neither making the site nor reading it needs a network. Every warning is an error, and so is every link to a missing page, heading or picture.
 Links to other sites are not followed. docs_site.py --external lists them.
@@ -10,19 +10,15 @@ Links to other sites are not followed. docs_site.py --external lists them.
 from __future__ import annotations
 
 import os
-import re
 import shutil
-import subprocess
 import sys
 import tempfile
-import zlib
-from collections.abc import Iterator
 from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from sphinx.application import Sphinx
-from tools.readme_menu import sections
+from tools.manual_menu import INDEX, REFERENCE_INDEX, Entry, reference_entries, sections
 
 ROOT = Path(__file__).resolve().parents[2]
 SITE = ROOT / ".cache" / "site"
@@ -38,70 +34,45 @@ SETTINGS = {
     "html_copy_source": False,
     "html_show_copyright": False,
     "html_show_sphinx": False,
-    "extensions": ["myst_parser", "sphinx_antsibull_ext", "sphinx.ext.intersphinx"],
+    "html_static_path": [str(Path(__file__).with_name("docs_site.css"))],
+    "html_css_files": ["docs_site.css"],
+    "extensions": ["myst_parser"],
     "myst_heading_anchors": 4,
     "pygments_style": "default",
     "root_doc": "index",
 }
-
-REFERENCE = "Modules, plugins and roles <reference/index>"
-ANSIBLE = "https://docs.ansible.com/projects/ansible/latest/"
-# The pages of Ansible's documentation that the reference links to. Without this list, the inventory of all its pages would have to be fetched.
-ANSIBLE_LABELS = {
-    "action_plugins": "plugins/action.html",
-    "ansible_configuration_settings": "reference_appendices/config.html",
-    "ansible_collections.ansible.builtin.set_fact_module": "collections/ansible/builtin/set_fact_module.html",
-    "ansible_collections.ansible.builtin.set_stats_module": "collections/ansible/builtin/set_stats_module.html",
-    "common_return_values": "reference_appendices/common_return_values.html",
-}
-
-
-def write_ansible_labels(file: Path) -> None:
-    """Write the labels to a file, as an inventory that Sphinx reads."""
-    lines = "".join(f"{label} std:label -1 {page} {label}\n" for label, page in ANSIBLE_LABELS.items())
-    header = b"# Sphinx inventory version 2\n# Project: Ansible\n# Version: \n# The rest is compressed with zlib.\n"
-    file.write_bytes(header + zlib.compress(lines.encode()))
+UNLISTED = "---\norphan: true\nnosearch: true\n---\n"
+"""Front matter for a role's README. Links still reach it, but the menu and the search show its reference page."""
 
 
 def gather(source: Path) -> None:
-    """Put the pages and the reference into one folder. README.md becomes the first page. The menus are made from its table of pages."""
+    """Copy the pages into one folder, and add the menus. README.md becomes the first page."""
     for pattern in PAGES:
         for page in sorted(ROOT.glob(pattern)):
             copy = source / page.relative_to(ROOT)
             copy.parent.mkdir(parents=True, exist_ok=True)
             if page.suffix == ".md":
-                copy.write_text(page.read_text().replace("](../README.md", "](../index.md"))
+                copy.write_text(for_the_site(page.relative_to(ROOT), page.read_text()))
             else:
                 shutil.copyfile(page, copy)
-    (source / "index.md").write_text((ROOT / "README.md").read_text() + "".join(menus()))
-    reference = source / "reference"
-    # antsibull-docs writes only into a folder that nobody else can write to.
-    reference.mkdir(mode=0o700)
-    words = ("--use-current", "--squash-hierarchy", "--fail-on-error", "--no-add-antsibull-docs-version")
-    made = subprocess.run(
-        ["antsibull-docs", "collection", *words, "--dest-dir", str(reference), "redis_ha.sentinel"],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    if made.returncode:
-        sys.exit(made.stdout + made.stderr)
-    for page in reference.glob("*.rst"):
-        # The theme shows the contents of a page beside it. It puts a red error into a page that lists them itself.
-        page.write_text(re.sub(r"^\.\. contents::\n(?: +:.*\n)*", "", page.read_text(), flags=re.MULTILINE))
+    menus = [menu("", [("Contents", INDEX)]), *(menu(caption, pages) for caption, pages in sections().items())]
+    (source / "index.md").write_text((ROOT / "README.md").read_text() + "".join(menus))
 
 
-def menus() -> Iterator[str]:
-    """The menus of the site: the sections of the README's table, and the roles."""
-    for caption, linked in sections().items():
-        pages = [f"{title} <{page}>" for title, page in linked]
-        yield menu(caption, [REFERENCE, *pages] if caption == "Reference" else pages)
-    yield menu("Roles", [f"{role.name} <roles/{role.name}/README>" for role in sorted((ROOT / "roles").iterdir())])
+def for_the_site(page: Path, text: str) -> str:
+    """Adapt the text of a page, given its path in the checkout."""
+    to_root = "../" * len(page.parent.parts)
+    text = text.replace(f"]({to_root}README.md", f"]({to_root}index.md")
+    if page.parts[0] == "roles":
+        return UNLISTED + text
+    return text + menu("", reference_entries()) if page == Path(REFERENCE_INDEX) else text
 
 
-def menu(heading: str, pages: list[str]) -> str:
-    """The Sphinx directive that lists pages under a heading of the menu."""
-    return "\n".join(["\n```{toctree}", ":hidden:", f":caption: {heading}", *pages, "```", ""])
+def menu(heading: str, pages: list[Entry]) -> str:
+    """Return the Sphinx directive that adds pages to the menu, under a heading if one is given."""
+    caption = [f":caption: {heading}"] if heading else []
+    entries = (f"{title} </{page.removesuffix('.md')}>" for title, page in pages)
+    return "\n".join(["\n```{toctree}", ":hidden:", *caption, *entries, "```", ""])
 
 
 class Links(HTMLParser):
@@ -146,15 +117,13 @@ def main(words: list[str]) -> int:
         source = Path(folder) / "source"
         source.mkdir()
         gather(source)
-        labels = Path(folder) / "ansible.inv"
-        write_ansible_labels(labels)
         app = Sphinx(
             source,
             None,
             html,
             Path(folder) / "doctrees",
             "html",
-            {**SETTINGS, "intersphinx_mapping": {"ansible": (ANSIBLE, str(labels))}},
+            dict(SETTINGS),
             status=None,
             exception_on_warning=False,
             warningiserror=True,
