@@ -9,27 +9,24 @@
     ansible_connection: local
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
   tasks:
-    - name: Try it from the controller without a map, and plan it with one
+    - name: Plan it from the controller, without a map and with one
       redis_ha.sentinel.failover:
         sentinels: "{{ sentinels[:1] }}"
         address_map: "{{ item }}"
         master_name: "{{ master_name }}"
         target: "{{ target }}"
-      check_mode: "{{ item | length > 0 }}"
+      check_mode: true
       register: first_of_all
       failed_when: false
       loop:
         - {}
         - "{{ access.address_map }}"
 
-    - name: It is refused as long as the name says nothing here
+    - name: The servers show whose name it is, so no map is needed
       ansible.builtin.assert:
         that:
-          - first_of_all.results | map(attribute='outcome') == ['refused', 'planned']
-          - first_of_all.results[0].error == 'target_chained'
-          - first_of_all.results[0] is not changed
-          - target in first_of_all.results[0].msg
-          - "'resolved-1:' ~ node_port in first_of_all.results[0].msg"
+          - first_of_all.results | map(attribute='outcome') == ['planned', 'planned']
+          - first_of_all.results[0].plan.new_master.host == hostvars['resolved-2'].address
         fail_msg: "{{ first_of_all.results | map(attribute='msg', default='') | join('\n') }}"
         quiet: true
 
@@ -77,7 +74,7 @@
       redis_ha.sentinel.failover:
         sentinels: "{{ sentinels[:1] }}"
         master_name: "{{ master_name }}"
-      # Where Sentinel shows addresses, nothing is refused any more: after the moves above, the replicas follow an address and not a name.
+      # Where Sentinel shows addresses, the controller needs no name.
       check_mode: "{{ hands_out_addresses }}"
       register: without
       failed_when: without.outcome | default('') != ('planned' if hands_out_addresses else 'refused')

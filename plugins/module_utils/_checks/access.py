@@ -16,7 +16,7 @@ from .._model.errors import ErrorKind
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .context import CheckContext
 from .node_state import heard_by, is_unlinked_since_start, node_state
-from .result import CRITICAL, WARNING, Check, counted, finding, ok
+from .result import CRITICAL, WARNING, Check, counted, finding, joined, ok
 from .spec import CheckSpec
 
 LOAD_CERTIFICATE = (
@@ -130,6 +130,33 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
     master = snapshot.node(snapshot.master_address)
     start = _MAY_BE_NEWER if master is not None and is_unlinked_since_start(master) else _START_IT
     return replace(check, remedy=_REACH_IT if heard_by(snapshot, node.address) else start)
+
+
+def is_outside_network(snapshot: Snapshot) -> bool:
+    """Whether this host cannot connect to any node, although the Sentinels reach the master and a replica."""
+    has_connected = (ErrorKind.NO_REPLY, ErrorKind.PROTECTED_MODE, ErrorKind.OTHER_SERVICE)
+    if any(node.error_code != "unreachable" or node.error_kind in has_connected for node in snapshot.nodes):
+        return False
+    heard = [node for node in snapshot.nodes if heard_by(snapshot, node.address)]
+    return len(heard) > 1 and snapshot.node(snapshot.master_address) in heard
+
+
+def outside_network_check(snapshot: Snapshot) -> Check:
+    """Report all servers that only this host cannot reach, with an ``address_map`` for the user to complete."""
+    nodes = [node for node in snapshot.nodes if heard_by(snapshot, node.address)]
+    peers = (snapshot.listed(it) for it in snapshot.sentinels if it.error_code == "unreachable" and not it.replaced)
+    keys = [*(str(node.address) for node in nodes), *map(str, filter(None, peers))]
+    given = snapshot.connection.get("address_map", "").split(",")
+    kept = [entry for entry in given if entry and entry.partition("=")[0] not in keys]
+    entries = ",".join([*kept, *(f"{key}=HOST:PORT" for key in keys)])
+    return finding(
+        CRITICAL,
+        f"Sentinel reaches the nodes {joined(node.address for node in nodes)}, but this host does not"
+        f" ({nodes[0].error})",
+        "Run from a host in their network: set redis_ha_delegate_to for a playbook or role, or delegate_to for a task."
+        " Or publish each server's port, and replace each HOST:PORT with the address at which this host reaches it:"
+        f" address_map={entries}",
+    )
 
 
 @CheckSpec(

@@ -21,6 +21,7 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
+from .access import is_outside_network, outside_network_check
 from .deployment_state import DeploymentState, Situation, deployment_state
 from .eligibility import CORDONED, assess_replicas
 from .lost_master import (
@@ -153,9 +154,20 @@ def _if_not_working(snapshot: Snapshot, state: DeploymentState, request: Request
             state.headline, _if_two_masters(snapshot, state), _WITHOUT_ONE_MASTER | {"foreign_node", "foreign_nodes"}
         )
     if state.situation == Situation.MASTER_UNREACHABLE:
-        denied = any(node_state(snapshot, it).condition == Condition.NO_ACCESS for it in state.reported)
-        return None if denied else Diagnosis(state.headline)
+        return _if_unreachable(snapshot, state)
     return Diagnosis(state.headline, _without_master(snapshot, state, request))
+
+
+def _if_unreachable(snapshot: Snapshot, state: DeploymentState) -> Diagnosis | None:
+    if is_outside_network(snapshot):
+        check = outside_network_check(snapshot)
+        symptoms = {"node_unreachable", "nodes_reachable", "no_lossless_way", "move_possible"}
+        symptoms |= {"master_role", "one_master", "fit_replicas", "replica", "replica_follows"}
+        if all(view.reachable or view.error_code == "unreachable" for view in snapshot.sentinels):
+            symptoms |= {"sentinels_missing", "sentinel_unreachable", "sentinels_reachable"}
+        return Diagnosis(check.detail, check.remedy, frozenset(symptoms))
+    denied = any(node_state(snapshot, it).condition == Condition.NO_ACCESS for it in state.reported)
+    return None if denied else Diagnosis(state.headline)
 
 
 def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None = None) -> FailoverError:

@@ -12,10 +12,14 @@ from collections.abc import Iterable, Sequence
 
 from .._model.address import Address
 from .._model.command_line import Remedy
-from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, other_names
+from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, is_name, may_follow_our_node, other_names
 from .._model.snapshot import NodeView, Snapshot
-from .node_remedies import hold_before_demotion
+from .difference import shown
+from .next_commands import forget_command
+from .node_remedies import hold_before_demotion, node_remedy
+from .node_state import node_state
 from .result import Check, joined, ok, refusal
+from .saving import how_to_save
 from .spec import CheckSpec, Required
 
 
@@ -110,6 +114,14 @@ def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     foreign = foreign_nodes(snapshot)
     if not foreign:
         return [ok("every reachable node belongs to this deployment")]
+    # A switchover would overwrite these nodes, so it still has to wait until they are identified.
+    unknown = [node_state(snapshot, node.address) for node in foreign if may_follow_our_node(snapshot, node)]
+    checks = [refusal("foreign_node", f"{it.address} {it.cause}", node_remedy(snapshot, it)) for it in unknown]
+    certain = [node for node in foreign if not may_follow_our_node(snapshot, node)]
+    return (_report_foreign(snapshot, certain) if certain else []) + checks
+
+
+def _report_foreign(snapshot: Snapshot, foreign: Sequence[NodeView]) -> list[Check]:
     # An old master that starts from an append-only file or an old snapshot has a history that no other node knows.
     if all(node.is_master and node.was_never_followed for node in foreign):
         return [_may_have_returned(snapshot, [node.address for node in foreign])]
@@ -171,11 +183,28 @@ def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
     details = dict.fromkeys(
         f"{joined(it.addresses)} are one server, but Sentinel lists it several times" for it in found
     )
-    return [
-        refusal(
-            "one_address",
-            "; ".join(details),
-            "Let it announce one fixed address (replica-announce-ip, replica-announce-port; CONFIG REWRITE). Then run redis_ha.sentinel.forget "
-            f"with master_name={snapshot.master_name} and the other address in servers.",
-        )
-    ]
+    steps = dict.fromkeys(announce_remedy(snapshot, _address_to_keep(snapshot, it.addresses)) for it in found)
+    remedy = Remedy(*steps, "Then make the Sentinels forget the other address:", forget_command(snapshot))
+    return [refusal("one_address", "; ".join(details), remedy)]
+
+
+def _address_to_keep(snapshot: Snapshot, addresses: Sequence[Address]) -> Address:
+    """Choose among a server's addresses: the reported master's, the configured one, a host name, or the one in use."""
+    node, master = snapshot.node(addresses[0]), snapshot.node(snapshot.master_address)
+    configured = node.setting("replica-announce-ip") if node else ""
+    in_use = {line.address for line in master.replication.attached} if master and master.replication else set()
+    return max(
+        sorted(addresses),
+        key=lambda it: (it == snapshot.master_address, it.host == configured, is_name(it), it in in_use),
+    )
+
+
+def announce_remedy(snapshot: Snapshot, address: Address) -> str:
+    """Explain how to make a node announce this address. A replica announces itself only when it connects."""
+    commands = f"CONFIG SET replica-announce-ip {shown(address.host)}"
+    if any(row.address.port != address.port for _view, row in snapshot.rows(address)):
+        commands += f", CONFIG SET replica-announce-port {address.port}"
+    remedy = f"On {address}: {commands}, and {how_to_save(snapshot.node(address) or NodeView(address))}."
+    if snapshot.same(address, snapshot.master_address):
+        return remedy
+    return f"{remedy} This takes effect only when it reconnects to the master, so also send it CLIENT KILL TYPE master."

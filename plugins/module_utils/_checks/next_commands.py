@@ -52,5 +52,10 @@ def recover_command(snapshot: Snapshot, answering: Sequence[Address] = (), **opt
     return Remedy(*words)
 
 
+def forget_command(snapshot: Snapshot) -> str:
+    """The ``forget`` command that removes the second address of each server that the Sentinels list twice."""
+    return _command(snapshot, "forget", [view.address for view in snapshot.monitoring_sentinels])
+
+
 def _command(snapshot: Snapshot, module: str, sentinels: Sequence[Address], **options: object) -> str:
     return command(module, sentinels, snapshot.master_name, **options, **snapshot.connection)

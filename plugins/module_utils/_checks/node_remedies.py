@@ -15,7 +15,7 @@ from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
-from .._model.identity import holds_data, written_apart
+from .._model.identity import holds_data, is_unresolved, may_follow_our_node, written_apart
 from .._model.snapshot import NodeView, Snapshot
 from .access import node_check
 from .next_commands import recover_command
@@ -61,10 +61,21 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
         return (
             f"Wait: Sentinel demotes {node.address} within about 20 s. It has no writes of its own, so nothing is lost."
         )
+    return _remedy_by_condition(snapshot, node, state.condition)
+
+
+def _remedy_by_condition(snapshot: Snapshot, node: NodeView, condition: Condition) -> str:
     master = snapshot.master_address
-    return _REMEDIES.get(state.condition, "").format(
+    remedy = _REMEDIES.get(condition, "").format(
         master=f"{master.host} {master.port}" if master else "HOST PORT", save=how_to_save(node)
     )
+    followed = node.replication.master if node.replication else None
+    if followed is None or not is_unresolved(snapshot, followed):
+        return remedy
+    identify = f"Say which server {followed.host} is, with address_map={followed.host}=IP_ADDRESS, and run again."
+    if condition == Condition.FOLLOWS_ANOTHER:
+        return f"{identify} If it is not the master: {remedy}"
+    return identify if condition == Condition.FOREIGN and may_follow_our_node(snapshot, node) else remedy
 
 
 def protected_mode_remedy(snapshot: Snapshot, address: Address) -> str:

@@ -14,7 +14,7 @@ from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
-from .._model.identity import is_foreign, written_apart
+from .._model.identity import is_foreign, is_unresolved, may_follow_our_node, written_apart
 from .._model.profile import keys_by_database
 from .._model.replies import AttachedReplica, Replication
 from .._model.snapshot import NodeView, Snapshot, lag_bytes, once_per_snapshot
@@ -84,8 +84,7 @@ def node_state(
     """
     node = snapshot.node(address) or NodeView(address, error="it was not queried", error_code="unreachable")
     if is_foreign(snapshot, address):
-        restarted = "has restarted from its own files, or " if node.is_master and node.was_never_followed else ""
-        return NodeState(node.address, Condition.FOREIGN, f"{restarted}belongs to another deployment")
+        return NodeState(node.address, Condition.FOREIGN, _why_foreign(snapshot, node))
     if node.replication is None:
         return _silent(snapshot, node, max_lag_bytes)
     if state := _state_if_held(snapshot, node) or _unreadable(snapshot, node, node.replication) or _loading(node):
@@ -95,6 +94,16 @@ def node_state(
     if node.replication.is_master:
         return _second_master(snapshot, node, node.replication)
     return _replica(snapshot, node, node.replication, max_lag_bytes, later)
+
+
+def _why_foreign(snapshot: Snapshot, node: NodeView) -> str:
+    if node.replication is not None and may_follow_our_node(snapshot, node):
+        return (
+            f"cannot be identified: its replication id is not the master's, and it follows {node.replication.master},"
+            " which this host cannot resolve"
+        )
+    restarted = "has restarted from its own files, or " if node.is_master and node.was_never_followed else ""
+    return f"{restarted}belongs to another deployment"
 
 
 def is_loading(node: NodeView) -> bool:
@@ -283,7 +292,8 @@ def _replica(
     if snapshot.master_address is not None and not snapshot.same(replication.master, snapshot.master_address):
         # What it copies from the other node is progress all the same.
         whom = "itself" if snapshot.same(replication.master, node.address) else replication.master
-        cause = f"follows {whom}, not the master" + ("" if state.in_sync else f", and {state.cause}")
+        which = "which this host cannot resolve" if is_unresolved(snapshot, replication.master) else "not the master"
+        cause = f"follows {whom}, {which}" + ("" if state.in_sync else f", and {state.cause}")
         return replace(state, condition=Condition.FOLLOWS_ANOTHER, cause=cause, in_sync=False)
     if state.in_sync and (why := why_cannot_save(node)):
         return replace(state, condition=Condition.CANNOT_SAVE, cause=f"cannot save: {why}")

@@ -13,6 +13,7 @@ from collections.abc import Collection
 from .._model.snapshot import Snapshot
 from . import (
     access,
+    announced_name,
     certificates,
     clocks,
     config_files,
@@ -46,6 +47,7 @@ from .spec import DECLARED, Declared, Required
 
 SUBJECTS = (
     access,
+    announced_name,
     certificates,
     clocks,
     config_files,

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Mapping
 
 from .._model.address import Address
 from .._model.condition import Condition
-from .._model.identity import unlisted_replicas
+from .._model.identity import is_name, unlisted_replicas
 from .._model.replies import ReplicaEntry
 from .._model.snapshot import Snapshot, once_per_snapshot
 from .context import CheckContext
@@ -99,6 +99,7 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
     master = context.master
     if master is None or master.replication is None or context.failover_leaders:
         return []
+    hidden = {node.address for node in unlisted_replicas(context.snapshot)}
     return [
         finding(
             WARNING,
@@ -108,6 +109,8 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
         for attached in master.replication.attached
         # A program that only reads the stream of changes attaches with port 0.
         if attached.address.port and context.snapshot.identity(attached.address) not in entries
+        # Sentinel may list the replica by the address of a name that does not resolve here.
+        if attached.address in hidden or not is_name(context.snapshot.identity(attached.address))
     ]
 
 

@@ -50,6 +50,7 @@ class CheckSpec:
         may_recover: Whether it may become ``ok`` by itself within seconds, so that it is retried.
         disturbed_by_failover: Whether it may fail only because a failover is in progress.
         only_for_fence: Whether a move without a fence does not need it.
+        is_advisory: Whether ``fail_on`` ignores it. A new warning must not fail a job that passed before an upgrade.
     """
 
     name: str
@@ -65,6 +66,7 @@ class CheckSpec:
     may_recover: bool = False
     disturbed_by_failover: bool = False
     only_for_fence: bool = False
+    is_advisory: bool = False
 
     def __call__(self, function: OfContext) -> OfContext:
         """Declare a function as this check.

@@ -262,6 +262,7 @@ def _with_nodes(
     snapshots = {}
     for name, of_master in views.items():
         answered = {endpoint: asked[endpoint] for endpoint in map(pool.endpoint, members[name])}
+        answered.update(_by_announced_name(pool, of_master, answered, keep_open))
         sentinels = watched.of_these_servers(of_master, answered)
         snapshot = snapshot_of(pool, name, sentinels, list(answered.values()), also.get(name, ()), resolved)
         snapshots[name] = _without_unlisted_sentinels(replace(snapshot, master_hosts=watched.hosts))
@@ -291,6 +292,32 @@ def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mappin
         # A program that only reads the stream of changes attaches with port 0.
         if replica.address.port
     ]
+
+
+def _by_announced_name(
+    pool: ConnectionPool, views: Iterable[SentinelView], answered: Mapping[Address, NodeView], keep_open: bool
+) -> dict[Address, NodeView]:
+    """Find the replicas behind the names that only the master lists, and that do not resolve here.
+
+    Sentinel resolves a replica's ``replica-announce-ip`` and lists the IP address, at which the replica has answered.
+    Its answer is returned under the name, so that the name does not count as another, unreachable node.
+    """
+    listed = set(map(pool.endpoint, _named_addresses(views)))
+    names = {it for it, node in answered.items() if is_name(it) and not node.reachable} - listed
+    if not names:
+        return {}
+    replids = {node.replication.replid for node in answered.values() if node.replication and node.is_master}
+    replicas = {
+        node.address: node
+        for node in answered.values()
+        if (link := node.replication) and not link.is_master and (link.replid in replids or link.sync_in_progress)
+    }
+
+    def ask(client: Client) -> NodeView:
+        host = "".join(client.query("CONFIG", "GET", "replica-announce-ip")[1:])
+        return replace(replicas[client.address], address=Address(host.lower(), client.address.port))
+
+    return {node.address: node for node in _ask_nodes(pool, replicas, ask, keep_open) if node.address in names}
 
 
 def _ask_those_not_asked(

@@ -24,7 +24,7 @@ from .._model.notes import warning
 from .._model.snapshot import Snapshot
 from .reset import reset_one_by_one
 from .stable_master import diagnosing, require_known_master
-from .stale_entries import ResetPlan, Selection, plan_reset, too_recent
+from .stale_entries import ResetPlan, Selection, plan_reset, too_recent, without_second_addresses
 
 HELLOS_S = 3.0
 """Within this time a Sentinel that was reset hears of the others again (``sentinel_publish_period`` is 2 s)."""
@@ -70,6 +70,7 @@ def forget(job: Job, master_name: str, selection: Selection) -> str:
     plans = plan(snapshots)
     if not plans:
         return f"Nothing was forgotten: {recent}." if recent else "No Sentinel lists anything to forget."
+    selection = without_second_addresses(snapshots, selection)
     prepare(job, plans)
     carry_out(job, plans, lambda: plan(survey(job, master_name, selection.hosts)))
     entries = joined(sorted({entry.address for it in plans for entry in it.entries}))

@@ -12,11 +12,12 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from .._checks.access import access_check
 from .._checks.holds import require_no_hold
+from .._checks.membership import announce_remedy
 from .._checks.result import joined, refuse
 from .._model.address import Address
 from .._model.errors import failure
@@ -168,6 +169,20 @@ def _second_addresses(snapshot: Snapshot) -> set[Address]:
     return found
 
 
+def without_second_addresses(snapshots: Iterable[Snapshot], selection: Selection) -> Selection:
+    """Remove the servers that were selected by their stale second address.
+
+    That address is forgotten anyway. Once it is gone from the tables, it would select the healthy server itself.
+    """
+    named = {
+        alias
+        for snapshot in snapshots
+        for address in _second_addresses(snapshot) & selection.servers
+        for alias in snapshot.aliases(address)
+    }
+    return replace(selection, servers=selection.servers - named)
+
+
 def _stale_entries(
     snapshot: Snapshot, view: SentinelView, selection: Selection, gone: set[Address]
 ) -> tuple[StaleEntry, ...]:
@@ -227,7 +242,7 @@ def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
     replicas = [node.address for node in snapshot.nodes if is_attached(snapshot, node.address)]
     in_use = [
         *([(master, f"is the master of {name}", "Move the master first.")] if master else []),
-        *((it, f"is a replica of {name}", "Remove it with the module replica (state=absent).") for it in replicas),
+        *((it, f"is a replica of {name}", _replica_remedy(snapshot, it, selection)) for it in replicas),
         *((it, f"is a Sentinel that still monitors {name}", "Stop it first.") for it in sorted(sentinels)),
     ]
     for address, what, remedy in in_use:
@@ -235,6 +250,20 @@ def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
             raise failure(
                 "server_in_use", f"{address} {what}, so the Sentinels would rediscover it at once", remedy=remedy
             )
+
+
+def _replica_remedy(snapshot: Snapshot, replica: Address, selection: Selection) -> str:
+    """Advise on a selected replica that is still attached. The operator may only want to drop one of its addresses."""
+    listed = {row.address for _view, row in snapshot.rows(replica)}
+    others = sorted(listed - selection.servers)
+    if not others or not selection.servers & snapshot.aliases(replica):
+        return "Remove it with the module replica (state=absent)."
+    if len(listed) > 1:
+        return f"It still announces the address to forget. {announce_remedy(snapshot, others[0])} Then run this again."
+    return (
+        f"The Sentinels list it only as {others[0]}, so there is no second address to forget. If you want to retire the"
+        " server itself, use the module replica (state=absent)."
+    )
 
 
 def _refuse_to_forget_more(plan: ResetPlan) -> None:

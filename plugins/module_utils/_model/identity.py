@@ -144,7 +144,7 @@ def _is_foreign(snapshot: Snapshot, node: NodeView, ours: set[Address], live: se
     if node.info.get("loading", "0") != "0" or replication.replid in live:
         return False
     follows = not replication.is_master and replication.link_up
-    if replication.replid in past and not follows:
+    if replication.replid in past and (not follows or may_follow_our_node(snapshot, node)):
         return False
     return follows or holds_data(node) or bool(replication.attached)
 
@@ -152,13 +152,37 @@ def _is_foreign(snapshot: Snapshot, node: NodeView, ours: set[Address], live: se
 def _follows_a_stranger(snapshot: Snapshot, node: NodeView, ours: set[Address]) -> bool:
     """Whether a node that cannot be asked follows a master of another deployment. Every Sentinel that lists the node must say so, and see it up."""
     rows = [entry for _view, entry in snapshot.rows(node.address)]
-    others = [it for it in snapshot.nodes if it is not node]
-    if any(is_unresolved(snapshot, row.master) for row in rows) and not all(it.reachable for it in others):
+    if any(is_unresolved(snapshot, row.master) for row in rows) and _count_unreachable(snapshot) > 1:
         # The name may belong to one of our nodes that cannot be queried either.
+        return False
+    if _replicas_share_one_master(snapshot):
         return False
     return bool(rows) and all(
         row.is_linked and row.master.port and snapshot.identity(row.master) not in ours for row in rows
     )
+
+
+def may_follow_our_node(snapshot: Snapshot, node: NodeView) -> bool:
+    """Whether a replica follows a name that does not resolve here, and nothing rules out that it is one of our nodes.
+
+    If its link is up and all our nodes answer, the one that it follows would list it.
+    """
+    link = node.replication
+    if link is None or not is_unresolved(snapshot, link.master):
+        return False
+    return not link.link_up or _count_unreachable(snapshot) > 0
+
+
+@once_per_snapshot
+def _count_unreachable(snapshot: Snapshot) -> int:
+    return sum(not node.reachable for node in snapshot.nodes)
+
+
+@once_per_snapshot
+def _replicas_share_one_master(snapshot: Snapshot) -> bool:
+    """Whether there are several replicas, and all follow one address. It may be a proxy in front of the master."""
+    rows = [row for view in snapshot.sentinels for row in view.replicas]
+    return len({row.address for row in rows}) > 1 and len({row.master for row in rows}) == 1
 
 
 def holds_data(node: NodeView) -> bool:

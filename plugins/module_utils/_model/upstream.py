@@ -165,9 +165,12 @@ def _apply(snapshot: Snapshot, upstreams: Mapping[Address, Address]) -> Snapshot
     for node, name in _unlisted_masters(snapshot):
         if node.address in upstreams or (node.replication is not None and node.replication.link_up):
             users.setdefault(name, {})[node.address] = upstreams.get(node.address)
-    aliases = {}
+    uses = Counter(name for _node, name in _unlisted_masters(snapshot))
+    aliases, reported = {}, snapshot.master_address
     for name, of_name in users.items():
         is_alias = len(set(of_name.values())) == 1 and snapshot.node(name) is None
+        # A chained replica does not show where the same name leads a replica that has lost its link.
+        is_alias = is_alias and (len(of_name) == uses[name] or snapshot.same(next(iter(of_name.values())), reported))
         for replica, upstream in of_name.items():
             if upstream is not None and is_alias:
                 aliases[name] = snapshot.identity(upstream)

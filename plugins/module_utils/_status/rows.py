@@ -19,6 +19,7 @@ from .._checks.fit_replicas import assess
 from .._checks.markers import is_cordoned
 from .._checks.next_commands import failover_command
 from .._checks.node_state import node_state
+from .._checks.registry import CHECKS
 from .._checks.restarted_master import why_restart_lost_writes
 from .._checks.result import CRITICAL, OK, WARNING, Check, counted, critical
 from .._health.main import after_probes
@@ -102,12 +103,18 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
     # Monitoring must not call Sentinels well that have lost their configuration.
     status = next((it for it in WORST_FIRST if counts[it]), CRITICAL)
     result = {"changed": False, "status": str(status), "masters": masters, "msg": f"{headline}."}
-    if status not in FAILS[fail_on]:
+    if status not in FAILS[fail_on] or _has_only_advice(examined):
         return result
     remedy = "Name the Sentinels that watch your masters, or let these watch them."
     if unwell:
         remedy = masters[unwell[0]]["state"]["remedy"] or worst.remedy
     return {**result, "failed": True, "error": "not_well", "remedy": remedy}
+
+
+def _has_only_advice(examined: Mapping[str, Examined]) -> bool:
+    """Whether there are findings, and ``fail_on`` ignores all of them."""
+    found = {check.name for it in examined.values() for check in it.findings}
+    return bool(found) and found <= {name for name, spec in CHECKS.items() if spec.is_advisory}
 
 
 def _with_the_worst(counts: str, name: str, state: Mapping[str, str], worst: Check) -> str:

@@ -14,13 +14,12 @@ states:
     address_map: {}
     said: >-
       mymaster is not ready for a switchover: 2 of N checks failed.
-      FAILED master_role: The master unresolved-1:6379 cannot be reached from here
-      (the name cannot be resolved: Name or service not known), but another server reaches it
-      What to do: {{ remedies.master_unreachable }}
-      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
-      (unresolved-2:6379: it cannot be reached from here (the name cannot be resolved: Name or service not known), but another server reaches it;
-      unresolved-3:6379: it cannot be reached from here (the name cannot be resolved: Name or service not known), but another server reaches it)
-      What to do: {{ remedies.heard }}
+      FAILED master_role: Sentinel reaches the nodes unresolved-1:6379, unresolved-2:6379, unresolved-3:6379,
+      but this host does not (the name cannot be resolved: Name or service not known)
+      What to do: Run from a host in their network: set redis_ha_delegate_to for a playbook or role, or delegate_to
+      for a task. Or publish each server's port, and replace each HOST:PORT with the address at which this host reaches
+      it: address_map=unresolved-1:6379=HOST:PORT,unresolved-2:6379=HOST:PORT,unresolved-3:6379=HOST:PORT
+      Related findings, shown with -v: fit_replicas
   - name: the controller does not reach the master, the Sentinels do
     broken:
       unresolved-1: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 6379') }}"

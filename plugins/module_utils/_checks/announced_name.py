@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The check ``announced_name``: whether a master that Sentinel knows by name would keep that name as a replica.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._model.identity import is_name
+from .._model.snapshot import Snapshot
+from .difference import shown
+from .result import WARNING, Check, finding, not_known, ok
+from .saving import how_to_save
+from .spec import CheckSpec
+from .takeover import compare
+
+SETTING = "replica-announce-ip"
+
+
+@CheckSpec(
+    "announced_name",
+    "If Sentinel reports the master by host name (`announce-hostnames yes`), the master's `replica-announce-ip` is that"
+    " name. Otherwise Sentinel lists it twice after a failover. This warning does not trigger `fail_on`.",
+    before=142,
+    statuses=(WARNING,),
+    warns_in_move=True,
+    is_advisory=True,
+).of_snapshot
+def check_announced_name(snapshot: Snapshot) -> list[Check]:
+    """Warn if the master would announce itself differently than Sentinel spells it.
+
+    After a failover Sentinel keeps the old master under the monitored name. It also adds each replica that the new
+    master lists, and compares only the spelling. A later failover can then tell the node to replicate from itself.
+    """
+    address = snapshot.master_address
+    if address is None or not is_name(address):
+        return [ok("Sentinel does not report the master by host name")]
+    master = snapshot.node(address)
+    if master is None or master.profile is None or not master.profile.settings:
+        return [not_known("the master's settings could not be read")]
+    announced = master.setting(SETTING)
+    if announced == address.host:
+        return [ok(f"the master announces itself as {shown(announced)}")]
+    if any(it.setting == SETTING for node in snapshot.nodes for it in compare(snapshot, node.address).differences):
+        return []  # ``takeover_replication`` already gives the same advice.
+    has = f"announces itself as {shown(announced)}" if announced else f"has no {SETTING}"
+    return [
+        finding(
+            WARNING,
+            f"Sentinel knows the master as {address}, but the master {has}. After a switchover Sentinel would list it"
+            " twice, which blocks the failback and can stall a later automatic failover",
+            f"Before the switchover, on {address}: CONFIG SET {SETTING} {shown(address.host)},"
+            f" and {how_to_save(master)}.",
+        ).about(address)
+    ]

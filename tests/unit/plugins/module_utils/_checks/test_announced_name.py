@@ -1,0 +1,43 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A master that Sentinel knows by name must announce that name."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
+from unit.builders import R, S, master_entry, master_node, replica_entry, replica_node
+from unit.situations import Case, before, views
+
+NAMED = Address("db1", 6379)
+
+
+def announcing(host: str) -> CheckContext:
+    rows = tuple(replica_entry(it, master=NAMED) for it in (R, S))
+    master = master_node(NAMED, profile=Profile(settings={"replica-announce-ip": host}))
+    replicas = [replica_node(it, link={"master": NAMED}) for it in (R, S)]
+    return before(views(master=master_entry(address=NAMED), current=NAMED, replicas=rows), [master, *replicas])
+
+
+def warning(what: str) -> tuple[str]:
+    return (
+        f"Sentinel knows the master as db1:6379, but the master {what}. After a switchover Sentinel would list it"
+        " twice, which blocks the failback and can stall a later automatic failover",
+    )
+
+
+CHECK = "announced_name"
+CASES = [
+    Case("monitored by address", CHECK, before(), "ok", ("Sentinel does not report the master by host name",)),
+    Case("the same name", CHECK, announcing("db1"), "ok", ("the master announces itself as db1",)),
+    Case("no name", CHECK, announcing(""), "warning", warning("has no replica-announce-ip")),
+    Case("an address", CHECK, announcing("10.0.0.1"), "warning", warning("announces itself as 10.0.0.1")),
+]
+
+
+@pytest.mark.parametrize("case", CASES, ids=str)
+def test_finding(case: Case) -> None:
+    case.verify()
