@@ -161,8 +161,8 @@ def outside_network_check(snapshot: Snapshot) -> Check:
 
 @CheckSpec(
     "nodes_reachable",
-    "Every node answers, or is in sync with priority 0. One that did not answer in the baseline either is a warning,"
-    " or ok if it is a replica that other servers hear.",
+    "Every node is reachable. A replica that is in sync and has priority 0 is exempt. A node that was already "
+    "unreachable in the baseline is only a warning, and passes if it is a replica that the other servers can reach.",
     after=150,
     may_recover=True,
 )

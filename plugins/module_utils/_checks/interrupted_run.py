@@ -33,7 +33,8 @@ def _who_restores(context: CheckContext, action: str) -> str:
 
 @CheckSpec(
     "no_fence",
-    "No interrupted run left its fence. Before a move a warning: an accepted run lifts it.",
+    "No interrupted run has left writes blocked. Before a switchover this is only a warning, because the switchover "
+    "unblocks them.",
     before=400,
     after=400,
 )
@@ -57,7 +58,8 @@ def check_no_fence(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "no_steering",
-    "No interrupted run left raised priorities. Before a move a warning: an accepted run restores them.",
+    "No interrupted run has left a temporary `replica-priority` behind. Before a switchover this is only a warning, "
+    "because the switchover restores it.",
     before=410,
     after=410,
 )
@@ -76,7 +78,13 @@ def check_no_steering(context: CheckContext) -> list[Check]:
     ]
 
 
-@CheckSpec("no_pause", "No node's writes are paused. Before a move a warning.", before=420, after=420, may_recover=True)
+@CheckSpec(
+    "no_pause",
+    "No node has its writes paused. Before a switchover this is only a warning.",
+    before=420,
+    after=420,
+    may_recover=True,
+)
 def check_no_pause(context: CheckContext) -> list[Check]:
     held = context.probes.held
     paused = {address: text for address, text in held.items() if text}

@@ -169,7 +169,7 @@ def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
 
 @CheckSpec(
     "one_address",
-    "No Sentinel reaches one run id at several addresses.",
+    "No Sentinel lists the same server under several addresses.",
     before=140,
     after=140,
     codes=("one_address",),

@@ -25,7 +25,8 @@ FIRST_TO_RECONNECT = (7, 0, 0)
 
 @CheckSpec(
     "sentinel_links",
-    "Sentinels can log in to the nodes. An outdated `auth-pass` shows only when they reconnect, as after a move.",
+    "The Sentinels can log in to the nodes. An outdated `auth-pass` only shows when they reconnect, for example after "
+    "a switchover.",
     before=25,
     after=25,
     codes=("master_seen",),

@@ -34,8 +34,9 @@ CALLED_DOWN = frozenset({"s_down", "o_down"})
 
 @CheckSpec(
     "sentinels_reachable",
-    "Every known Sentinel answers. Critical below `min_sentinels` (default: all). Before Redis 7.0, one that came back with"
-    " a new run id is missed under its old one. A warning for a silent address in `sentinels` that no Sentinel lists, if most addresses answer.",
+    "Every known Sentinel is reachable. Critical if fewer than `min_sentinels` are (default: all). Before Redis 7.0, "
+    "a Sentinel that restarted with a new id still counts as missing under its old one. An unreachable address in "
+    "`sentinels` that no Sentinel knows is only a warning, provided that most addresses answer.",
     before=10,
     after=10,
 )
@@ -286,8 +287,8 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
 
 @CheckSpec(
     "known_sentinels",
-    "Each Sentinel knows and reaches every other that answers, and has heard its hello within 10 s. A warning for a dead one:"
-    " it still counts towards the majority.",
+    "The running Sentinels know and reach each other, and have exchanged hello messages in the last 10 s. Warns about "
+    "a dead Sentinel, because it still raises the number of votes needed for a majority.",
     before=60,
     after=60,
     codes=("sentinels_apart",),

@@ -16,8 +16,8 @@ from .spec import CheckSpec, Required
 
 @CheckSpec(
     "no_tilt",
-    "No Sentinel is in TILT: idle for 30 s, after a clock jump or stall. A warning if one was since the baseline"
-    " (counted from Redis 8.2 and Valkey 9 on).",
+    "No Sentinel is in TILT mode, in which it takes no action for 30 s after a clock jump or a stall. From Redis 8.2 "
+    "and Valkey 9 on, it also warns if one has been in TILT since the baseline.",
     before=70,
     after=70,
     codes=("tilt",),

@@ -59,30 +59,43 @@ SECTIONS = (
         "Options and library",
         "refused",
         {
-            "option_invalid": Row("A value is invalid.", "Correct it."),
+            "option_invalid": Row("An option or variable has an invalid value.", "Correct it."),
             "library_missing": Row(
                 "The module's Python cannot import redis-py.",
                 "Install it, or set `ansible_python_interpreter` (roles: `redis_ha_python_interpreter`).",
             ),
             "library_too_old": Row("redis-py is [too old](compatibility.md).", "Upgrade it."),
-            "name_unknown": Row("A variable or waived check is unknown.", "See `msg`."),
+            "name_unknown": Row(
+                "A variable, or a check in `waivers`, has an unknown name. It is probably a typo.", "See `msg`."
+            ),
             "name_misplaced": Row(
-                "A role would ignore `module_defaults` or a short name.",
+                "A setting is in a place where the role would ignore it: in `module_defaults`, or under a [short "
+                "name](variables.md#short-names), which only playbooks read.",
                 "See `msg`.",
             ),
             "option_unsupported": Row(
-                "An option, `--limit` or an Ansible keyword cannot be followed here.",
+                "This role or playbook does not support an option, `--limit` or Ansible keyword that you used.",
                 "Leave it out. For a dry run use `--check`.",
             ),
             "limit_ambiguous": Row("`--limit` selects several deployments.", "Select one, or run `fleet`."),
             "limit_foreign": Row(
-                "No `--limit` host provably belongs to the deployment.",
+                "None of the hosts in `--limit` is known to belong to the deployment, so the run might change the "
+                "wrong one.",
                 "Give the hosts their own `redis_ha_sentinels`.",
             ),
-            "several_deployments": Row("A batch apparently spans deployments.", "Set `redis_ha_run_once: false`."),
-            "hosts_disagree": Row("One deployment's hosts differ in a target or a risk.", "Align them."),
+            "several_deployments": Row(
+                "The play's hosts appear to belong to more than one deployment.", "Set `redis_ha_run_once: false`."
+            ),
+            "hosts_disagree": Row(
+                "Hosts of the same deployment have different values for a setting such as the target or `accept_loss`.",
+                "Align them.",
+            ),
             "delegate_unavailable": Row("No host of `redis_ha_delegate_to` is usable.", "Name others, or a group."),
-            "servers_unidentified": Row("One of a task's hosts cannot read any run id.", "Set `expected_master`."),
+            "servers_unidentified": Row(
+                "The task runs on several hosts, and one of them cannot identify any server. It stops, so that the "
+                "same master is not moved twice.",
+                "Set `expected_master`.",
+            ),
         },
     ),
     Section(
@@ -93,10 +106,10 @@ SECTIONS = (
                 "A Sentinel does not answer.", "Start it, or fix the network; behind NAT set `address_map`."
             ),
             "sentinel_auth": Row(
-                "A Sentinel refuses or requires a login.",
+                "A Sentinel needs a password, or rejected the one that was given.",
                 "Set `sentinel_username` and `sentinel_password`, or follow `remedy`.",
             ),
-            "sentinel_clients": Row("A Sentinel takes no more connections.", "Raise its `maxclients`."),
+            "sentinel_clients": Row("A Sentinel has reached its connection limit.", "Raise its `maxclients`."),
             "sentinel_tls": Row(
                 "The [TLS handshake](../guides/connecting.md#tls) with a Sentinel failed.", "Check CA and certificates."
             ),
@@ -106,7 +119,7 @@ SECTIONS = (
                 "Give the collection's user +sentinel|set on the Sentinels (docs/reference/permissions.md).",
             ),
             "sentinels_missing": Row(
-                "Too few Sentinels answer. A move needs `min_sentinels` (default: all) until the demotion.",
+                "Too few Sentinels are reachable. A switchover needs all of them, unless you set `min_sentinels`.",
                 "Start them. If one is gone for good or has a new run id, run `forget`, or set `min_sentinels`.",
                 "Start it, or make it reachable, and run again.",
             ),
@@ -114,20 +127,23 @@ SECTIONS = (
                 "No Sentinel knows this master, or its address.", "Use a name that `topology_info` lists."
             ),
             "sentinels_disagree": Row(
-                "The Sentinels report different masters or epochs, or one lacks the name.",
+                "The Sentinels report different masters or epochs, or one of them does not monitor this master.",
                 "With different epochs, wait ten seconds. Otherwise follow `remedy`.",
             ),
             "sentinel_ids": Row(
-                "Two Sentinels have one run id: a `sentinel.conf` was copied.",
+                "Two Sentinels have the same id, because a `sentinel.conf` was copied.",
                 "On all but one: stop it, remove `sentinel myid`, start it.",
             ),
             "too_many_servers": Row(
                 "The deployment exceeds [the limits](compatibility.md#limits).",
                 "Name fewer masters, or follow `remedy`.",
             ),
-            "tilt": Row("A Sentinel is in TILT.", "Wait 30 s and run again."),
+            "tilt": Row(
+                "A Sentinel is in TILT mode: after a clock jump or a stall, it takes no action for 30 seconds.",
+                "Wait 30 s and run again.",
+            ),
             "no_quorum": Row(
-                "A Sentinel sees no quorum or no majority.",
+                "A Sentinel cannot reach enough other Sentinels for the quorum or for a majority.",
                 "Start Sentinels, fix their network, or correct the quorum.",
             ),
             "master_seen": Row(
@@ -135,7 +151,8 @@ SECTIONS = (
                 "Fix that Sentinel's network or `auth-pass`.",
             ),
             "sentinels_apart": Row(
-                "A Sentinel does not know, reach or hear another.", "Fix their network or passwords."
+                "A Sentinel does not know one of the others, cannot reach it, or receives no hello messages from it.",
+                "Fix their network or passwords.",
             ),
             "no_replica": Row("Sentinel lists no replica.", "Attach one, or set `replica-announced yes`."),
             "no_failover": Row(
@@ -154,9 +171,13 @@ SECTIONS = (
                 _LOOK_AT_NODE,
             ),
             "node_auth": Row(
-                "A node refuses or requires a login.", "Set `redis_username` and `redis_password`, or follow `remedy`."
+                "A node needs a password, or rejected the one that was given.",
+                "Set `redis_username` and `redis_password`, or follow `remedy`.",
             ),
-            "node_clients": Row("A node has no room for the run's three connections.", "Raise its `maxclients`."),
+            "node_clients": Row(
+                "A node is too close to its connection limit. The module needs three connections.",
+                "Raise its `maxclients`.",
+            ),
             "node_tls": Row(
                 "The [TLS handshake](../guides/connecting.md#tls) with a node failed.", "Check CA and certificates."
             ),
@@ -170,16 +191,23 @@ SECTIONS = (
                 "If not, follow `remedy`.",
             ),
             "master_loading": Row(
-                "The master has restarted, and the replicas may copy its files.",
+                "The master has restarted and is loading its data from disk. That data may be old, and a full resync "
+                "would copy it to the replicas.",
                 "Follow `remedy` at once.",
             ),
             "last_copy": Row(
-                "A node follows itself, and has data that the master may lack.",
+                "A node that was made a replica of itself, to protect it from a resync, has data that the master may "
+                "lack.",
                 "At once: `SAVE` on it, and copy its dump file. Then follow `remedy`.",
             ),
-            "node_held": Row("`recover` holds a node.", "Follow `remedy`."),
+            "node_held": Row(
+                "`recover` has put a node on hold, which stops it from replicating so that its data is not "
+                "overwritten.",
+                "Follow `remedy`.",
+            ),
             "two_masters": Row(
-                "A second node is a master. Sentinel may demote it.",
+                "Split brain: a second node is also a master. If Sentinel demotes it, the writes that it accepted are "
+                "lost.",
                 "Follow `remedy` at once.",
             ),
             "other_names": Row(
@@ -187,14 +215,16 @@ SECTIONS = (
                 "Point the applications to one name, then `SENTINEL REMOVE` the other.",
             ),
             "foreign_node": Row(
-                "A node belongs to another deployment, or restarted as a second master. Sentinel overwrites a listed one.",
+                "A node belongs to another deployment, or has restarted as a second master. If Sentinel lists it, "
+                "Sentinel will make it a replica, which erases its data.",
                 "Follow `remedy` at once.",
             ),
             "one_address": Row(
                 "A Sentinel lists one server at several addresses.", "Let it announce one, then run `forget`."
             ),
             "hidden_replica": Row(
-                "An unlisted replica is needed, or could be promoted although behind or unwanted.",
+                "A replica is missing from Sentinel's list, usually because of `replica-announced no`. Either the "
+                "switchover needs it, or Sentinel could promote it instead of the chosen one.",
                 "Set `replica-announced yes` or `replica-priority 0`, and wait ten seconds.",
             ),
             "server_too_old": Row(
@@ -205,13 +235,21 @@ SECTIONS = (
             "node_failover_in_progress": Row(
                 "The master is running `FAILOVER`.", "Wait for it to end, or send `FAILOVER ABORT`."
             ),
-            "replica_writable": Row("The master would take writes after its demotion.", "Set `replica-read-only yes`."),
-            "min_replicas": Row(
-                "`min-replicas-to-write` is not met, now or after the move.", "Attach replicas, or lower it."
+            "replica_writable": Row(
+                "The old master would still accept writes as a replica, and they would be lost.",
+                "Set `replica-read-only yes`.",
             ),
-            "masterauth_missing": Row("The master has no `masterauth` to follow the replica.", "Set it on every node."),
+            "min_replicas": Row(
+                "There are too few replicas for `min-replicas-to-write`, now or after the switchover.",
+                "Attach replicas, or lower it.",
+            ),
+            "masterauth_missing": Row(
+                "The master has no `masterauth`, so it could not log in to the new master after the switchover.",
+                "Set it on every node.",
+            ),
             "replication_login": Row(
-                "A node could not log in to its future master.", "Set `masteruser` and `masterauth` on every node."
+                "A node would be unable to log in to the new master.",
+                "Set `masteruser` and `masterauth` on every node.",
             ),
             "node_out_of_memory": Row(
                 "A node is above `maxmemory`, and refuses transactions.",
@@ -231,84 +269,102 @@ SECTIONS = (
             ),
             "target_unknown": Row("`target` is not a replica of this master.", "Name one as Sentinel shows it."),
             "target_avoided": Row("`target` is on a host to avoid.", "Name another."),
-            "hosts_unknown": Row("No server is on an option's hosts.", _NAME_THE_HOST),
-            "avoid_unknown": Row("No server is on any host of `avoid`.", _NAME_THE_HOST),
+            "hosts_unknown": Row("None of the hosts that you named runs a server of this deployment.", _NAME_THE_HOST),
+            "avoid_unknown": Row("None of the hosts in `avoid` runs a server of this deployment.", _NAME_THE_HOST),
             "targets_unknown": Row(
-                "`targets` names a master outside the drain.", "Correct it, or add it to `master_names`."
+                "`targets` names a master that this drain does not cover.", "Correct it, or add it to `master_names`."
             ),
             "avoid_leaves_nobody": Row(
                 "Every listed replica is on a host to avoid.",
                 "Drain fewer hosts. If all nodes share one host, use `target` instead of `avoid`.",
             ),
-            "no_suitable_replica": Row("No replica is eligible.", "Fix what `msg` names."),
+            "no_suitable_replica": Row("No replica is eligible for promotion.", "Fix what `msg` names."),
             "target_down": Row(
-                "Sentinel sees the replica down, or gets no answer.",
+                "Sentinel considers the replica down, or cannot reach it.",
                 "Fix the network between it and Sentinel, or start it.",
             ),
             "target_never_promoted": Row(
-                "Its priority is 0.", "Set its `replica-priority` to more than 0, or name another target."
+                "The replica has `replica-priority 0`, which forbids its promotion.",
+                "Set its `replica-priority` to more than 0, or name another target.",
             ),
             "target_stale": Row(
-                "Sentinel's last `INFO` of it is too old.",
+                "Sentinel has had no recent `INFO` reply from the replica, so it would not promote it.",
                 "Fix the network between them.",
                 "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
             ),
             "target_link_down": Row(
-                "Its replication link is down.",
+                "The replica's link to the master is down.",
                 "Fix its replication: check `masterauth`, the network and its log.",
             ),
             "target_is_master": Row(
-                "It is a master itself.",
+                "The node is listed as a replica, but says that it is a master.",
                 "See `two_masters`.",
             ),
             "target_chained": Row(
-                "It follows another node.",
+                "The replica replicates from another node, not from the master.",
                 "Let it follow the master.",
             ),
-            "target_loading": Row("It is loading.", "Wait."),
-            "target_syncing": Row("It is in a full sync.", "Wait."),
+            "target_loading": Row("The replica is loading its data.", "Wait."),
+            "target_syncing": Row("The replica is doing a full resync.", "Wait."),
             "target_too_small": Row(
-                "It cannot hold the master's data.", "Raise its `maxmemory` to at least the master's."
+                "The master's data does not fit into the replica's `maxmemory`.",
+                "Raise its `maxmemory` to at least the master's.",
             ),
             "target_refuses_writes": Row(
-                "It would refuse writes: it cannot save, or is nearly full with `noeviction`.",
+                "As master, the replica would refuse writes: it cannot save to disk, or is nearly full with "
+                "`noeviction`.",
                 "Fix its disk, or its `maxmemory-policy`.",
                 "Check its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
             ),
-            "target_lagging": Row("It is too far behind.", "Wait, or raise `max_lag_bytes`."),
+            "target_lagging": Row(
+                "The replica is more than `max_lag_bytes` behind the master.", "Wait, or raise `max_lag_bytes`."
+            ),
             "target_not_catching_up": Row(
-                "It does not catch up within `catch_up_timeout`.",
+                "The replica is too slow to catch up within `catch_up_timeout`.",
                 "Wait, or raise that option.",
                 "Wait until the replica has caught up, or raise catch_up_timeout: the write pause may then last that long.",
                 code="target_lagging",
             ),
             "target_not_steerable": Row(
-                "Sentinel might choose another replica, whose priority cannot be set.",
+                "Sentinel might promote a different replica, and the module cannot change that replica's priority to "
+                "prevent it.",
                 "Let this host set it, or follow `remedy`.",
             ),
             "takeover_data": Row(
                 "The replica [lacks data](checks.md#the-comparison-with-the-master), or has keys of its own.",
                 "Follow `remedy`. Only `accept_loss` accepts a loss.",
             ),
-            "takeover_users": Row("A connected user might not work on the replica.", _EQUALISE),
-            "takeover_replication": Row("Replication would fail, or may need full syncs.", _EQUALISE),
-            "takeover_modules": Row("The replica lacks a module in use.", _EQUALISE),
-            "takeover_settings": Row("A setting of the replica cannot bear the master's load.", _EQUALISE),
+            "takeover_users": Row(
+                "An ACL user that is connected to the master is missing or different on the replica.", _EQUALISE
+            ),
+            "takeover_replication": Row(
+                "After the switchover, replication from the new master would fail, or may need full resyncs.", _EQUALISE
+            ),
+            "takeover_modules": Row("The replica lacks a Redis module that is in use on the master.", _EQUALISE),
+            "takeover_settings": Row(
+                "A setting of the replica, such as `maxclients`, is too low for the master's current load.", _EQUALISE
+            ),
             "loss_not_accepted": Row(
-                "`strategy: plain`, `recover`, or replacing a dead master could lose writes.",
+                "Going ahead could lose writes, and `accept_loss` is not set. This applies to `strategy: plain`, to "
+                "`recover`, and to replacing a dead master.",
                 "Follow `remedy`.",
             ),
             "master_not_down": Row(
-                "With `strategy: plain`, the master may be alive.",
+                "You asked for `strategy: plain`, but the master may still be running and accepting writes.",
                 "Wait: Sentinel moves a dead master itself.",
             ),
-            "strategy_unavailable": Row("No usable Sentinel knows `COORDINATED`.", "Use `strategy: fenced`."),
+            "strategy_unavailable": Row(
+                "No usable Sentinel supports `strategy: coordinated`, which needs Valkey 9.", "Use `strategy: fenced`."
+            ),
             "news_closed": Row(
-                "With `promotion: program`, the module cannot publish hellos.",
+                "You asked for `promotion: program`, but the module cannot announce the new master to the Sentinels.",
                 "Fix what `msg` names, or use `promotion: auto`.",
                 "Fix the error, or leave promotion at auto: then Sentinel promotes, and the write pause is longer.",
             ),
-            "no_lossless_way": Row("No lossless strategy is left.", "Fix the other reasons."),
+            "no_lossless_way": Row(
+                "No strategy can switch over without losing writes. The message gives the reasons.",
+                "Fix the other reasons.",
+            ),
         },
     ),
     Section(
@@ -318,16 +374,21 @@ SECTIONS = (
             "contact_lost": Row("A server stopped answering.", _LOOK),
             "program_failed": Row("The module has a bug.", _REPORT, _REPORT_IN_FULL),
             "another_run": Row(
-                "Another run holds the lock, a connection to a node.",
+                "Another run is working on this master. Its lock is an open connection to a node.",
                 "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`, unless that is 0; `remedy` ends it at once.",
                 "Wait until that run has ended, and check with topology_info before you run again. If the host of that run is gone, the node closes the"
                 " connection by itself after twice tcp-keepalive (600 s unless it is set; never if it is 0)."
                 " To close it at once, send CLIENT KILL ID {connection} to {node}.",
             ),
-            "repair_failed": Row("An interrupted run's setting could not be restored.", _SET_BY_HAND),
-            "steering_failed": Row("A `replica-priority` could not be raised.", _LOOK_AT_NODE),
+            "repair_failed": Row(
+                "An interrupted run left a temporary setting behind, and it could not be restored.", _SET_BY_HAND
+            ),
+            "steering_failed": Row(
+                "The module could not change a `replica-priority`, which it does so that Sentinel picks the target.",
+                _LOOK_AT_NODE,
+            ),
             "steering_not_shown": Row(
-                "No Sentinel showed the raised priorities, or a healthy target, in time.",
+                "No Sentinel noticed the changed priorities, or saw the target as healthy, in time.",
                 "Check the network between Sentinels and replicas.",
                 "Check the network between the Sentinels and the replicas, and run again.",
             ),
@@ -338,7 +399,7 @@ SECTIONS = (
                 " the pause lasts for a quarter of it, and 2 s at most.",
             ),
             "too_late": Row(
-                "It is past `not_after`.",
+                "The deadline in `not_after` has passed.",
                 "Run again with a later `not_after`.",
                 "Nothing was moved. Run again in the next window, or with a later not_after.",
             ),
@@ -346,14 +407,16 @@ SECTIONS = (
                 "The run was cancelled.", "Run again.", "Nothing was moved. Run again when you are ready."
             ),
             "master_changed": Row(
-                "The master changed or restarted meanwhile.", "Run `status_info`, and follow its remedies."
+                "The master changed or restarted after the checks.", "Run `status_info`, and follow its remedies."
             ),
             "master_silent": Row(
-                "The master may have just died.",
+                "The master has stopped answering, and may have just died.",
                 "Wait: Sentinel moves a dead master itself.",
                 "Nothing was started. Wait: Sentinel itself moves a dead master, some seconds after down-after-milliseconds. Check with topology_info.",
             ),
-            "failover_started": Row("A Sentinel began a failover.", "Check with `topology_info` and run again."),
+            "failover_started": Row(
+                "A Sentinel started its own failover after the checks.", "Check with `topology_info` and run again."
+            ),
         },
     ),
     Section(
@@ -382,7 +445,8 @@ SECTIONS = (
                 "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows this replica, or raise catch_up_timeout.",
             ),
             "late_writes": Row(
-                "A promotable replica lacked acknowledged writes. Nothing was lost.",
+                "The write pause ended early, so a replica that Sentinel could promote lacked some writes. The "
+                "rollback kept them.",
                 "Check for stalls of this host, or run at a quieter time.",
                 "Nothing was lost. The write pause ended too early: check for stalls of this host, raise down-after-milliseconds, or rerun at a quieter time.",
             ),
@@ -392,12 +456,14 @@ SECTIONS = (
                 "Nothing was moved; writes continue. Check this node.",
             ),
             "demotion_not_sent": Row(
-                "The command never reached the master.",
+                "The command to become a replica could not be sent to the master.",
                 "Run again.",
                 "Nothing was moved; writes continue when the pause ends.",
             ),
             "demotion_lost": Row(
-                "The command was lost.", "Run again.", "Nothing was moved; writes continue. Run again."
+                "The command to become a replica was sent, but the master did not run it.",
+                "Run again.",
+                "Nothing was moved; writes continue. Run again.",
             ),
             "rival_failover": Row(
                 "A Sentinel began a concurrent failover.",
@@ -411,7 +477,7 @@ SECTIONS = (
                 " failover-timeout.",
             ),
             "joined_failover_failed": Row(
-                "Somebody else's failover moved nothing.",
+                "The module waited for a failover that was already in progress, and it ended without a new master.",
                 "Run again.",
                 "Nothing was moved. Run again to move the master.",
             ),
@@ -422,7 +488,8 @@ SECTIONS = (
         "incomplete",
         {
             "left_to_do": Row(
-                "For example, a Sentinel or replica has not followed, or a file was not rewritten.",
+                "A final step is unfinished. For example, a Sentinel or replica does not follow the new master yet, "
+                "or a configuration file was not saved.",
                 "Fix what `msg` names. A slow replica needs only time.",
                 "Fix the reported problems. If a replica is only slow, wait for it. Check with topology_info.",
             ),
@@ -432,7 +499,7 @@ SECTIONS = (
             ),
             "repair_left": Row("A temporary setting could not be restored.", _SET_BY_HAND, code="repair_failed"),
             "master_elsewhere": Row(
-                "The master was moved, but not, or not verifiably, where it should be.",
+                "The master moved, but it is not where you asked for, or the module could not confirm that it is.",
                 "Run again without `expected_master`.",
                 "Run again without expected_master: the run moves the master from where it is now.",
             ),
@@ -462,7 +529,7 @@ SECTIONS = (
                 " If they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is missing.",
             ),
             "new_master_restarted_and_copied": Row(
-                "The new master has restarted, and the old one may have copied it.",
+                "The new master has restarted, and the old one may already have done a full resync from it.",
                 "Restore missing data from a backup.",
                 "Check the data of {master} before you continue. Its replicas copy what it has. If data are missing, restore them from a backup."
                 " Find out in its log why it has restarted.",
@@ -474,12 +541,20 @@ SECTIONS = (
         "The outcome is unknown",
         "unknown",
         {
-            "contact_lost_halfway": Row("A server stopped answering during the move.", _LOOK, code="contact_lost"),
-            "program_failed_halfway": Row(
-                "A bug interrupted the move.", _REPORT, _REPORT_IN_FULL, code="program_failed"
+            "contact_lost_halfway": Row(
+                "A server stopped answering during the switchover.", _LOOK, code="contact_lost"
             ),
-            "delegate_lost": Row("The module's host was lost.", "Run it again."),
-            "leader_lost": Row("The host acting for the others is gone.", "Check the status."),
+            "program_failed_halfway": Row(
+                "A bug in the module interrupted the switchover.", _REPORT, _REPORT_IN_FULL, code="program_failed"
+            ),
+            "delegate_lost": Row(
+                "Ansible lost its connection to the host that was running the module.", "Run it again."
+            ),
+            "leader_lost": Row(
+                "One host was running the role on behalf of the play's other hosts, and it has dropped out of the "
+                "play.",
+                "Check the status.",
+            ),
             "fence_left": Row(
                 "An unreachable node still refuses writes ([repair by hand](../runbooks/run-interrupted.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
@@ -514,7 +589,7 @@ SECTIONS = (
                 "Rerun: that joins, finishes or repeats the failover.",
             ),
             "sentinels_split": Row(
-                "Sentinels of one epoch report two masters, and will never agree.",
+                "The Sentinels report different masters with the same epoch, so they will never agree by themselves.",
                 "Find the true master. Copy the other Sentinels' `sentinel.conf` for its settings, then follow `remedy`.",
                 "Sentinels that disagree within one epoch never converge. Check with topology_info which of these nodes is the master{hint}. On each"
                 " Sentinel that reports another node: SENTINEL REMOVE {name}."
@@ -522,7 +597,8 @@ SECTIONS = (
                 " SENTINEL SET for its settings.",
             ),
             "joined_failover_unfinished": Row(
-                "Somebody else's failover is stuck or outlasted `timeout`, or a Sentinel stopped answering.",
+                "The module waited for a failover that was already in progress. That failover is stuck or took longer "
+                "than `timeout`, or a Sentinel stopped answering.",
                 "Check with `topology_info` and run again.",
                 "That failover may still end. Check with topology_info and run again.",
             ),
@@ -533,12 +609,12 @@ SECTIONS = (
         "",
         {
             "target_cordoned": Row(
-                "The replica is cordoned.",
+                "The replica is [cordoned](modules/cordon.md), so it must not be promoted.",
                 "Lift the cordon with the module `cordon` and `state=absent`, or name another target.",
                 outcome="refused",
             ),
             "cordon_incomplete": Row(
-                "`cordon` is unfinished on some nodes.", "Fix the error of each node, and run again."
+                "The cordon could not be set or lifted on every node.", "Fix the error of each node, and run again."
             ),
         },
     ),
@@ -555,13 +631,15 @@ SECTIONS = (
                 "Another server is down or detached, and would be forgotten too.",
                 "Restore it. If it is gone for good, add it to `servers` of `forget`.",
             ),
-            "too_few_sentinels": Row("Quorum or majority would be out of reach.", "Start another Sentinel first."),
+            "too_few_sentinels": Row(
+                "Too few Sentinels would be left for the quorum or for a majority.", "Start another Sentinel first."
+            ),
             "too_few_replicas": Row(
                 "Too few replicas would be left.",
                 "Attach another replica first, or lower `min_replicas` or `min-replicas-to-write`.",
             ),
             "replica_not_empty": Row(
-                "The server holds data, has replicas, or belongs elsewhere.",
+                "The server holds data, has replicas, or belongs to another deployment.",
                 "Check the address. Set `accept_loss` only if its data may be deleted.",
             ),
             "replica_incompatible": Row("The server could not replicate the master.", "Change what `msg` names."),
@@ -570,11 +648,11 @@ SECTIONS = (
                 "Let it write the file and its directory. If the file is read-only on purpose, set `rewrite_config: false`.",
             ),
             "reset_stopped": Row(
-                "The master or a replica failed midway, or a failover began.",
+                "While the Sentinels were being reset, a node failed or a failover began.",
                 "If the master is dead and Sentinel does not move it, run `failover`. Then run again.",
             ),
             "reset_timeout": Row(
-                "The Sentinels did not all reset and relearn in time.",
+                "After `SENTINEL RESET`, not every Sentinel rediscovered the other servers in time.",
                 "Check that they reach every server, and run again.",
             ),
             "membership_unfinished": Row(
@@ -586,17 +664,22 @@ SECTIONS = (
         "recover",
         "",
         {
-            "target_needed": Row("No promotable node provably has every write.", "Choose a `target`."),
+            "target_needed": Row(
+                "`recover` cannot show that any eligible node has all the writes, so it leaves the choice to you.",
+                "Choose a `target`.",
+            ),
             "target_unfit": Row(
-                "`target` is unknown, ambiguous, silent, loading, or in use.",
+                "`target` is unknown, matches several nodes, is unreachable, is loading, or is in use as a replica.",
                 "Name another. `failover` moves a working master.",
             ),
             "master_heard": Row(
                 "The silent master may be alive, or only restarting.",
                 "Fix the network, run elsewhere, or wait for Sentinel.",
             ),
-            "no_node": Row("No node is ready.", "Start one, or set `nodes`."),
-            "recovery_unfinished": Row("Something is left to do.", "Fix it, and rerun."),
+            "no_node": Row("No node is reachable and has finished loading its data.", "Start one, or set `nodes`."),
+            "recovery_unfinished": Row(
+                "The recovery has begun, but a step is unfinished. The message says which.", "Fix it, and rerun."
+            ),
         },
     ),
     Section(
@@ -604,10 +687,17 @@ SECTIONS = (
         "",
         {
             "masters_left": Row(
-                "`drain` did not finish every move.", "Follow the remedies in `masters`, and run again."
+                "`drain` did not complete every switchover.", "Follow the remedies in `masters`, and run again."
             ),
-            "not_begun": Row("`drain` stopped before this master: `stop_on_failure`, or a signal.", "Run again."),
-            "not_well": Row("A master is as bad as `fail_on`, or none is monitored.", "See the findings in `masters`."),
+            "not_begun": Row(
+                "`drain` stopped before it reached this master, because of `stop_on_failure` or because it was "
+                "cancelled.",
+                "Run again.",
+            ),
+            "not_well": Row(
+                "A master's status has reached the level in `fail_on`, or the Sentinels monitor no master.",
+                "See the findings in `masters`.",
+            ),
             "replicas_stalled": Row("Replicas or Sentinels made no progress for `stall_timeout`.", "Follow `remedy`."),
             "replicas_timeout": Row(
                 "A replica or Sentinel has not settled within `timeout`.",
@@ -627,8 +717,13 @@ SECTIONS = (
             "watch_timeout": Row(
                 "A drill's replicas do not all follow a new master within `timeout`.", "Read the Sentinels' logs."
             ),
-            "marker_not_written": Row("The master is unknown, or did not confirm the write.", "Fix what `msg` names."),
-            "marker_not_arrived": Row("The key was not seen on every replica in time.", "Follow `remedy`."),
+            "marker_not_written": Row(
+                "`replication_marker` could not find the master, or could not write its test key there.",
+                "Fix what `msg` names.",
+            ),
+            "marker_not_arrived": Row(
+                "The test key of `replication_marker` did not reach every replica in time.", "Follow `remedy`."
+            ),
         },
     ),
     Section(
@@ -647,11 +742,12 @@ SECTIONS = (
                 "Check with `topology_info` where the master is, then run it again.",
             ),
             "postcheck_failed": Row(
-                "A check failed after the move.", "Fix it, then run `health_check` with `phase=after`."
+                "A check failed after the switchover.", "Fix it, then run `health_check` with `phase=after`."
             ),
             "after_tasks_failed": Row("`failover_after_tasks` failed.", "Do by hand what is left."),
             "drill_failed": Row(
-                "A drill failed otherwise.", "If the master may still be stopped, run the start command."
+                "The drill failed for a reason that has no code of its own.",
+                "If the master may still be stopped, run the start command.",
             ),
         },
     ),
