@@ -75,7 +75,10 @@ MATTERS: Mapping[str, Setting] = {
     "busy-reply-threshold": Setting(_never, "a long script would cause BUSY errors after a different timeout"),
     "min-replicas-to-write": Setting(_always, "writes would need a different number of replicas"),
     "min-replicas-max-lag": Setting(_never, "min-replicas-to-write would tolerate a different lag"),
-    "replica-read-only": Setting(_switched_off, "as a replica it takes writes that no other node gets"),
+    "replica-read-only": Setting(
+        _switched_off,
+        "as a replica it takes writes that no other node gets, and as a master it cannot be switched over safely",
+    ),
     "replica-ignore-maxmemory": Setting(_switched_off, "as a replica it evicts keys that the master keeps"),
     "replica-serve-stale-data": Setting(_never, "only one of them answers reads while its link is down"),
     "repl-backlog-size": Setting(_never, "a disconnected replica would need a full sync sooner or later than now"),

@@ -14,13 +14,16 @@ from contextlib import closing
 from .._checks.commands import PROBED_COMMANDS
 from .._checks.context import BEFORE, Thresholds
 from .._client.clock import Clock
+from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
 from .._client.snapshots import take_snapshot, take_snapshots, watched_masters, with_hellos, with_settings
 from .._health.main import examine, planned
 from .._health.probes import probed_context
 from .._info.output import require_master
 from .._model.deliberate import MAY_BE_DELIBERATE
+from .._model.request import Request
 from .._model.snapshot import Snapshot
+from .._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
 from .rows import Examined, with_outage, with_restart
 
 MASTERS_IN_PARALLEL = 24
@@ -58,7 +61,23 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
         return dict(zip(snapshots, executor.map(examine_next, snapshots.values())))
 
 
+def _wait_for_reconnection(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
+    """Return this snapshot, or a later one if a Sentinel is reconnecting to a healthy replica.
+
+    For up to a second after a switchover, Sentinel has no connection to the old master. That is not a network fault.
+    """
+    name = snapshot.master_name
+    for attempt, _waited_s in enumerate(polling_loop(Clock(), RECONNECT_POLL_S, RECONNECT_WAIT_S)):
+        if attempt:
+            snapshot = take_snapshot(pool, name, PROBED_COMMANDS)
+            require_master(snapshot)
+        if not awaits_reconnection(snapshot, Request(name)):
+            break
+    return snapshot
+
+
 def _examined(pool: ConnectionPool, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
+    snapshot = _wait_for_reconnection(pool, snapshot)
     context = probed_context(pool, snapshot, Clock(), BEFORE, thresholds)
     checks = [check for check in examine(context, BEFORE) if check.name not in MAY_BE_DELIBERATE]
     return Examined(context, with_restart(snapshot, with_outage(snapshot, checks)), planned(context))
