@@ -21,6 +21,7 @@ SHELL = frozenset({"console", "sh", "shell"})
 
 # Each of these pages has its own test, which runs all of its commands in order, in one shell.
 RUN_AS_A_WHOLE = {
+    "docs/guides/containers.md": "tests/integration/pages/test_containers.py",
     "docs/guides/switchover.md": "tests/integration/ad_hoc/test_one_liners.py",
     "docs/guides/connecting.md": "tests/integration/ad_hoc/test_one_liners.py",
     "docs/getting-started.md": "tests/integration/pages/test_tutorial.py",

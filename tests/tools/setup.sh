@@ -127,6 +127,9 @@ ensure_test_tools() {
   if ! docker version >/dev/null 2>&1 && ! { command -v dockerd && command -v docker && command -v mmdebstrap && command -v ip; } >/dev/null; then
     install_engine
   fi
+  if ! docker compose version >/dev/null 2>&1 && ! command -v docker-compose >/dev/null; then
+    install_or_skip 'the test of examples/compose' docker-compose
+  fi
 }
 
 # The tests need only the Docker and AWX collections from the package `ansible`. Installing all of its hundred collections would slow down every tool.

@@ -1,0 +1,103 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The commands of the Compose example, of the README and of the guide to containers, on real Docker Compose."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+import pytest
+
+from lab.compose import NODES, ComposeHost, compose_host
+from lab.modules import CHECKOUT
+from lab.pages import blocks, is_as_shown
+from lab.playbooks import Workspace
+from lab.public_setups import SETUPS
+from lab.rebuilt import RebuiltDeployment, printed_failback
+
+# In a fresh checkout, the first test also builds the image.
+pytestmark = pytest.mark.timeout(1800)
+GUIDE = "docs/guides/containers.md"
+DOWN = "docker compose down --volumes"
+
+
+@pytest.fixture(scope="module")
+def engine(workspace: Workspace) -> Iterator[ComposeHost]:
+    with compose_host(workspace) as host:
+        # A killed run may have left volumes in which another node is the master.
+        host.type(DOWN)
+        yield host
+
+
+@pytest.fixture
+def host(engine: ComposeHost) -> Iterator[ComposeHost]:
+    yield engine
+    engine.type(DOWN)
+    (engine.folder / "compose.override.yml").unlink(missing_ok=True)
+
+
+def commands_of(page: str) -> list[str]:
+    return [command for block in blocks() if block.page == page for command in block.commands]
+
+
+def save_files(page: str, host: ComposeHost) -> None:
+    """Save each block of a page that begins with a file name, as a reader would."""
+    for block in blocks():
+        if block.page == page and (named := re.match(r"# ([\w.]+\.yml)\b", block.text)):
+            (host.folder / named[1]).write_text(block.text)
+
+
+def test_the_example(host: ComposeHost) -> None:
+    readme = (CHECKOUT / "examples/compose/README.md").read_text()
+    up, status, switchover, down = "".join(re.findall(r"```sh\n(.*?)```", readme, re.DOTALL)).splitlines()
+    host.type(up)
+    host.wait_ready()
+    assert host.ask(NODES[1], "ROLE").startswith("slave redis-1 6379 connected")
+    with host.losing_no_write():
+        assert re.search(rf"mymaster +{NODES[0]} +2 of 2 .* 3 of 3 .* ok\n", shown := host.type(status)), shown
+        output = host.type(switchover)
+        assert host.master() == NODES[1]
+        host.type(printed_failback(output))
+        assert host.master() == NODES[0]
+    host.type(down)
+    assert not host.type("docker volume ls --quiet --filter label=com.docker.compose.project")
+
+
+@pytest.mark.exhaustive
+def test_the_guide_with_compose(host: ComposeHost) -> None:
+    up, status, switchover, publish, through_ports, _in_kubernetes = commands_of(GUIDE)
+    host.type(up)
+    host.wait_ready()
+    with host.losing_no_write():
+        assert NODES[1] in host.type(status)
+        output = host.type(switchover)
+        assert is_as_shown(GUIDE, output), output
+    assert host.ask(NODES[1], "SET kept yes") == "OK"
+
+    save_files(GUIDE, host)
+    host.type(publish)
+    host.wait_ready()
+    assert (host.master(), host.ask(NODES[1], "GET kept")) == (NODES[1], "yes"), "new containers keep roles and data"
+    with host.losing_no_write():
+        output = host.type(through_ports)
+        assert host.master() == NODES[2]
+        host.type(printed_failback(output))
+        assert host.master() == NODES[1]
+
+
+@pytest.mark.exhaustive
+def test_the_guide_with_pod_names(workspace: Workspace) -> None:
+    deployment = RebuiltDeployment(SETUPS["kubernetes-pod-names"])
+    deployment.names |= {
+        "redis-sentinel": deployment.names["sentinel-0.test"],
+        "redis-1.redis": deployment.names["node-1.test"],
+    }
+    with deployment, deployment.losing_no_write():
+        first, second, _third = deployment.nodes()
+        command = commands_of(GUIDE)[-1].replace(":6379", f":{second.port}")
+        output = deployment.type(workspace, command.replace(":26379", f":{deployment.sentinels[0].port}"))
+        assert deployment.master() is second
+        deployment.type(workspace, printed_failback(output))
+        assert deployment.master() is first
