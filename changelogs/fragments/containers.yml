@@ -6,4 +6,3 @@ minor_changes:
   - examples - ``examples/compose`` starts a deployment with Docker Compose, on which you can try the manual's commands.
 bugfixes:
   - status - right after a switchover, it waits up to 2.5 seconds for Sentinel to reconnect to the old master, instead of reporting a network fault.
-  - status, precheck, postcheck - a replica that announces a host name is no longer reported as unknown to Sentinel if the controller cannot resolve it.

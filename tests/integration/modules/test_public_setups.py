@@ -55,7 +55,7 @@ EXPECTED = {
     "kubernetes-pod-addresses": SHORT_DOWN_AFTER,
     "valkey-role-mounted-file": READ_ONLY_FILE,
     "valkey-chart-no-masterauth": FirstRun(
-        "replication_login takeover_settings",
+        "one_address replication_login takeover_settings",
         "masterauth replica-announce-ip rewrite_config",
         READ_ONLY_FILE.outcomes,
     ),

@@ -66,12 +66,32 @@ def test_the_example(host: ComposeHost) -> None:
 
 
 @pytest.mark.exhaustive
+def test_the_readme(host: ComposeHost) -> None:
+    commands = [it for it in commands_of("README.md") if it.split()[0] in ("ansible", "ansible-playbook")]
+    dry_run, play, play_again, status, switchover, ad_hoc = commands
+    save_files("README.md", host)
+    host.type("docker compose up -d")
+    host.wait_ready()
+    with host.losing_no_write():
+        assert "2 of 2" in host.type(status)
+        output = host.type(switchover)
+        assert is_as_shown("README.md", output), output
+        host.type(printed_failback(output))
+        for command, changed, master in ((dry_run, 1, NODES[0]), (play, 1, NODES[1]), (play_again, 0, NODES[1])):
+            assert f"changed={changed}" in host.type(command)
+            assert host.master() == master
+        for command, master in ((ad_hoc.replace(NODES[1], NODES[0]), NODES[0]), (ad_hoc, NODES[1])):
+            assert "CHANGED" in host.type(command)
+            assert host.master() == master
+
+
+@pytest.mark.exhaustive
 def test_the_guide_with_compose(host: ComposeHost) -> None:
     up, status, switchover, publish, through_ports, _in_kubernetes = commands_of(GUIDE)
     host.type(up)
     host.wait_ready()
     with host.losing_no_write():
-        assert NODES[1] in host.type(status)
+        assert NODES[0] in host.type(status)
         output = host.type(switchover)
         assert is_as_shown(GUIDE, output), output
     assert host.ask(NODES[1], "SET kept yes") == "OK"
@@ -91,7 +111,7 @@ def test_the_guide_with_compose(host: ComposeHost) -> None:
 def test_the_guide_with_pod_names(workspace: Workspace) -> None:
     deployment = RebuiltDeployment(SETUPS["kubernetes-pod-names"])
     deployment.names |= {
-        "redis-sentinel": deployment.names["sentinel-0.test"],
+        "sentinel-0.sentinel": deployment.names["sentinel-0.test"],
         "redis-1.redis": deployment.names["node-1.test"],
     }
     with deployment, deployment.losing_no_write():
