@@ -55,7 +55,7 @@ EXPECTED = {
     "kubernetes-pod-addresses": SHORT_DOWN_AFTER,
     "valkey-role-mounted-file": READ_ONLY_FILE,
     "valkey-chart-no-masterauth": FirstRun(
-        "one_address replication_login takeover_settings",
+        "announced_name replication_login takeover_settings",
         "masterauth replica-announce-ip rewrite_config",
         READ_ONLY_FILE.outcomes,
     ),
@@ -71,7 +71,7 @@ def names_of(findings: list[dict[str, Any]]) -> str:
 def follow_remedies(deployment: RebuiltDeployment, findings: list[dict[str, Any]]) -> set[str]:
     """Run each `CONFIG SET` that a remedy gives for a certain node. Return the names of the settings."""
     remedies = " ".join(finding["remedy"] for finding in findings).replace("<the replica's value>", PASSWORD)
-    commands = re.findall(r"On (\S+:\d+)\W+CONFIG SET (\S+) ([\w.-]*\w)", remedies)
+    commands = re.findall(r"[Oo]n (\S+:\d+)\W+CONFIG SET (\S+) ([\w.-]*\w)", remedies)
     for address, setting, value in commands:
         deployment.node_at(address).command("CONFIG", "SET", setting, value)
     return {setting for _address, setting, _value in commands}
