@@ -84,7 +84,9 @@ def flatten(fields: Fields, prefix: str = "") -> Iterator[tuple[str, dict[str, A
     for name, field in fields.items():
         yield prefix + name, field
         inner = field.get("contains") or field.get("suboptions") or {}
-        yield from flatten(inner, prefix + name + ("[]." if field.get("type") == "list" else "."))
+        # Ansible's format cannot express that the keys of the dictionary `masters` are names.
+        step = "[]." if field.get("type") == "list" else ".NAME." if name == "masters" else "."
+        yield from flatten(inner, prefix + name + step)
 
 
 class Renderer(MDFormatter):

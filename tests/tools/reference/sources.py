@@ -88,6 +88,9 @@ def _read_plugin(kind: str, path: Path) -> Plugin:
         parts = _constants(path)
         parts |= {name: yaml_load(parts.get(name, "")) for name in ("DOCUMENTATION", "RETURN")}
     doc = _with_fragments(parts["DOCUMENTATION"])
+    if kind == "module":
+        # Such options are private to the roles. In a filter or a lookup, `_input` and `_terms` are public.
+        doc["options"] = {name: option for name, option in doc["options"].items() if not name.startswith("_")}
     return Plugin(kind, path.stem, str(path.relative_to(ROOT)), doc, parts["EXAMPLES"].strip(), parts["RETURN"] or {})
 
 
