@@ -185,6 +185,7 @@ class World:
                 "maxmemory": "0",
                 "save": "3600 1",
                 "stop-writes-on-bgsave-error": "yes",
+                "aof-use-rdb-preamble": "yes",
                 "masteruser": "",
                 "appendonly": "no",
                 "masterauth": "",

@@ -102,7 +102,12 @@ def has_loaded_nothing(master: NodeView) -> bool:
     if not holds_data(master) and not _counted(master, "rdb_changes_since_last_save", "rdb_last_load_keys_loaded"):
         return True
     if has_append_only_file(master):
-        return master.info.get("aof_base_size") == "0"
+        # Since Redis 7.0 this size leaves out the incremental files. Without a preamble, the base file of a node that
+        # began with no keys stays empty until the first rewrite, however much is written.
+        may_have_empty_base = (
+            master.compatible_version >= (7, 0, 0) and master.config.get("aof-use-rdb-preamble") == "no"
+        )
+        return master.info.get("aof_base_size") == "0" and not may_have_empty_base
     return master.info.get("rdb_last_load_keys_loaded", "1" if master.config.get("save") else "0") == "0"
 
 

@@ -81,11 +81,21 @@ def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
 def why_restart_lost_writes(snapshot: Snapshot, master: NodeView) -> str:
     """Say that replicas have copied a master which has restarted without an append-only file. Empty if none has."""
     age_s, (full_syncs, _partial) = restart_age_s(snapshot, master), master.sync_counters
-    has_its_writes = has_append_only_file(master) and master.info.get("aof_base_size") != "0"
+    has_empty_file = master.info.get("aof_base_size") == "0" and has_loaded_nothing(master)
+    has_its_writes = has_append_only_file(master) and not has_empty_file
     is_copied = full_syncs and any(replica.state == "online" for replica in replication_of(master).attached)
     if age_s is None or has_its_writes or not is_copied:
         return ""
     return f"{master.address} restarted {age_s} s ago, and a replica has copied it: the master lacks any write that it had not saved"
+
+
+def may_have_restarted_cleanly(master: NodeView) -> bool:
+    """Whether a full resync after the master's restart is no sign of lost writes.
+
+    Before Redis 7.0, a master does not restore its replication id from a snapshot. Its replicas then need a full resync
+    even if it saved every write when it shut down.
+    """
+    return master.compatible_version < (7, 0, 0) and not has_loaded_nothing(master)
 
 
 def replicas_to_be_overwritten(snapshot: Snapshot, master: NodeView) -> list[NodeView]:

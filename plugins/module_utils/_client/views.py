@@ -46,6 +46,7 @@ CONFIG_READ = (
     "replica-read-only",
     "maxmemory",
     "save",
+    "aof-use-rdb-preamble",
     "stop-writes-on-bgsave-error",
     "masteruser",
 )

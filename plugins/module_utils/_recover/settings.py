@@ -26,6 +26,7 @@ SETTINGS = (
     SYNC_DELAY,
     "masteruser",
     "appendonly",
+    "aof-use-rdb-preamble",
     "replica-read-only",
     "save",
 )

@@ -20,7 +20,7 @@ from .._checks.markers import is_cordoned
 from .._checks.next_commands import failover_command
 from .._checks.node_state import node_state
 from .._checks.registry import CHECKS
-from .._checks.restarted_master import why_restart_lost_writes
+from .._checks.restarted_master import may_have_restarted_cleanly, why_restart_lost_writes
 from .._checks.result import CRITICAL, OK, WARNING, Check, counted, critical
 from .._health.main import after_probes
 from .._info.output import deployment_view
@@ -75,7 +75,9 @@ def with_outage(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
 def with_restart(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
     """The same checks, with a warning if a restart of the master has reached the replicas. It hinders no move, and no other trace is left."""
     master = snapshot.node(snapshot.master_address)
-    why = why_restart_lost_writes(snapshot, master) if master is not None and master.is_master else ""
+    if master is None or not master.is_master or may_have_restarted_cleanly(master):
+        return list(checks)
+    why = why_restart_lost_writes(snapshot, master)
     remedy = "If data are missing, restore them from a backup. To prevent this, see docs/runbooks/master-down.md."
     return [
         Check(check.name, WARNING, why, remedy) if why and (check.name, check.status) == ("master_role", OK) else check

@@ -210,7 +210,9 @@ def test_a_restart_from_an_old_snapshot_is_named_in_time_and_when_it_is_too_late
         assert_whole(deployment, a, keys)
         deployment.wait_for(lambda: status(deployment)["replicas_in_sync"] == 2, 30, "the replicas")
         said = [it["detail"] for it in status(deployment)["findings"] if it["name"] == "master_role"]
-        for text in (said[0], recover(deployment)["msg"]):
+        # Before Redis 7.0, status cannot tell this from a clean restart.
+        assert bool(said) == broken.knows_histories(deployment)
+        for text in (*said, recover(deployment)["msg"]):
             assert (f"{a.address} restarted " in text, "lacks any write that it had not saved" in text) == (True, True)
 
 

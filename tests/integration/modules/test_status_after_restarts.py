@@ -5,9 +5,11 @@
 
 from __future__ import annotations
 
+import shutil
+
 import pytest
 
-from lab.broken import configure, delete_snapshot, keys_of, write
+from lab.broken import configure, delete_snapshot, entry, folder_of, keys_of, write
 from lab.modules import run_module
 from lab.outages import (
     APPEND_ONLY,
@@ -15,6 +17,7 @@ from lab.outages import (
     acting,
     arguments,
     assert_whole,
+    exhaustive,
     follow,
     on_every_version,
     set_all,
@@ -85,3 +88,37 @@ def test_an_old_master_that_returns_from_its_append_only_file_and_takes_writes(s
         assert first["detail"].startswith(f"{old.address} takes writes beside the master")
         assert follow(first["remedy"])["held"] == [old.address]
         assert keys_of(old) >= own
+
+
+NO_PREAMBLE = [*APPEND_ONLY, "aof-use-rdb-preamble no"]
+
+
+@pytest.mark.parametrize("keeps_files", [True, pytest.param(False, marks=exhaustive)])
+@pytest.mark.parametrize(
+    ("spec", "files"),
+    [
+        ("redis-6.2", ["save 3600 1"]),
+        ("redis-7.0", NO_PREAMBLE),
+        pytest.param("redis-7.0", ["save 3600 1"], marks=exhaustive),
+        *(pytest.param(it, NO_PREAMBLE, marks=exhaustive) for it in ("redis-6.2", "redis-8.2", "valkey-9.1")),
+    ],
+)
+def test_a_clean_restart_is_a_warning_only_if_the_files_were_lost(spec, files, keeps_files):
+    with acting(spec, node_config=files) as deployment:
+        master, *replicas = deployment.nodes()
+        keys = write(deployment, master, "key", replicas)
+        # An earlier restart would look like the first start of the deployment.
+        deployment.wait_for(lambda: int(entry(deployment.sentinels[0])["role-reported-time"]) > 5000, 30, "some age")
+        master.stop()
+        if not keeps_files:
+            shutil.rmtree(folder_of(master))
+            folder_of(master).mkdir()
+        master.start()
+        assert_whole(deployment, master, keys if keeps_files else set())
+
+        def has_only_lasting_findings():
+            return {it["name"] for it in status(deployment)["findings"]} <= {"master_role"}
+
+        deployment.wait_for(has_only_lasting_findings, 60, "the Sentinels to see the links")
+        result = run_module("status_info", **arguments(deployment, fail_on="warning"))
+        assert (bool(result.get("failed")), "restarted" in result["msg"]) == (not keeps_files,) * 2, result["msg"]
