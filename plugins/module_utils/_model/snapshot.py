@@ -17,7 +17,7 @@ from .address import Address
 from .errors import ErrorKind
 from .profile import Profile
 from .replies import Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
-from .versions import is_older
+from .versions import is_older, version_text
 
 Found = TypeVar("Found")
 
@@ -317,7 +317,9 @@ class Snapshot:
     @property
     def server_versions(self) -> dict[str, str]:
         """Product and version of each node that answers, by its address."""
-        return {str(node.address): f"{node.product} {node.dotted_version}" for node in self.nodes if node.reachable}
+        return {
+            str(node.address): version_text(node.product, node.dotted_version) for node in self.nodes if node.reachable
+        }
 
     @property
     def master_is_down(self) -> bool:

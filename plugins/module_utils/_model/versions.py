@@ -44,6 +44,11 @@ class Server(Protocol):
         """Its parsed ``INFO``."""
 
 
+def version_text(product: str, dotted_version: str) -> str:
+    """Format a value of the result key ``server_versions``, for example ``redis 7.0.15``."""
+    return f"{product} {dotted_version}"
+
+
 def can_copy(replica: Server, master: Server) -> bool:
     """Whether a replica can load the master's full synchronization. True if a version is not known."""
     if not (any(replica.version) and any(master.version)):

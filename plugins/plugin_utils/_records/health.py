@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
+from ...module_utils._model.versions import version_text
 from .._common.results import Result
 from .task import TaskResult
 
@@ -71,7 +72,7 @@ class MasterView:
     @property
     def server_versions(self) -> dict[str, str]:
         """Product and version of each node that has answered, as the module failover returns them."""
-        return {node.address: f"{node.product} {node.version}" for node in self.nodes if node.version}
+        return {node.address: version_text(node.product, node.version) for node in self.nodes if node.version}
 
 
 @dataclass(frozen=True)

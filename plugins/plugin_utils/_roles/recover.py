@@ -8,7 +8,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from .._common.results import Result
@@ -28,44 +28,68 @@ def flow(seen: Result) -> dict[str, Any]:
             the ``failure`` of a task; ``check_mode``; ``is_job``, which is true in AWX.
     """
     options, masters = seen["options"], (seen.get("status") or {}).get("masters") or {}
-    # The module looks closer. A warning is enough for that, because replicas that an interrupted run has left behind cause no more.
-    unhealthy = [name for name, master in masters.items() if master["status"] != "ok"]
+    unhealthy = _unhealthy_masters(masters)
     # Nothing says to which of several healthy masters a named node belongs, so it is examined, but not held or recovered.
     only_examines = bool(options["nodes"]) and len(masters) > 1 and not unhealthy
     plans = _loop_results_by_master(seen.get("plans"))
     rows = list({**plans, **_loop_results_by_master(seen.get("runs"))}.values())
-    planned = [row for row in plans.values() if row.get("outcome") == "planned"]
-    is_dry_run = seen.get("check_mode") or only_examines
-    notes = _skipped_masters_notes(options, [name for name in masters if name not in unhealthy], unhealthy)
-    losses = [
-        _write_loss_warning(row) for row in rows if row.get("outcome") == "planned" and row.get("lossless_reason")
-    ]
+    planned = _planned(plans.values())
     refusal = _missing_master_name_error(options, masters, rows if only_examines else [])
+    is_dry_run = seen.get("check_mode") or only_examines
     return {
         "refusal": refusal,
         "names": _masters_to_plan(options, list(masters), unhealthy),
         "only_examines": only_examines,
-        "lines": [line for row in plans.values() for line in _plan_lines(row)] or ["No master needs a recovery."],
+        "lines": _all_plan_lines(plans.values()),
         "planned": planned,
-        "approved": {
-            row["name"]: [address(row["new_master"]), *row["discarded"], *write_limits(row)] for row in planned
-        },
-        "holds": _held_nodes_message(rows)
-        or "The plan has ended a hold or a fence, and no node is held." * any(row.get("changed") for row in rows),
+        "approved": _approvals(planned),
+        "holds": _holds_after_plan_message(rows),
         "result": {row["name"]: row for row in rows},
         "window": {
-            "results": [
-                {**row, **_way_on(row, bool(seen.get("is_job"))), "notes": _notes_with_unreachable_nodes(row)}
-                for row in rows
-            ],
-            "failure": refusal or _failure_message(seen, rows),
-            "planned_loss": " ".join(losses),
-            "postscript": _held_nodes_message(rows),
-            "notes": notes,
-            "changed": not is_dry_run and any(row.get("changed") for row in (*plans.values(), *rows)),
-            "steps": [f"{row['name']}: {line}" for row in rows for line in row.get("progress") or ()],
-            "is_one_way": True,
+            **_window_summary(seen, rows, refusal),
+            "notes": _skipped_masters_notes(options, masters, unhealthy),
+            "changed": not is_dry_run and _has_changes([*plans.values(), *rows]),
         },
+    }
+
+
+def _unhealthy_masters(masters: Result) -> list[str]:
+    """The masters to look at more closely. A warning counts: replicas that an interrupted run has detached cause no more."""
+    return [name for name, master in masters.items() if master["status"] != "ok"]
+
+
+def _planned(rows: Iterable[Result]) -> list[Result]:
+    return [row for row in rows if row.get("outcome") == "planned"]
+
+
+def _has_changes(rows: Iterable[Result]) -> bool:
+    return any(row.get("changed") for row in rows)
+
+
+def _all_plan_lines(plans: Iterable[Result]) -> list[str]:
+    return [line for row in plans for line in _plan_lines(row)] or ["No master needs a recovery."]
+
+
+def _approvals(planned: Sequence[Result]) -> dict[str, list[str]]:
+    """The module's option ``_approved`` for each master, which binds the real run to the plan that was shown."""
+    return {row["name"]: [address(row["new_master"]), *row["discarded"], *write_limits(row)] for row in planned}
+
+
+def _holds_after_plan_message(rows: Sequence[Result]) -> str:
+    released = "The plan has ended a hold or a fence, and no node is held." if _has_changes(rows) else ""
+    return _held_nodes_message(rows) or released
+
+
+def _window_summary(seen: Result, rows: Sequence[Result], refusal: str) -> dict[str, Any]:
+    """The input of ``close_window`` that describes how the recovery of each master went."""
+    is_job = bool(seen.get("is_job"))
+    return {
+        "results": [{**row, **_way_on(row, is_job), "notes": _notes_with_unreachable_nodes(row)} for row in rows],
+        "failure": refusal or _failure_message(seen, rows),
+        "planned_loss": " ".join(_write_loss_warning(row) for row in _planned(rows) if row.get("lossless_reason")),
+        "postscript": _held_nodes_message(rows),
+        "steps": [f"{row['name']}: {line}" for row in rows for line in row.get("progress") or ()],
+        "is_one_way": True,
     }
 
 
@@ -115,8 +139,8 @@ def _missing_master_name_error(options: Result, masters: Result, examined: Seque
     return ""
 
 
-def _skipped_masters_notes(options: Result, healthy: list[str], unhealthy: list[str]) -> list[str]:
-    if not (options["nodes"] and healthy and unhealthy):
+def _skipped_masters_notes(options: Result, masters: Result, unhealthy: list[str]) -> list[str]:
+    if not (options["nodes"] and 0 < len(unhealthy) < len(masters)):
         return []
     return [f"the named nodes were examined only for {', '.join(unhealthy)}. For another master, set master_name"]
 
