@@ -9,14 +9,14 @@ import argparse
 import os
 import statistics
 import sys
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
 
 from bench.campaign import add_options, in_parallel
 from bench.measure import collections_folder
-from bench.outages.oracle import KINDS, Verdict, beside_control
+from bench.outages.oracle import KINDS, SLACK_WRITES, Verdict, beside_control
 from bench.outages.plans import ARRIVAL, OPERATORS, SERVERS, Plan, plan_of
 from bench.outages.trial import try_plan
 from bench.tables import markdown, seconds
@@ -53,8 +53,24 @@ def main(words: Sequence[str]) -> int:
     }
     rows = [[name, *(column[name] for column in columns.values())] for name in next(iter(columns.values()))]
     print("", *markdown(("the operator", *columns), rows, left=1), sep="\n")
+    print(f"\n{green_losses(verdicts[False], verdicts[True])}")
     print(f"\nResults and logs: {options.out}")
     return int(any(verdict.findings for group in verdicts.values() for verdict in group.values()))
+
+
+def green_losses(verdicts: Mapping[Plan, Verdict], controls: Mapping[Plan, Verdict]) -> str:
+    """State the main figure: how many runs reported success, unasked to give anything up, and lost more than doing nothing."""
+    broken = [plan for plan in verdicts if "broken trial" in dict([*verdicts[plan].findings, *controls[plan].findings])]
+    extra = {
+        plan.seed: it.lost - controls[plan].lost for plan, it in verdicts.items() if it.is_green and plan not in broken
+    }
+    worse = sum(count > SLACK_WRITES for count in extra.values())
+    seeds = ", ".join(f"seed {seed}: {count}" for seed, count in sorted(extra.items()) if count > 0)
+    return (
+        f"Runs with exit 0, without target or accept_loss, that lose more than their control: {worse} of {len(extra)}\n"
+        f"    Up to {SLACK_WRITES} more lost writes count as a difference in timing. All extra losses: {seeds or 'none'}\n"
+        f"    Broken trials, which are not counted: {len(broken)}"
+    )
 
 
 def _compared(plan: Plan, verdict: Verdict, control: Verdict) -> str:

@@ -85,7 +85,7 @@ class Verdict:
         lost: The acknowledged writes that the serving master lacks at the end. Without one, those that no node has.
         lost_early: Those of them that were acknowledged before the operator's arrival.
         on_held: The writes that only held nodes have.
-        is_green: Whether the only command, which has neither `target` nor `accept_loss`, has ended without an error.
+        is_green: Whether the last command has ended without an error, and none had `target` or `accept_loss`.
         gone_by_paste: The writes that no node has after the first printed command, unless that has named a loss.
         has_named_cost: Whether the last message begins with what its holds cost.
     """
@@ -124,12 +124,17 @@ def judge(record: Record, plan: Plan) -> Verdict:
         on_held=len(_union(record.last.get(node, frozenset()) for node in held) - free),
         downtime_s=sum(_downtime_s(record, *period) for period in record.periods_s),
         is_restored=record.serving is not None,
-        is_green=len(runs) == 1 and not runs[0].result.get("failed"),
+        is_green=_is_green(runs),
         gone_by_paste=len(_gone_by_paste(record)),
         has_named_cost=bool(runs and COST.match(runs[-1].result["msg"])),
         answers=[run.result.get("error") or run.result["outcome"] for run in runs],
         findings=findings,
     )
+
+
+def _is_green(runs: Sequence[Run]) -> bool:
+    has_consented = any(run.options.get("target") or run.options.get("accept_loss") for run in runs)
+    return bool(runs) and not runs[-1].result.get("failed") and not has_consented
 
 
 def _gone_by_paste(record: Record) -> Writes:

@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from random import Random
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 SERVERS = ("redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
 PERSISTENCE = ("append-only", "snapshots", "append-only", "snapshots on replicas", "none")
@@ -56,6 +56,7 @@ class Plan:
     operator: str = "follows"
     heals: bool = False
     trait: str = ""
+    quorum: int = 2
 
     def __str__(self) -> str:
         traits = [
@@ -190,6 +191,17 @@ def one_of_two_restarts(random: Random) -> list[Step]:
     return [*cut, end, ARRIVAL, _between(random, 1, 5), Step("boot", 0)]
 
 
+def cut_off_without_quorum(_random: Random) -> list[Step]:
+    """The quorum is 3 of 3. The master's host is cut off for 40 s, together with its Sentinel and the application."""
+    return [Step("kill_sentinel", 0), Step("isolate", 40), Step("wait", 4), ARRIVAL, Step("wait", 36), Step("boot", 0)]
+
+
+def master_restarts_slowly(random: Random) -> list[Step]:
+    """The master alone has the last writes, and is stopped for 42 s. The Sentinels would wait for 60 s."""
+    lag = [*_each("cut_link", (1, 2)), Step("write", random.randint(20, 100))]
+    return [*lag, Step("stop_node", 0), ARRIVAL, Step("wait", 42), Step("boot", 0)]
+
+
 HEALING = (master_stalls, master_restarts, replica_restarts, old_master_returns, master_is_cut_off)
 RESTARTING = (host_reboots, master_restarts_soon, master_boots_last, cache_restarts, one_of_two_restarts)
 """The master returns before Sentinels with the default `down-after-milliseconds` replace it."""
@@ -198,10 +210,22 @@ KINDS: tuple[Callable[[Random], list[Step]], ...] = (
     *RESTARTING,
     two_hosts_die,
     *HEALING,
-    *(master_restarts, failover_is_forced, power_cut, host_reboots, master_restarts_soon, one_of_two_restarts),
+    *(
+        master_restarts,
+        failover_is_forced,
+        power_cut,
+        cut_off_without_quorum,
+        master_restarts_slowly,
+        one_of_two_restarts,
+    ),
 )
 """Their number has no factor in common with those of servers, operators and kinds of persistence."""
 TRAITS = ("one replica", "min-replicas", "job queue", "many keys")
+SETTINGS_BY_KIND: dict[str, dict[str, Any]] = {
+    "cut_off_without_quorum": {"quorum": 3, "down_after_ms": 5000, "watch_s": 70.0},
+    "master_restarts_slowly": {"persistence": "append-only", "down_after_ms": 60_000, "watch_s": 70.0},
+}
+"""The fields of `Plan` that some kinds need, whatever the seed."""
 
 
 def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
@@ -220,7 +244,7 @@ def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
     steps += [] if ARRIVAL in steps else [_pause(random, 3), ARRIVAL]
     arrival = steps.index(ARRIVAL)
     is_patient = kind in (*HEALING, *RESTARTING) or random.random() < 0.25
-    return Plan(
+    plan = Plan(
         seed,
         kind.__name__,
         servers[seed % len(servers)],
@@ -235,3 +259,4 @@ def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
         heals=kind in HEALING,
         trait=trait,
     )
+    return replace(plan, **SETTINGS_BY_KIND.get(plan.kind, {}))

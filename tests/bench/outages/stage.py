@@ -127,7 +127,9 @@ def deployment_of(plan: Plan) -> Deployment:
         return [*found, "save 3600 1"] if _saves(plan, place.index) else found
 
     replicas = 1 if plan.trait == "one replica" else 2
-    return Deployment(plan.server, replicas=replicas, down_after_ms=plan.down_after_ms, node_config=lines)
+    return Deployment(
+        plan.server, replicas=replicas, quorum=plan.quorum, down_after_ms=plan.down_after_ms, node_config=lines
+    )
 
 
 def _saves(plan: Plan, host: int) -> bool:

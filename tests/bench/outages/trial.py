@@ -116,7 +116,9 @@ def _operate(
         )
         if plan.operator != "follows" or not (result.get("failed") or held):
             break
-        options = next((printed for _module, printed in all_printed(result["msg"])), options)
+        # That refusal offers its command only for a master that is known to be down, so the operator just tries again.
+        if result.get("error") != "master_heard":
+            options = next((printed for _module, printed in all_printed(result["msg"])), options)
         time.sleep(plan.reading_s if result.get("failed") else 0)
         before = _readable(stage)
     return runs

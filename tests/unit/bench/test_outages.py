@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from bench.outages.__main__ import green_losses
 from bench.outages.oracle import Record, Run, Verdict, beside_control, judge, why_worse
 from bench.outages.plans import HEALING, KINDS, OPERATORS, RESTARTING, TRAITS, plan_of
 
@@ -113,3 +114,19 @@ def test_the_campaign_has_each_outage_with_each_operator_and_each_ordinary_one_w
     plans = [plan_of(seed) for seed in range(1, 101)]
     assert len({(plan.kind, plan.operator) for plan in plans}) == len(set(KINDS)) * len(OPERATORS)
     assert len({(plan.kind, plan.trait) for plan in plans if plan.heals}) == len(HEALING) * len(TRAITS)
+
+
+@pytest.mark.parametrize(
+    ("options", "is_green"), [({}, True), ({"target": B}, False), ({"accept_loss": "true"}, False)]
+)
+def test_a_second_command_is_green_unless_it_consents_to_a_loss(options: dict[str, Any], is_green: bool) -> None:
+    runs = [*record(failed=True).runs, Run(options, RESULT, APART, APART)]
+    assert judge(replace(record(), runs=runs), PLAN).is_green is is_green
+
+
+def test_the_main_figure_counts_green_runs_and_shows_every_extra_loss() -> None:
+    found = [*(Verdict(lost=lost, is_green=True) for lost in (10, 12, 40)), Verdict(lost=99)]
+    verdicts = {plan_of(seed): verdict for seed, verdict in enumerate(found, 1)}
+    text = green_losses(verdicts, dict.fromkeys(verdicts, Verdict(lost=10)))
+    assert "than their control: 1 of 3\n" in text
+    assert "seed 2: 2, seed 3: 30\n" in text
