@@ -16,7 +16,7 @@ from .._checks.commands import PROBED_COMMANDS, is_asked
 from .._checks.markers import is_cordon
 from .._checks.result import joined
 from .._client.clock import Clock
-from .._client.config_file import rewrite_config
+from .._client.config_file import has_no_file, rewrite_config
 from .._client.connection import Client
 from .._client.lock import take_lock
 from .._client.polling import polling_loop
@@ -27,7 +27,7 @@ from .._model.address import Address
 from .._model.errors import LinkError, ServerError
 from .._model.replies import parse_role
 from .._model.snapshot import SentinelView, Snapshot
-from .plan import UNSAVED_SETTING, CordonRequest, NodeChange, change_from, nodes_on, plan_cordon, plan_notes
+from .plan import UNSAVED, UNSAVED_SETTING, CordonRequest, NodeChange, change_from, nodes_on, plan_cordon, plan_notes
 from .result import cordon_result
 
 POLL_S = 0.25
@@ -119,11 +119,22 @@ def _change_node(client: Client, planned: NodeChange, request: CordonRequest) ->
             for setting in settings:
                 client.execute_once(*setting)
         elif refusal := rewrite_config(client, *settings):
-            return replace(change, not_saved=f"CONFIG REWRITE failed ({refusal.message})")
+            return _mark_as_unsaved(client, change, barrier, refusal)
     except ServerError as error:
         in_doubt = isinstance(error, LinkError)
         return replace(change.skipped(error.message), after=None if in_doubt else change.before)
     return change
+
+
+def _mark_as_unsaved(client: Client, change: NodeChange, barrier: int | None, refusal: ServerError) -> NodeChange:
+    """Record on the node that ``CONFIG REWRITE`` has failed, so that the next run tries it again."""
+    remedy = "Set replica-priority wherever the node gets its settings"
+    if not has_no_file(refusal):
+        remedy = "Let the node write to that file and its folder, and send it CONFIG REWRITE"
+        if barrier is not None:
+            client.query("CONFIG", "SET", UNSAVED_SETTING, barrier % UNSAVED + UNSAVED)
+            remedy = "Let the node write to that file and its folder, and run this again"
+    return replace(change, not_saved=f"CONFIG REWRITE failed ({refusal.message}). {remedy}", is_saved_late=False)
 
 
 def _barrier(client: Client) -> int | None:

@@ -68,7 +68,7 @@ class NodeChange:
         after: The same afterwards.
         problem: Why it is not as wanted, or not known to be; empty if it is.
         is_skipped: Whether nothing is sent to it, not even the order to save its file.
-        not_saved: Why its file may have another priority; empty if it has this one.
+        not_saved: Why its file may have another priority, and what to do; empty if it has this one.
         is_saved_late: Whether it saves a priority that an earlier run has only set.
     """
 
@@ -86,7 +86,7 @@ class NodeChange:
         return self.before != self.after or self.is_saved_late
 
     def saving(self, barrier: int | None, request: CordonRequest) -> NodeChange:
-        """The change of a node whose ``UNSAVED_SETTING`` has this value."""
+        """Also plan to save the priority if ``barrier``, the value of ``UNSAVED_SETTING``, marks it as unsaved."""
         return replace(self, is_saved_late=request.rewrite_config and not self.is_skipped and (barrier or 0) >= UNSAVED)
 
     def settings(self, barrier: int | None, request: CordonRequest) -> list[tuple[str, int | None]]:

@@ -28,7 +28,7 @@ def nothing_cordoned() -> dict[str, Any]:
 def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str], check_mode: bool) -> dict[str, Any]:
     """The result of a run in which these changes were made, or in check mode would be."""
     unsaved = [
-        f"after a restart, {it.address} takes the priority in its configuration file: {it.not_saved}. Fix that, and send it CONFIG REWRITE"
+        f"after a restart, {it.address} takes the priority in its configuration file: {it.not_saved}"
         for it in done.changes
         if it.not_saved
     ]

@@ -182,6 +182,16 @@ def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Itera
         )
 
 
+def duplicate_write_warnings(rows: Sequence[ClientRow]) -> Iterator[str]:
+    """Warn of node-redis, which resends a whole pipeline even if the old master has run a part of it."""
+    if hosts := {row.host for row in rows if library_name(row).lower() == "node-redis" and not row.is_subscriber}:
+        yield warning(
+            f"node-redis on {_truncated_host_list(hosts)} can apply pipelined writes twice, above all with large"
+            " pipelines on a slow link. Make those writes idempotent, or pause them during the switchover"
+            " (docs/reference/clients.md)"
+        )
+
+
 def _redisson_consumer_hosts(rows: Sequence[ClientRow]) -> set[str]:
     """The hosts that wait in ``BLPOP``, and are named as Redisson's or have a pool of its size without a library."""
     unnamed = Counter(row.host for row in rows if not row.library)

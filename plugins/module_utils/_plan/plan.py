@@ -42,10 +42,14 @@ class Action(TextEnum):
 
 @dataclass(frozen=True)
 class PriorityOverride:
-    """A replica whose ``replica-priority`` is raised during the failover, so that Sentinel does not choose it."""
+    """A replica whose ``replica-priority`` is raised during the failover, so that Sentinel does not choose it.
+
+    With ``is_precaution``, that matters only if the run is killed, so the switchover goes on if it cannot be raised.
+    """
 
     address: Address
     priority: int
+    is_precaution: bool = False
 
     @property
     def raised(self) -> int:

@@ -24,6 +24,7 @@ from .._checks.commands import (
 )
 from .._checks.deployment_state import Situation, deployment_state
 from .._checks.lost_master import is_stalled, why_replicas_may_be_older
+from .._checks.markers import OVERRIDE_PRIORITY
 from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
 from .._checks.min_replicas import check_writes_after
 from .._checks.next_commands import recover_command
@@ -37,11 +38,12 @@ from .._model.command_line import Remedy
 from .._model.errors import ErrorKind, RefusedError
 from .._model.libraries import with_libraries
 from .._model.move_options import AUTO, LATE
+from .._model.notes import warning
 from .._model.release import ClosingCost, Release, plan_release, release_warnings
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
 from .candidate import Move
-from .clients import client_groups, framework_notes, rows_of, unmatched_entry_warnings
+from .clients import client_groups, duplicate_write_warnings, framework_notes, rows_of, unmatched_entry_warnings
 from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
 from .plan import Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
 from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause_ms
@@ -87,7 +89,8 @@ def _with_clients(move: Move, plan: Plan) -> Plan:
     """The plan with who is connected to the master, and how they are released."""
     master = move.snapshot.node(move.old_master)
     rows = with_libraries(rows_of(master), move.request.client_libraries)
-    plan = replace(plan, notes=(*plan.notes, *unmatched_entry_warnings(master, move.request.client_libraries)))
+    unmatched = unmatched_entry_warnings(master, move.request.client_libraries)
+    plan = replace(plan, notes=(*plan.notes, *unmatched, *duplicate_write_warnings(rows)))
     if plan.strategy != Strategy.FENCED:
         return replace(plan, clients=client_groups(rows, None))
     pause_ms = min(plan.lease_ms, plan.fence_budget_ms) if plan.fence == FenceKind.PAUSE else 0
@@ -198,6 +201,20 @@ def fenced_overrides(move: Move) -> tuple[PriorityOverride, ...]:
     return tuple(it for it in move.priority_overrides if it.address in move.lagging or not will_do)
 
 
+def _precautionary_overrides(move: Move) -> list[PriorityOverride]:
+    """The priorities to raise on lagging replicas that Sentinel already ranks behind the replica to promote.
+
+    If the run is killed after it has announced the new master but before it has promoted it, Sentinel chooses among the
+    other nodes. A lagging replica must then rank behind the old master, which has every write.
+    """
+    return [
+        PriorityOverride(it.address, it.priority, is_precaution=True)
+        for it in move.electable
+        if it.address in move.lagging and move.target.priority < it.priority < OVERRIDE_PRIORITY
+        if not it.hidden and may(move.snapshot.node(it.address), SETTING_COMMANDS)
+    ]
+
+
 def fenced_blockers(move: Move) -> list[Check]:
     """Why the master cannot be fenced, or cannot be moved at all."""
     snapshot = move.snapshot
@@ -279,7 +296,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         other_candidates=tuple(it.address for it in move.waited),
         others=move.others,
         lagging=move.lagging,
-        priority_overrides=fenced_overrides(move),
+        priority_overrides=(*fenced_overrides(move), *_precautionary_overrides(move)),
         priorities=((target.address, target.priority), *((it.address, it.priority) for it in move.electable)),
         any_candidate=any_candidate_will_do(move),
         leaders=promoter.leaders,
@@ -340,9 +357,22 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
                 )
             ]
         )
-    return replace(
-        _by_sentinel(move, Strategy.COORDINATED, capable, blockers), write_pause_ms=COORDINATED_WRITE_PAUSE_MS
-    )
+    plan = _by_sentinel(move, Strategy.COORDINATED, capable, blockers)
+    notes = (*plan.notes, *_rejected_login_warnings(blockers))
+    return replace(plan, write_pause_ms=COORDINATED_WRITE_PAUSE_MS, notes=notes)
+
+
+def _rejected_login_warnings(blockers: list[Check]) -> list[str]:
+    if not any(check.name == "node_auth" for check in blockers):
+        return []
+    return [
+        warning(
+            "a node rejected the login, so the switchover is left to Sentinel (strategy coordinated) without checking"
+            " masterauth on the old master, or the new master's memory, users, modules and settings. If the handover"
+            " fails, writes can stop for 10 s or longer, and Sentinel then postpones automatic failovers.",
+            "Set redis_password (and redis_username for an ACL user) to enable these checks.",
+        )
+    ]
 
 
 def _plain(move: Move, blockers: list[Check]) -> Plan:

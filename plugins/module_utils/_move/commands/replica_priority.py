@@ -65,9 +65,11 @@ class PriorityOverrides:
             except ServerError as error:
                 if isinstance(error, ReplyError) and override in self._raised:
                     self._raised.remove(override)  # The node has refused, so its priority is not raised.
-                raise failure(
-                    "steering_failed", f"{override.address}: its replica-priority could not be raised: {error.message}"
-                ) from error
+                problem = f"{override.address}: its replica-priority could not be raised: {error.message}"
+                if not override.is_precaution:
+                    raise failure("steering_failed", problem) from error
+                self._run.note(problem)
+                continue
             self._run.timeline.add(EntryKind.PRIORITY_RAISED, override.address, f"replica-priority {override.raised}")
 
     def restore(self) -> None:

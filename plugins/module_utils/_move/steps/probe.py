@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import replace
 
+from ..._checks.markers import OVERRIDE_PRIORITY
 from ..._model.address import Address
 from ..._model.errors import RefusedError, ServerError, failure
 from ..._model.replies import Replication
@@ -107,13 +108,14 @@ def _required_answer(run: Run, address: Address) -> Replication:
 def without(plan: Plan, lagging: Collection[Address]) -> Plan:
     """The plan without these candidates. Nobody waits for them. If Sentinel could choose one of them, its priority will be raised."""
     priorities = dict(plan.priorities)
+    target_priority = priorities[plan.replica_to_promote]
     raised = {it.address for it in plan.priority_overrides}
     more = tuple(
-        PriorityOverride(address, priorities[address])
+        PriorityOverride(address, priorities[address], is_precaution=priorities[address] > target_priority)
         for address in plan.other_candidates
         if address in lagging
         and address not in raised
-        and 0 < priorities[address] <= priorities[plan.replica_to_promote]
+        and 0 < priorities[address] <= max(target_priority, OVERRIDE_PRIORITY - 1)
     )
     return replace(
         plan,

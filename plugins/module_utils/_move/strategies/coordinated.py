@@ -8,9 +8,12 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import math
+
 from ..._model.address import Address
 from ..._model.command_line import Remedy
 from ..._model.errors import AbortedError, FailoverError, UnknownOutcomeError, failure
+from ..._model.notes import warning
 from ..._plan.plan import Plan
 from ..._plan.unfinished import COORDINATED_MS
 from ..commands.failover_timeout import lowered_failover_timeout
@@ -29,6 +32,8 @@ from .promotion import by_sentinel
 HEARD_WAIT_S = 3.0
 """A Sentinel that hears a master gets an answer every second (``SENTINEL_PING_PERIOD``)."""
 HEARD_POLL_S = 0.1
+SHORT_TIMEOUT_MS = 10_000
+"""The ``failover-timeout`` that is suggested after a failed handover. A lower one would also cut Sentinel's elections short."""
 ROLE_WAIT_S = 11.0
 """A Sentinel asks a master for its role every ten seconds (``SENTINEL_INFO_PERIOD``)."""
 
@@ -57,11 +62,33 @@ def _hand_over(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> Pro
     try:
         return by_sentinel(run, plan, (leader,), poll)
     except AbortedError as error:
+        _warn_of_postponed_failovers(run, poll)
         if run.record.leader is None or _is_still_master(run, plan.old_master):
             raise
         raise _in_doubt(run, plan, failure("promotion_in_doubt", error.message)) from error
     except UnknownOutcomeError as error:
+        _warn_of_postponed_failovers(run, poll)
         raise _in_doubt(run, plan, error) from error
+
+
+def _warn_of_postponed_failovers(run: Run, poll: SentinelPoll) -> None:
+    """Say for how long a failed handover blocks automatic failovers, and how to shorten that.
+
+    Every Sentinel that has voted waits for twice ``failover-timeout``. It uses the current value of that setting, so the
+    wait comes back if the setting is restored too early.
+    """
+    if run.record.leader is None:
+        return
+    usual_ms = max(reply.entry.failover_timeout_ms for reply in poll.replies.values())
+    blocked_s = math.ceil(2 * usual_ms / 1000)
+    remedy = "A successful switchover ends this wait."
+    if usual_ms > SHORT_TIMEOUT_MS:
+        remedy += (
+            f" To cut it to {2 * SHORT_TIMEOUT_MS // 1000} s, send every Sentinel SENTINEL SET {run.request.master_name}"
+            f" failover-timeout {SHORT_TIMEOUT_MS}, and set it back to {usual_ms} after {blocked_s} s."
+        )
+    text = f"after a failed handover, Sentinel starts no automatic failover of {run.request.master_name}"
+    run.note(warning(f"{text} for {blocked_s} s (twice failover-timeout), even if the master dies.", remedy))
 
 
 def _is_still_master(run: Run, master: Address) -> bool:
