@@ -12,22 +12,19 @@ module: recover
 short_description: Make the node with the newest data the only master when Sentinel cannot
 version_added: 1.0.0
 description:
-  - Use it when no node takes writes, several do, or the Sentinels report the wrong one.
-  - It leaves alone a deployment that is healthy or heals by itself, as after a restart of the master from its append-only file, the return of an
-    old master that has taken no write, or a restart of a replica. The exception is a master that has lost more than half of its keys.
-  - Chooses by replication history, or by a comparison that proves the data equal. It then demotes the other masters, promotes that node, and points the
-    Sentinels and the replicas to it. It starts no server.
-  - It holds nodes whose data are in danger, and reports a change. A held node copies no master, and Sentinel normally does not promote it. A run
-    leaves a hold on purpose only if something shows that the node has writes which the master lacks, and only this module ends it.
-  - If no node is proved to have every write of the others, it refuses, and asks for O(target) with O(keep_diverged) or O(accept_loss).
-  - Without O(target) or O(accept_loss), it leaves an unreachable master to Sentinel, if Sentinel will mark it down at
-    least 10 s before O(timeout) ends. Otherwise a master that refuses connections gets 30 s to restart. The module
-    goes on sooner if Sentinels that can elect a leader have no replica to promote, or have seen the master down for 10 s.
+  - Use this module when no node accepts writes, when several do (split brain), or when the Sentinels report the wrong
+    master. It finds the node with the newest data, demotes any other master, promotes that node, and points the
+    Sentinels and replicas to it. It does not start servers.
+  - It leaves a deployment alone if it is healthy or will heal by itself. If the master is down, Sentinel normally gets
+    the chance to fail over first.
+  - A node whose data could be overwritten is put on I(hold), which stops it from resyncing from another node. This
+    counts as a change, even if the module then refuses to go on. Run the module again to release a hold.
+  - If it cannot prove that one node has all the writes of the others, it refuses. You then choose a O(target), and
+    either keep the other nodes' data with O(keep_diverged) or discard it with O(accept_loss).
   - If the master times out and the Sentinels cannot elect a leader, the master may be alive behind a network partition.
     The module then refuses, unless you confirm the promotion with O(target), O(accept_loss) or O(min_sentinels).
-  - It waits for nodes that load, for a silent master that no Sentinel sees down, and for a failover that is making progress.
-    A replica that has outlived a master which loads a snapshot is usually promoted at once.
-  - It refuses while a replica or a Sentinel still hears a master that does not answer the module. It leaves nodes of other deployments alone.
+  - It also refuses if it cannot reach the master but a replica or a Sentinel still can. For the exact rules and waiting
+    times, see docs/internals/recovery.md.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -42,7 +39,9 @@ attributes:
     description: Shows the table of nodes and each step while the module runs on the controller.
     support: full
   check_mode:
-    details: Returns the table of nodes and the choice, and tries the permissions. It holds nothing, and waits neither for Sentinel nor for nodes that load.
+    details:
+      - Shows the nodes and which one it would choose, and tests the permissions. It puts no node on hold, so it
+        protects no data. It does not wait for Sentinel or for nodes that are loading.
   diff_mode:
     details: Shows the roles that change, and the master that each Sentinel reports.
     support: full
@@ -54,7 +53,8 @@ options:
     required: true
   nodes:
     description:
-      - Further nodes of this master, beyond those that the Sentinels list, each as C(host:port). A host without a port gets the port of the master.
+      - Nodes to examine in addition to those that the Sentinels list, each as C(host:port). For a host without a port,
+        the master's port is used.
       - Use the addresses at which the Sentinels and the other nodes reach them.
     type: list
     elements: str
@@ -65,15 +65,18 @@ options:
     type: str
   keep_diverged:
     description:
-      - Whether nodes that may have writes which O(target) lacks stay held and readable beside it. It wins over O(accept_loss).
-      - Without O(target), whether a refusal leaves every such node held, even equal ones, the last replica, and replicas without a master.
+      - Whether to keep nodes on hold if they may have writes that O(target) lacks. They stay readable, so that you can
+        rescue their data. This takes precedence over O(accept_loss).
+      - Without O(target), it makes a refused run leave all such nodes on hold. That includes nodes that would otherwise
+        be released, such as the last replica.
     type: bool
     default: false
   accept_loss:
     description:
-      - Whether to overwrite nodes that may have writes which O(target) lacks.
-      - It is also required if fewer than a majority of the Sentinels answer, or if a node does not answer and the chosen one is empty or has had
-        no link since it started.
+      - Whether to overwrite nodes that may have writes that O(target) lacks. B(Those writes are lost.)
+      - You also need it in two cases where newer data may exist out of the module's sight. One is that fewer than a
+        majority of the Sentinels are reachable. The other is that a node is unreachable, and the chosen node is empty
+        or has not connected to a master since it started.
     type: bool
     default: false
   min_sentinels:
@@ -89,7 +92,8 @@ options:
     default: true
   timeout:
     description:
-      - Time in seconds to wait for Sentinel, for nodes that load or stall, and for the other nodes to follow. From 5 to 86400.
+      - Time in seconds to wait for Sentinel's own failover, for nodes that are loading or stalled, and for the replicas
+        to follow the new master. From 5 to 86400.
     type: float
     default: 120.0
   _plan_only:
@@ -173,7 +177,7 @@ lossless_reason:
   type: str
   sample: 192.0.2.21:6379 does not answer, and writes that only it has are lost
 nodes:
-  description: The nodes as they were when the choice was made. Values that a silent node does not report are null.
+  description: The state of each node when the new master was chosen. For an unreachable node, most values are null.
   returned: always
   type: list
   elements: dict
@@ -182,7 +186,7 @@ nodes:
       description: The node, as C(host:port).
       type: str
     role:
-      description: V(master), V(replica), V(loading) or V(silent).
+      description: V(master), V(replica), V(loading), or V(silent) if it is unreachable.
       type: str
     follows:
       description: The master that a replica follows.
@@ -234,7 +238,9 @@ certainty:
   type: str
   sample: proved
 suggested_target:
-  description: The node that the comparison speaks for. Null unless RV(certainty) is V(likely) and no O(target) was given.
+  description:
+    - The node that probably has the best data, judging by a comparison of the keys. Set only if RV(certainty) is
+      V(likely) and you gave no O(target).
   returned: always
   type: str
   sample: 192.0.2.22:6379
@@ -247,7 +253,7 @@ comparison:
       description: Whether all keys were read in time.
       type: bool
     covered_percent:
-      description: How many of the keys were read.
+      description: The percentage of keys that were read.
       type: int
     pairs:
       description:
@@ -265,19 +271,19 @@ comparison:
       elements: str
   sample: {complete: true, covered_percent: 100, pairs: [], unread: [], changed: []}
 held:
-  description: The nodes that are held when the run ends.
+  description: The nodes that are on hold when the run ends.
   returned: always
   type: list
   elements: str
   sample: []
 kept:
-  description: The nodes that stay held beside RV(new_master), with their own data.
+  description: The nodes that were deliberately left on hold, because their data differs from that of RV(new_master).
   returned: always
   type: list
   elements: str
   sample: []
 endangered:
-  description: The nodes that should be held and are not, for example in check mode.
+  description: The nodes whose data is at risk and that are not on hold, for example because of check mode.
   returned: always
   type: list
   elements: str
@@ -296,7 +302,7 @@ growing:
   sample: []
   version_added: 1.1.0
 silent:
-  description: The nodes that do not answer, and could return as masters.
+  description: The unreachable nodes that could come back as masters.
   returned: always
   type: list
   elements: dict
@@ -305,7 +311,7 @@ silent:
       description: The node, as C(host:port).
       type: str
     advice:
-      description: What to do before it starts.
+      description: What to do before you start it again.
       type: str
   sample: []
 notes:
@@ -321,15 +327,15 @@ progress:
   elements: str
   sample: []
 error:
-  description: A code from the list of errors in the documentation of the collection. Null on success.
+  description: Error code, from docs/reference/errors.md. Null on success.
   returned: always
   type: str
   sample: target_needed
 remedy:
   description:
     - How to fix the error. Null on success.
-    - If it has commands, the controller lists them in the key C(remedy_commands), ready to paste. After a run that has kept nodes, that
-      key has the commands of C(msg) which make the deployment whole.
+    - Any commands in it are also listed in C(remedy_commands), ready to paste. If the run kept nodes on hold, that key
+      has the commands to bring them back into the deployment.
   returned: always
   type: str
   sample: Fix it, and rerun.
