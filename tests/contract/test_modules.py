@@ -65,7 +65,7 @@ def shared(name: str, part: str) -> dict[str, Any]:
     """The options or the attributes that a module takes from documentation fragments."""
     found: dict[str, Any] = {}
     for extended in documentation(name)["extends_documentation_fragment"]:
-        file, _, variable = extended.removeprefix("redis_ha.sentinel.").partition(".")
+        file, _separator, variable = extended.removeprefix("redis_ha.sentinel.").partition(".")
         fragment = importlib.import_module(f"{PLUGINS.removesuffix('modules')}doc_fragments.{file}").ModuleDocFragment
         found |= yaml.safe_load(getattr(fragment, variable.upper() or "DOCUMENTATION")).get(part, {})
     return found

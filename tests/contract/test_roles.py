@@ -165,7 +165,7 @@ def rendered(value: Any) -> Any:
     """The value that a default has when no other variable is set."""
     if not isinstance(value, str) or "{{" not in value:
         return value
-    result: Any = NativeEnvironment().from_string(str(value)).render(undef=lambda hint: Undefined(hint))
+    result: Any = NativeEnvironment().from_string(str(value)).render(undef=Undefined)
     return None if isinstance(result, Undefined) else result
 
 

@@ -51,7 +51,7 @@ def test_a_history_is_shown_and_today_s_records_have_its_keys(release: str) -> N
 def test_the_move_of_a_killed_run_is_completed(release, tmp_path):
     written = json.loads(kept(release, "pending.json"))
     (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(kept(release, "pending.json"))
-    (found,) = pending.load(str(tmp_path / "moves.jsonl")).values()
+    (found,) = list(pending.load(str(tmp_path / "moves.jsonl")).values())
     (move,), left = found.settle([Move("mymaster", "unchanged", old_master="192.0.2.22:6379")], written["servers"])
     assert (move.old_master, move.new_master) == (written["moves"][0]["old_master"], "192.0.2.22:6379")
     assert (found.author.by, left.moves) == ("ann", ())

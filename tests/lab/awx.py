@@ -160,7 +160,7 @@ class Awx(WebServer):
 
     def _field(self, item: Item, field: str) -> str:
         """The value by which AWX filters. `a__b` is the field b of the object that a refers to."""
-        first, _, rest = field.partition("__")
+        first, _separator, rest = field.partition("__")
         return self._field(self.items[f"{first}s"][item[first]], rest) if rest else str(item.get(first))
 
     def _below(self, method: str, item: Item, name: str, sent: Item) -> Reply:

@@ -255,7 +255,7 @@ def run_all(wanted: Sequence[str], more_words: list[str]) -> list[Result]:
         # Only one linter at a time competes with the suites, because tests with real servers depend on time.
         threads = [
             pool.submit(run_the_rest),
-            *(pool.submit(run_linters, linters, yields=True) for _ in range(cores - 1)),
+            *(pool.submit(run_linters, linters, yields=True) for _turn in range(cores - 1)),
         ]
         waited = [run(name) for name in waiting]
         rest = [result for thread in threads for result in thread.result()]

@@ -80,7 +80,7 @@ class Core:
 def ends(cases: Sequence[Case]) -> tuple[Core, Core]:
     """The oldest and the newest supported ansible-core of the matrix."""
     versions = sorted({case.core for case in cases}, key=lambda core: [int(part) for part in core.split(".")])
-    oldest, *_, newest = (
+    oldest, *_others, newest = (
         Core(version, tuple(dict.fromkeys(case.python for case in cases if case.core == version)))
         for version in versions
     )

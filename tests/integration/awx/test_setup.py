@@ -173,7 +173,7 @@ def test_a_rerun_restores_a_lost_link_and_keeps_the_machine_credential(awx: Awx,
         "WARNING: no credential"
         not in set_up(workspace, awx, **few, hosts_inventory="Hosts", hosts_credentials=["Root"]).stdout
     )
-    passwords, authorities, *_ = (it["id"] for it in awx.named("credential_types").values())
+    passwords, authorities, *_others = (it["id"] for it in awx.named("credential_types").values())
     awx.make("credentials", {"name": "Sentinel", "credential_type": passwords})
     old = awx.make("credentials", {"name": "Old CA", "credential_type": authorities})
     awx.belonging[awx.named("job_templates")[ROLLING]["url"], "credentials"].append(old["id"])

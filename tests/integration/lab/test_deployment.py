@@ -235,7 +235,7 @@ def test_no_port_of_a_row_can_be_taken_by_an_outgoing_connection() -> None:
     """The two ports of a node in a cluster are 10,000 apart."""
     lowest = int(Path("/proc/sys/net/ipv4/ip_local_port_range").read_text().split()[0])
     with PortReservation() as ports:
-        assert all(ports.take_row(2, 10_000) + 10_000 < lowest for _ in range(50))
+        assert all(ports.take_row(2, 10_000) + 10_000 < lowest for _turn in range(50))
 
 
 def test_a_row_that_meets_a_reserved_port_leaves_it_reserved(monkeypatch: pytest.MonkeyPatch) -> None:

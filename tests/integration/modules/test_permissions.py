@@ -263,7 +263,7 @@ def undisturbed_run(spec: str | None, promotion: str = "auto") -> Steps:
     """
     wanted = ["program" if promotion == "auto" else promotion]
     ways: list[list[str]] = []
-    for _ in range(MOST_RUNS):
+    for _turn in range(MOST_RUNS):
         result, steps = watched_run(spec, promotion)
         triggers = [entry for entry in result["timeline"] if entry["kind"] == "triggered"]
         ways.append([result["promotion"]] * len(triggers))

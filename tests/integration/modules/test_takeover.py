@@ -148,7 +148,7 @@ def test_sentinel_is_kept_from_choosing_a_replica_that_cannot_take_over() -> Non
         master, small, other = deployment.nodes()
         deployment.ask_every_second()
         with ExitStack() as clients:
-            for _ in range(40):
+            for _turn in range(40):
                 clients.enter_context(logged_in(master))
             assert "maxclients" in refused(deployment, "takeover_settings", target=small.address)["msg"]
             moved(deployment, promotion="sentinel")
@@ -164,7 +164,7 @@ def test_a_coordinated_move_leaves_out_a_replica_that_cannot_take_over(may_set: 
     with Deployment("valkey-9.1", node_config=lines) as deployment, ExitStack() as clients:
         master, small, other = deployment.nodes()
         deployment.ask_every_second()
-        for _ in range(40):
+        for _turn in range(40):
             clients.enter_context(logged_in(master))
         options = {"strategy": "coordinated", "redis_username": "ops", "redis_password": "secret"}
         if not may_set:
@@ -261,7 +261,7 @@ def test_an_ordinary_full_cache_moves_there_and_back_without_a_warning() -> None
     cache = ["maxmemory 4mb", "maxmemory-policy allkeys-lru", "repl-backlog-size 1mb"]
     with Deployment(replicas=1, sentinels=1, node_config=cache) as deployment:
         deployment.ask_every_second()
-        for _ in ("there", "back"):
+        for _turn in ("there", "back"):
             fill(deployment.master(), 5000)
             assert deployment.master().client().info("stats")["evicted_keys"] > 0
             in_sync(deployment)
@@ -368,7 +368,7 @@ class VectorWriter(Background):
 
 
 def _vector(numbers: random.Random) -> bytes:
-    return struct.pack("256f", *(numbers.random() for _ in range(256)))
+    return struct.pack("256f", *(numbers.random() for _turn in range(256)))
 
 
 @pytest.mark.parametrize("server", specs_to_test("redis-8.2"))

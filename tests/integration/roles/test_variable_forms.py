@@ -121,7 +121,7 @@ def imported(probed, more="{}"):
 
 
 def assert_nothing_is_dropped(seen):
-    assert {name: seen["options"][name] for name in GUARDS} == {name: read for name, (_, read) in GUARDS.items()}
+    assert {name: seen["options"][name] for name in GUARDS} == {name: read for name, (_given, read) in GUARDS.items()}
     assert seen["connection"] == {name: WRITTEN[name] for name in CONNECTION}
     assert seen["hook"] == WRITTEN
 

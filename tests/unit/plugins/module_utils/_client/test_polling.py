@@ -53,7 +53,7 @@ def test_nothing_sleeps_after_a_success() -> None:
 
 def test_the_time_of_an_attempt_counts() -> None:
     clock = SteppedClock()
-    for _ in polling_loop(clock, 1.0, timeout_s=5):
+    for _turn in polling_loop(clock, 1.0, timeout_s=5):
         clock.at_s += 10
     assert clock.at_s == START_S + 10
 
