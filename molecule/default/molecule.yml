@@ -11,7 +11,7 @@ ansible:
   executor:
     args:
       ansible_playbook:
-        - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/inventory.yml
+        - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/inventory
   # These replace the lab's playbooks, which .config/molecule/config.yml names. There is nothing to clean up.
   playbooks:
     create: create.yml

@@ -25,7 +25,9 @@ def test_no_two_scenarios_have_a_host_of_one_name() -> None:
 
 
 def test_each_scenario_has_a_number_of_its_own() -> None:
-    groups = [yaml.safe_load(file.read_text())["all"] for file in INVENTORIES if file.parts[-3] != "shared"]
+    groups = [
+        yaml.safe_load(file.read_text())["all"] for file in INVENTORIES if file.parts[-3] not in ("default", "shared")
+    ]
     numbers = [group["vars"]["scenario_number"] for group in groups]
     assert sorted(set(numbers)) == sorted(numbers)
     assert set(numbers) <= set(range(SCENARIO_NUMBERS))
