@@ -49,7 +49,8 @@ _REMEDIES_BY_CODE = {
     "tls": "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces, or the one that "
     "address_map leads to (docs/guides/connecting.md).",
     "not_permitted": "Give the collection's user the permissions of docs/reference/permissions.md.",
-    "clients": "Raise maxclients on it (CONFIG SET maxclients, CONFIG REWRITE), or close unneeded connections: a run holds up to {connections} "
+    "clients": "Raise maxclients on it (CONFIG SET maxclients), also in its configuration,"
+    " or close unneeded connections: a run holds up to {connections} "
     "at a time "
     "to each node.",
     "unreachable": "Start it, or make it reachable; behind NAT or a container network set address_map.",

@@ -19,12 +19,14 @@ from .context import CheckContext
 from .eligibility import Eligibility, assess_replicas
 from .node_remedies import node_remedy
 from .node_state import node_state
-from .result import WARNING, Check, counted, finding, joined, ok, refusal
+from .result import WARNING, Check, counted, finding, joined, ok, refusal, with_verb
+from .saving import how_to_save
 from .spec import CheckSpec
 
 _SHOW_IT = (
-    "CONFIG SET replica-announced yes and CONFIG REWRITE on the replica to promote, and wait until Sentinel lists it, at most ten seconds. A new replica is "
-    "listed within the same time. A Sentinel promotes replicas that say replica-announced no, but does not list them."
+    "On the replica to promote: CONFIG SET replica-announced yes, and {save}. Then wait until Sentinel lists it, at"
+    " most ten seconds. A new replica is listed within the same time. A Sentinel promotes replicas that say"
+    " replica-announced no, but does not list them."
 )
 
 
@@ -39,7 +41,7 @@ def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
                 "no_replica",
                 f"no Sentinel lists a replica of {snapshot.master_name}, but these are attached to the master: "
                 + joined(node.address for node in unlisted),
-                _SHOW_IT,
+                _SHOW_IT.format(save=how_to_save(*unlisted)),
             )
         ]
     return [
@@ -72,7 +74,7 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
             checks.append(
                 finding(
                     WARNING,
-                    f"Sentinel {joined(missing)} does not know replica {shown}, others do",
+                    f"{with_verb(missing, 'does', 'do', 'Sentinel')} not know replica {shown}, others do",
                     "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, that replica is not attached to the master.",
                 )
             )
