@@ -168,7 +168,9 @@ def _apply(snapshot: Snapshot, upstreams: Mapping[Address, Address]) -> Snapshot
     uses = Counter(name for _node, name in _unlisted_masters(snapshot))
     aliases, reported = {}, snapshot.master_address
     for name, of_name in users.items():
-        is_alias = len(set(of_name.values())) == 1 and snapshot.node(name) is None
+        # If the reported master was demoted, a switchover connects to the address that it follows.
+        is_needed = any(snapshot.same(replica, reported) for replica in of_name)
+        is_alias = len(set(of_name.values())) == 1 and snapshot.node(name) is None and not is_needed
         # A chained replica does not show where the same name leads a replica that has lost its link.
         is_alias = is_alias and (len(of_name) == uses[name] or snapshot.same(next(iter(of_name.values())), reported))
         for replica, upstream in of_name.items():

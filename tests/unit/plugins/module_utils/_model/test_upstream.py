@@ -56,6 +56,11 @@ def test_the_servers_count_more_than_this_hosts_dns() -> None:
     assert upstreams(master(R, S), replica(R), replica(S), identities={NAME: S}) == [OM, OM]
 
 
+def test_a_demoted_master_points_to_an_address_that_this_host_can_connect_to() -> None:
+    seen = with_upstreams(snapshot(nodes=(replica(OM), master_node(R, link={"attached": lines(OM)}))))
+    assert seen.nodes[0].role == Role("replica", 1000, R)
+
+
 def test_a_stale_line_proves_nothing() -> None:
     assert upstreams(master(R, S), replica(R), replica(S, replid=OTHER_HISTORY)) == [OM, None]
     assert upstreams(master(R, S), replica(R, attached=lines(S)), replica(S)) == [OM, None]
