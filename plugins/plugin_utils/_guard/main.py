@@ -27,6 +27,8 @@ from .resolver import Found, OptionError, Resolver, Source, is_secret
 from .selection import OFFLINE_PLAYBOOKS, SELECTION, Selection, selection_in, several_deployments
 from .warnings import MASTER_NAME, asks_for_something, ignored_short_names, warnings_of
 
+RoleOptions = dict[str, dict[str, Any]]
+
 
 class GuardError(Exception):
     """The run must not begin. ``code`` is one of docs/reference/errors.md."""
@@ -63,7 +65,7 @@ class Admitted:
         ignored_guards: For each guard that ``-e`` gives by a short name which the role does not follow, a sentence that says so.
     """
 
-    roles: dict[str, dict[str, Any]] = field(default_factory=dict)
+    roles: RoleOptions = field(default_factory=dict)
     warnings: tuple[str, ...] = ()
     run_once: bool = True
     ignored_guards: Mapping[str, str] = field(default_factory=dict)
@@ -83,43 +85,20 @@ def admit(variables: Source, asked: Asked) -> Admitted:
 
 
 def _admit(variables: Source, asked: Asked) -> Admitted:
-    # Many sites have a variable nodes of their own. Only the playbook that takes it minds it, or a name like it.
-    short = frozenset(catalog.short_names().values()) - (set() if asked.playbook == "recover" else {"nodes"})
-    others = frozenset(listed(variables.value("redis_ha_other_variables")))
     playbook = asked.playbook if isinstance(asked.playbook, str) else ""
-    words = catalog.MODULE_OPTIONS | short | set(catalog.PLAYBOOKS[playbook].words if playbook else ())
-    known = Known(
-        catalog.role_variables(),
-        short if asked.playbook else frozenset(),
-        others,
-        words,
-        _unused_role_prefixes(asked.role, playbook),
-    )
+    known = _collect_known_names(variables, asked, playbook)
     _refuse_limit(variables, playbook)
     _refuse_cut_value(variables, known, bool(asked.playbook))
     findings = examine(variables.all, variables.extra, known)
     resolver = Resolver(variables, playbook)
     reader = Reader(resolver, asked.began_s)
-    try:
-        roles = reader.roles(asked.role) if asked.role else {}
-    except OptionError:
-        # A misspelt name is the likelier cause of a value that is missing.
-        _refuse_names(findings.refused)
-        raise
-    if asked.role == "drain" and playbook in ("drain", "fleet"):
-        roles["options"] = _restrict_drain_to_master(resolver, roles["options"])
-    if asked.role == "move_back" and not (roles["options"]["targets"] or roles["options"]["state_file"]):
-        roles["options"]["targets"] = _origin_of_earlier_failover(variables)
-    if asked.role in ("cordon", "forget") and not resolver.find(f"{asked.role}_master_name").value:
-        roles["options"]["master_name"] = _explicit_master(resolver).value
+    roles = _read_options(reader, asked, findings.refused)
+    _select_masters(resolver, asked.role, roles)
     waivers = dict.fromkeys([*asked.waivers, *(name for role in roles.values() for name in role.get("waivers", ()))])
     _refuse_names(
         (*findings.refused, *unknown_waivers(waivers, WAIVABLE)), _ignored_variable_errors(variables, known, playbook)
     )
-    connects = asked.connection or bool(asked.role and has_connection(asked.role))
-    if connects:
-        candidates(resolver, asked.role)
-        check_connection(resolver, roles.get("options", {}).get("master_name", ""))
+    connects = _validate_connection(resolver, asked, roles)
     ignored = dict(ignored_short_names(resolver, asked.role)) if asked.role and not asked.playbook else {}
     warnings = (
         *findings.warnings,
@@ -131,12 +110,61 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
     )
     if not asked.role:
         return Admitted(roles, warnings)
-    roles |= {name: {**roles[name], **joined} for name, joined in (asked.joined or {}).items()}
     run_once = reader.runs_once(asked.role)
+    _apply_batch_and_approval(resolver, asked, roles, run_once)
+    return Admitted(roles, warnings, run_once, {short: sentence for sentence, short in ignored.items() if short})
+
+
+def _collect_known_names(variables: Source, asked: Asked, playbook: str) -> Known:
+    """Collect the variable names that are valid in this run, so that misspelt ones can be found."""
+    # Many sites have a variable nodes of their own. Only the playbook that takes it minds it, or a name like it.
+    short = frozenset(catalog.short_names().values()) - (set() if asked.playbook == "recover" else {"nodes"})
+    others = frozenset(listed(variables.value("redis_ha_other_variables")))
+    words = catalog.MODULE_OPTIONS | short | set(catalog.PLAYBOOKS[playbook].words if playbook else ())
+    return Known(
+        catalog.role_variables(),
+        short if asked.playbook else frozenset(),
+        others,
+        words,
+        _unused_role_prefixes(asked.role, playbook),
+    )
+
+
+def _read_options(reader: Reader, asked: Asked, name_errors: tuple[str, ...]) -> RoleOptions:
+    """Read the options of the role, and of the roles that it runs."""
+    try:
+        return reader.roles(asked.role) if asked.role else {}
+    except OptionError:
+        # A misspelt name is the likelier cause of a value that is missing.
+        _refuse_names(name_errors)
+        raise
+
+
+def _select_masters(resolver: Resolver, role: str, roles: RoleOptions) -> None:
+    """Fill in which masters to act on, for the roles that can act on several."""
+    if role == "drain" and resolver.playbook in ("drain", "fleet"):
+        roles["options"] = _restrict_drain_to_master(resolver, roles["options"])
+    if role == "move_back" and not (roles["options"]["targets"] or roles["options"]["state_file"]):
+        roles["options"]["targets"] = _origin_of_earlier_failover(resolver.variables)
+    if role in ("cordon", "forget") and not resolver.find(f"{role}_master_name").value:
+        roles["options"]["master_name"] = _explicit_master(resolver).value
+
+
+def _validate_connection(resolver: Resolver, asked: Asked, roles: RoleOptions) -> bool:
+    """Validate the delegates and the connection options if the run contacts servers. Return whether it does."""
+    connects = asked.connection or bool(asked.role and has_connection(asked.role))
+    if connects:
+        candidates(resolver, asked.role)
+        check_connection(resolver, roles.get("options", {}).get("master_name", ""))
+    return connects
+
+
+def _apply_batch_and_approval(resolver: Resolver, asked: Asked, roles: RoleOptions, run_once: bool) -> None:
+    """Merge in the options of the other hosts and any approved plan, then derive the options of the switchover."""
+    roles |= {name: {**roles[name], **joined} for name, joined in (asked.joined or {}).items()}
     if asked.joined is not None and asked.role in BOUND_ROLES:
         roles |= bind(resolver, asked.role, roles["options"], asked.check_mode, run_once)
     roles["move"] = catalog.move_options(asked.role, roles["options"])
-    return Admitted(roles, warnings, run_once, {short: sentence for sentence, short in ignored.items() if short})
 
 
 def _origin_of_earlier_failover(variables: Source) -> dict[str, str]:

@@ -68,23 +68,14 @@ def plan(hostvars: HostVars, batch: Sequence[str], own: Result, has_identified: 
     are ``joined``, with ``warnings``; the ``leaders`` and the ``refusals`` by host; and whether the role ``is_once`` for the whole batch.
     """
     role, task = own["role"], own["task"]
-    guards = {host: hostvars[host].get(f"__{role}_guard") or {} for host in batch}
-    guards = {host: guard for host, guard in guards.items() if guard.get("task") == task}
-    members = [
-        Member(host, **guard["member"], nameless=guard.get("nameless", ""))
-        for host, guard in guards.items()
-        if "member" in guard
-    ]
+    guards = _collect_guard_results(hostvars, batch, role, task)
+    members = _read_members(guards)
     routes = _by_route(members)
     if len(routes) > 1 and not has_identified:
         return {"to_identify": [route[0].host for route in routes]}
     groups = _by_servers(routes, hostvars) if has_identified else routes
-    refusals = {host: guard["refusal"] for host, guard in guards.items() if "refusal" in guard}
-    strays = (member for group in groups if group[0].nameless for member in group)
-    refusals |= {member.host: refused(role, "option_invalid", member.nameless) for member in strays}
-    groups = [group for group in groups if not group[0].nameless]
-    if role in CHECK_ROLES:
-        groups = [same for group in groups for same in _by_settings(group)]
+    refusals = _collect_invalid_hosts(role, guards, groups)
+    groups = _select_acting_groups(role, groups)
     if refusal := _refusal(role, groups):
         refusals |= dict.fromkeys((member.host for member in members), refused(role, *refusal))
         groups = []
@@ -93,21 +84,46 @@ def plan(hostvars: HostVars, batch: Sequence[str], own: Result, has_identified: 
         "to_identify": [],
         "role": role,
         "task": task,
-        "joined": {
-            group[0].host: {
-                "role": role,
-                "is_once": has_one,
-                "options": _joined(role, group),
-                "warnings": list(_overruled(group)),
-            }
-            for group in groups
-        },
+        "joined": {group[0].host: _instruct_leader(role, group, has_one) for group in groups},
         "leaders": {member.host: group[0].host for group in groups for member in group},
         "refusals": refusals,
         "is_once": has_one and not refusals,
         "stops_others": has_one and len(guards) < len(batch),
         "has_hooks": any(_has_hooks(group[0]) for group in groups),
     }
+
+
+def _collect_guard_results(hostvars: HostVars, batch: Sequence[str], role: str, task: str) -> dict[str, Result]:
+    """Return the guard's result for each host that has reached this call of the role, and not just an earlier one."""
+    guards = {host: hostvars[host].get(f"__{role}_guard") or {} for host in batch}
+    return {host: guard for host, guard in guards.items() if guard.get("task") == task}
+
+
+def _read_members(guards: Mapping[str, Result]) -> list[Member]:
+    """Describe each host that the guard has accepted."""
+    return [
+        Member(host, **guard["member"], nameless=guard.get("nameless", ""))
+        for host, guard in guards.items()
+        if "member" in guard
+    ]
+
+
+def _collect_invalid_hosts(role: str, guards: Mapping[str, Result], groups: Sequence[list[Member]]) -> dict[str, Any]:
+    """Return a refusal for each host whose variables are invalid, or in whose group no host names a master."""
+    refusals = {host: guard["refusal"] for host, guard in guards.items() if "refusal" in guard}
+    nameless = (member for group in groups if group[0].nameless for member in group)
+    return refusals | {member.host: refused(role, "option_invalid", member.nameless) for member in nameless}
+
+
+def _select_acting_groups(role: str, groups: Sequence[list[Member]]) -> list[list[Member]]:
+    """Keep the groups that name a master. A check runs once for each set of options within such a group."""
+    named = [group for group in groups if not group[0].nameless]
+    return [same for group in named for same in _by_settings(group)] if role in CHECK_ROLES else named
+
+
+def _instruct_leader(role: str, group: Sequence[Member], is_once: bool) -> dict[str, Any]:
+    """Build the variable with which the first host of a group enters the role again, to act for all of them."""
+    return {"role": role, "is_once": is_once, "options": _joined(role, group), "warnings": list(_overruled(group))}
 
 
 def _by_route(members: Sequence[Member]) -> list[list[Member]]:

@@ -12,6 +12,8 @@
       register: __forget_guard
       ignore_errors: false
 
+    # The guard names the next file, usually run.yml. It has not run if --start-at-task begins here. In that case
+    # this file is included once more, which runs the guard, so the recursion ends there.
     - name: Reset the Sentinels
       ansible.builtin.include_tasks: "{{ __forget_guard.next_tasks | default('main.yml') }}"
       vars:

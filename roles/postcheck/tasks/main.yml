@@ -21,6 +21,8 @@
       redis_ha.sentinel.keep: {value: {}}
       register: postcheck_marker_result
 
+    # The guard names the next file, usually run.yml. It has not run if --start-at-task begins here. In that case
+    # this file is included once more, which runs the guard, so the recursion ends there.
     - name: Run the post-check
       ansible.builtin.include_tasks: "{{ __postcheck_guard.next_tasks | default('main.yml') }}"
       vars:

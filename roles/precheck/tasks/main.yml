@@ -12,6 +12,8 @@
       register: __precheck_guard
       ignore_errors: false
 
+    # The guard names the next file, usually run.yml. It has not run if --start-at-task begins here. In that case
+    # this file is included once more, which runs the guard, so the recursion ends there.
     - name: Run the pre-check
       ansible.builtin.include_tasks: "{{ __precheck_guard.next_tasks | default('main.yml') }}"
       vars:
