@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import importlib
 import re
 import time
@@ -13,6 +14,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ..module_utils._input.inventory_names import entries_in
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.locating import LocatingAction, cause_of
 from ..plugin_utils._common.display import FULL_VERBOSITY, quiet, show
@@ -25,6 +27,7 @@ from ..plugin_utils._guard.inventory import Inventory
 from ..plugin_utils._guard.limit import Limit
 from ..plugin_utils._guard.main import Admitted, Asked, GuardError, admit, selection_of
 from ..plugin_utils._guard.names import refusal, refusal_of_module_defaults
+from ..plugin_utils._guard.options import Reader
 from ..plugin_utils._guard.other_hosts import OtherHosts
 from ..plugin_utils._guard.play_vars import lend
 from ..plugin_utils._guard.request_line import understood
@@ -95,6 +98,7 @@ class ActionModule(LocatingAction):
             self._verify_own_deployment(variables, task_vars, entry, asked)
             if not entry.has_company:
                 self._verify_ignored_guards(variables, task_vars, admitted, asked)
+                self._let_target_override_default_avoid(variables, task_vars, admitted, asked)
         except GuardError as error:
             if asked.playbook or not self._task.args.get("enters"):
                 return {"failed": True, "error": error.code, "msg": printable(str(error))}
@@ -165,6 +169,29 @@ class ActionModule(LocatingAction):
         ]
         if broken:
             raise GuardError("name_misplaced", refusal(broken, "Nothing was changed"))
+
+    def _let_target_override_default_avoid(
+        self, variables: Variables, task_vars: dict[str, Any], admitted: Admitted, asked: Asked
+    ) -> None:
+        """Drop an ``avoid`` from ``module_defaults`` if ``failover_target`` names a node on another host.
+
+        With both options, the module moves the master only if it is on a host to avoid. A default must not cancel
+        the move that the role was asked for, but it still keeps the master off those hosts.
+        """
+        options = admitted.roles.get("options", {})
+        if asked.role != "failover" or not (options["target"] and options["avoid"]):
+            return
+        inherited = Reader(resolver_of(variables)).options_from_module_defaults()
+        if "avoid" not in inherited or "target" in inherited:
+            return
+        # If the Sentinels cannot be queried, the pre-check reports that, with the failure hook and the report.
+        with contextlib.suppress(GuardError):
+            targets, avoided = (
+                {server["host"] for server in self.servers_on(variables, task_vars, options["master_name"], hosts)}
+                for hosts in ([entry.host for entry in entries_in(options["target"])], options["avoid"])
+            )
+            if not targets & avoided:
+                options["avoid"] = []
 
     def _read_arguments(self, task_vars: dict[str, Any], entry: Entry) -> Asked:
         args = self._task.args

@@ -186,7 +186,7 @@ def _plan_to_stay(
         raise refuse([expected_mismatch(f"the master is {old_master}", request.expected_master)])
     _require_known_hosts(snapshot, request)
     if request.avoid and not snapshot.on_host(old_master, request.avoid):
-        note = f"the master {old_master} is on none of the hosts to avoid"
+        note = _explain_not_avoided(request, old_master)
         return Plan(Action.NOTHING, old_master, repairs=repairs, notes=(*notes, note))
     fenced_master = any(snapshot.same(repair.address, old_master) and is_fence(repair) for repair in repairs)
     unasked = request.target is None and not request.avoid and request.expected_master is None
@@ -198,6 +198,14 @@ def _plan_to_stay(
         )
         return Plan(Action.REPAIR, old_master, repairs=repairs, notes=(*notes, note))
     return None
+
+
+def _explain_not_avoided(request: Request, master: Address) -> str:
+    """Say that the master stays because it is on no host to avoid. That is a warning if a target was named."""
+    note = f"the master {master} is on none of the hosts to avoid"
+    if request.target is None or request.in_drain:
+        return note
+    return warning(f"{note}, so it was not moved to the target {request.target}. To move it anyway, leave out avoid.")
 
 
 def _require_master_role(snapshot: Snapshot, named: Address, may_load: bool = True) -> None:

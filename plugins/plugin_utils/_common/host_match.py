@@ -20,18 +20,24 @@ ADDRESS = "redis_ha_address"
 def host_addresses(
     hostvars: Mapping[str, Mapping[str, Any]], servers: Iterable[str] | None = None
 ) -> dict[str, list[str]]:
-    """Inventory host -> the names and addresses by which Sentinel may show it.
+    """Inventory host -> the names and addresses by which Sentinel may show it, the most reliable first.
+
+    An ``ansible_host`` may be a port forward on another machine. So a host that has a ``redis_ha_address`` does not
+    get an ``ansible_host`` that is the address of another host.
 
     Args:
         hostvars: The variables of each host of the inventory.
         servers: If given, only the hosts that these ``host:port`` name are looked at.
     """
     named = None if servers is None else {server.rpartition(":")[0] for server in servers}
+    hosts = {str(name): hostvars[name] for name in hostvars if named is None or name in named}
+    announced = {name: listed(values.get(ADDRESS)) for name, values in hosts.items()}
+    ssh = {name: listed(values.get("ansible_host")) for name, values in hosts.items()}
+    own = {name: announced[name] or ssh[name] for name in hosts}
+    taken = {address for name in hosts for address in (*own[name], name)}
     return {
-        str(name): list(
-            dict.fromkeys([*listed(values.get(ADDRESS)), *listed(values.get("ansible_host")), str(name)]),
-        )
-        for name, values in ((name, hostvars[name]) for name in hostvars if named is None or name in named)
+        name: list(dict.fromkeys([*own[name], *(address for address in ssh[name] if address not in taken), name]))
+        for name in hosts
     }
 
 
@@ -65,5 +71,7 @@ def as_listed(address: str, servers: Collection[str], hosts: Mapping[str, Iterab
         hosts: What ``host_addresses`` returned.
     """
     name, _colon, port = address.rpartition(":")
-    meant = (server for server in servers if server.endswith(f":{port}") and name in hosts_of(server, hosts))
+    on_port = [server for server in servers if server.endswith(f":{port}")]
+    # The order of the host's addresses decides, so redis_ha_address wins over ansible_host.
+    meant = (server for known in hosts.get(name, ()) for server in on_port if hosts_of(server, {name: [known]}))
     return address if address in servers else next(meant, address)

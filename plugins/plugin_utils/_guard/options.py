@@ -121,6 +121,15 @@ class Reader:
         """Whether the hosts of a batch are meant to be one deployment."""
         return "run_once" not in own_specs(role) or bool(self._option(role, "run_once"))
 
+    def options_from_module_defaults(self) -> set[str]:
+        """Name the options that the role failover takes from ``module_defaults``, because their variables are empty."""
+        options = {variable: variable.removeprefix("failover_") for variable in _FROM_MODULE_DEFAULTS}
+        return {
+            option
+            for variable, option in options.items()
+            if not self._variable(variable, "failover", option) and self._option("failover", option)
+        }
+
     def _option(self, role: str, option: str) -> Any:
         """Read one option. The role's own variable beats the shared one, unless only the shared one is given for this run."""
         own, shared, rules = f"{role}_{option}", f"redis_ha_{option}", own_specs(role)[option]

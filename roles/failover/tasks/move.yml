@@ -8,7 +8,8 @@
   redis_ha.sentinel.failover:
     master_name: "{{ __failover_options.master_name }}"
     target: "{{ __failover_target | default(omit, true) }}"
-    avoid: "{{ __failover_options.avoid | default(omit, true) }}"
+    # Never omitted: up to ansible-core 2.18 that would bring back a module default that the role has dropped.
+    avoid: "{{ __failover_options.avoid }}"
     expected_master: "{{ __failover_expected_master | default(omit, true) }}"
   # This replaces what the task would inherit.
   check_mode: "{{ __failover_guard.check_mode or __failover_plan_only | default(false) }}"

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 
+from lab.modules import run_module
 from lab.own_plays import play, role_task
 
 pytestmark = pytest.mark.timeout(900)
@@ -28,3 +29,26 @@ def test_each_host_keeps_the_fact_that_a_hook_has_delegated_to_it(own, run_once)
         )
     )
     assert ended.shown("HAS") == [f"{host} {host} {host} all" for host in ("east1", "east2", "east3")]
+
+
+@pytest.mark.parametrize(
+    ("avoid", "status", "master"),
+    [(["east3"], 0, 0), pytest.param(["east2", "127.0.0.31"], 2, 1, marks=exhaustive)],
+    ids=["another host", "the target's host"],
+)
+def test_a_default_for_avoid_stops_a_move_only_to_those_hosts(own, avoid, status, master):
+    defaults = {"redis_ha.sentinel.failover": {"avoid": avoid}}
+    ended = own.run(
+        play(role_task("failover"), hosts="east1", module_defaults=defaults, vars={"failover_target": "east1"})
+    )
+    assert (ended.status, own.east.master()) == (status, own.east.nodes()[master])
+
+
+def test_the_module_warns_if_avoid_keeps_it_from_reaching_the_target(own):
+    target, master, other = own.east.nodes()
+    asked = {"sentinels": own.east.sentinel_addresses, "master_name": "mymaster", "target": target.address}
+    result = run_module("failover", **asked, avoid=[other.host])
+    assert (result["outcome"], own.east.master()) == ("unchanged", master)
+    assert f"not moved to the target {target.address}" in str(result["warnings"])
+    run_module("failover", **asked)
+    assert own.east.master() is target

@@ -1,13 +1,17 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The role move_back, where the nodes share a host."""
+"""The role move_back, where the nodes share a host or a port."""
 
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 
 import pytest
+
+from lab import Deployment
+from lab.releases import HOSTS
 
 pytestmark = pytest.mark.timeout(900)
 
@@ -28,3 +32,25 @@ def test_a_master_goes_back_to_another_node_of_its_host(deployment, workspace):
         True,
         True,
     )
+
+
+class OnOnePort(Deployment):
+    """A deployment whose nodes all have the same port, as they usually do in production."""
+
+    def _new_place(self, name, index, offset):
+        place = super()._new_place(name, index, offset)
+        return replace(place, port=self.nodes()[0].port) if name and index else place
+
+
+@pytest.mark.exhaustive
+def test_a_target_is_found_by_redis_ha_address_if_ssh_goes_through_the_masters_host(workspace):
+    with OnOnePort(host=HOSTS, down_after_ms=30_000) as three:
+        three.ask_every_second()
+        master, target, _other = three.nodes()
+        inventory = (
+            f"localhost ansible_connection=local ansible_python_interpreter={workspace.python}\n"
+            f"behind ansible_host={master.host} ansible_port=2222 redis_ha_address={target.host}\n"
+        )
+        given = {"sentinels": three.sentinel_addresses, "move_back_targets": {"mymaster": f"behind:{target.port}"}}
+        run = workspace.run("move_back.yml", given, inventory=inventory)
+        assert (run.succeeded, target.command("INFO")["role"]) == (True, "master"), run.stdout

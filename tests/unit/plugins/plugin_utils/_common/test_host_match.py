@@ -22,3 +22,10 @@ def test_a_name_means_the_server_on_its_host_unless_sentinel_shows_that_name(nam
 
 def test_only_the_hosts_that_are_named_are_looked_at():
     assert host_addresses({"a": {"ansible_host": "10.0.0.1"}, "b": None}, ["a:1", "c:1"]) == {"a": HOSTS["a"]}
+
+
+@pytest.mark.parametrize("servers", [None, ["b:1"]])
+def test_redis_ha_address_wins_over_a_port_forward_on_another_host(servers) -> None:
+    hostvars = {"a": {"ansible_host": "10.0.0.1"}, "b": {"ansible_host": "10.0.0.1", "redis_ha_address": "10.0.0.2"}}
+    assert as_listed("b:1", ["10.0.0.1:1", "10.0.0.2:1"], host_addresses(hostvars, servers)) == "10.0.0.2:1"
+    assert host_addresses(hostvars) == {"a": ["10.0.0.1", "a"], "b": ["10.0.0.2", "b"]}
