@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The guard that the manual recommends never lets a play take down the master's host."""
+
+from __future__ import annotations
+
+import pytest
+
+from lab.own_plays import LEAVE, NEXT, play, role_task
+
+pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(900)]
+ASK = {
+    "name": "Check that the master is not on this host",
+    "redis_ha.sentinel.failover": {
+        "sentinels": "{{ redis_ha_sentinels }}",
+        "master_name": "{{ redis_ha_master_name }}",
+        "avoid": LEAVE,
+    },
+    "check_mode": True,
+    "changed_when": False,
+    "delegate_to": "localhost",
+    "become": False,
+    "register": "dry_run",
+}
+GUARD = ["dry_run.outcome | default('') == 'unchanged'", "failover_result | default({}) is not failed"]
+NOT_READY = {"precheck_min_fit_replicas": 3, "precheck_patience": 0}
+CALLS = {
+    "moved": (role_task("failover"), ["east1", "east2"]),
+    "skipped": (role_task("failover", when=False), ["east1"]),
+    "include skipped": (role_task("failover", "include_role", when=False), ["east1"]),
+    "skipped on the master's host": (role_task("failover", when="inventory_hostname == 'east1'"), ["east1"]),
+    "check mode": (role_task("failover", check_mode=True), ["east1"]),
+    "failure ignored": (role_task("failover", ignore_errors=True, vars=NOT_READY), []),
+    "failure rescued": ({"block": [role_task("failover", vars=NOT_READY)], "rescue": [{"debug": {}}]}, []),
+}
+
+
+@pytest.mark.parametrize(("call", "patched"), CALLS.values(), ids=CALLS)
+def test_only_hosts_of_replicas_pass_the_guard(own, call, patched):
+    ended = own.run(play(vars={"failover_avoid": LEAVE}, tasks=[call, ASK, {**NEXT, "when": GUARD}]))
+    assert (ended.status, ended.went_on) == (0, dict.fromkeys(patched, "slave"))
