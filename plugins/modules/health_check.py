@@ -197,6 +197,16 @@ checks:
       differences: []
       servers: []
       caused_by: ""
+promotion_blockers:
+  description:
+    - What keeps replicas from being promoted until they are repaired, such as a C(maxmemory) below the size of the data.
+    - Each row has the replica's C(address), the C(error) with which a switchover to it is refused, a C(detail) and a C(remedy).
+    - Lag, cordons and replicas with priority 0 are not listed. Only O(phase=before) compares data, users, modules and settings.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 1.3.0
+  sample: []
 snapshot:
   description:
     - The replies of all servers. Pass it to a later run as O(baseline).
@@ -270,6 +280,7 @@ from ..module_utils._client.clock import Clock
 from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshots import take_snapshot
+from ..module_utils._health.blockers import list_promotion_blockers
 from ..module_utils._health.main import connected_clients, examine, is_healthy, may_recover
 from ..module_utils._health.probes import probed_context, save_role, save_sentinel_configs
 from ..module_utils._info.output import deployment_view, require_master
@@ -324,7 +335,12 @@ def check_health(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     if writes:
         context = replace(context, probes=_save_configs(pool, params["phase"], context))
         checks = examine(context, params["phase"])
-    return {"changed": writes, "clients": connected_clients(context), **_result(checks, context.snapshot, clock)}
+    return {
+        "changed": writes,
+        "clients": connected_clients(context),
+        "promotion_blockers": list_promotion_blockers(context),
+        **_result(checks, context.snapshot, clock),
+    }
 
 
 def _result(checks: list[Check], snapshot: Snapshot, clock: Clock) -> dict[str, Any]:

@@ -43,7 +43,7 @@
       redis_ha.sentinel.rolling_steps:
         window: "{{ __rolling_run }}"
         batch: "{{ __rolling_batch }}"
-        steps: [verify, copy_to_uncordon, uncordon, put_back, release]
+        steps: [verify, check_takeover, copy_to_uncordon, uncordon, put_back, release]
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       run_once: true

@@ -91,6 +91,7 @@
           serial: "{{ rolling_plan.serial }}"
           sentinels: "{{ rolling_plan.sentinels }}"
           edits: "{{ rolling_plan.edits }}"
+          blocked_before: "{{ rolling_plan.blocked_before }}"
       loop: "{{ rolling_plan.order }}"
       changed_when: false
       when: not __rolling_guard.check_mode

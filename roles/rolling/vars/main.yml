@@ -53,6 +53,7 @@ __rolling_batch:
   not_after: "{{ __rolling_of_the_run.not_after }}"
   began_s: "{{ __rolling_start.began_s }}"
   edits: "{{ __rolling_start.edits }}"
+  blocked_before: "{{ __rolling_start.blocked_before }}"
 # The result if a task has failed that is no step of the maintenance.
 __rolling_unknown_end: {state: {}, done: [], left: [], stage: "", msg: ""}
 

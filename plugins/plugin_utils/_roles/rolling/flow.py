@@ -20,6 +20,7 @@ from ..._records.parser import Message, Names, parse
 from ..._records.switchover import Drain
 from ..._records.task import TaskResult
 from ..window import failure_of, hook_cause
+from .blocked_replicas import FIT_REPLICAS, judge_batch, read_blockers
 from .moves import finishing_drains, with_results
 from .order import (
     MasterGroup,
@@ -50,6 +51,8 @@ class Batch:
         finished: The drains that have finished the moves of an interrupted run.
         takeover: The pre-check of each master that is to leave.
         health: The post-check of each master.
+        takeover_failure: Why a replica that cannot take over after its maintenance stops the run.
+        blocked_before: The replicas that could not take over before the maintenance began.
         edits: The hosts whose pending edits are kept, and whether a killed run has left copies.
         edits_failure: Why they could not be kept.
         task_failures: The messages of the user's failed tasks, by host and stage.
@@ -75,6 +78,8 @@ class Batch:
     drain: Drain
     wait: TaskResult
     health: tuple[Health, ...]
+    takeover_failure: str
+    blocked_before: tuple[str, ...]
     uncordon: TaskResult
     task_failures: Mapping[str, Mapping[str, Message]]
 
@@ -101,9 +106,9 @@ def step(progress: Batch) -> dict[str, Any]:
         return {**found, "refusal": str(refusal)}
     groups = read_groups(progress.topology.masters, named_hosts_first(record.hosts, progress.hosts))
     leaving = [group for group in groups if group.master_on(batch)]
-    chosen = targets(
-        groups, batch, record.done, {node for it in progress.takeover for node, _user in _lacking_users(it)}
-    )
+    unfit = {node for it in progress.takeover for node, _user in _lacking_users(it)}
+    unfit |= {blocker.address for blocker in read_blockers(progress.takeover, progress.waivers)}
+    chosen = targets(groups, batch, record.done, unfit)
     back = expected(groups, batch, progress.min_sentinels)
     obstacle = why_not(with_stopped_sentinels(groups, record.in_hand), batch, progress.min_replicas)
     return {
@@ -172,6 +177,7 @@ STAGES = {
     "wait": "while waiting for its servers",
     "postcheck": "in the post-check",
     "after": "in rolling_after_tasks",
+    "takeover": "after its maintenance",
     "uncordon": "while trying to lift its cordon",
 }
 """Stage at which the maintenance of a host can stop -> how the message names it."""
@@ -192,9 +198,21 @@ def stop(progress: Batch) -> dict[str, str]:
         ("wait", progress.wait.failure(final_key="settled")),
         ("postcheck", _postcheck_failures(progress)),
         ("after", _task_failures(progress, "after")),
+        ("takeover", progress.takeover_failure),
         ("uncordon", progress.uncordon.failure(final_key="nodes")),
     ]
     return next(({"stage": stage, "msg": text} for stage, text in found if text), {"stage": "", "msg": ""})
+
+
+def judge_takeover(progress: Batch, prechecks: list[Health], accept_loss: bool) -> tuple[str, list[str]]:
+    """Return the failure, if any, and the warnings about replicas of this batch that cannot take over."""
+    blockers = read_blockers(prechecks, [*progress.waivers, *(["takeover_data"] if accept_loss else [])])
+    record = read_record(progress.state)
+    masters = {health.item: health.snapshot for health in prechecks}
+    groups = read_groups(masters, named_hosts_first(record.hosts, progress.hosts))
+    later_hosts = [host for host in record.hosts if host not in (*record.done, *progress.batch)]
+    tolerated = [it.address for it in blockers] if FIT_REPLICAS in progress.waivers else progress.blocked_before
+    return judge_batch(groups, blockers, progress.batch, later_hosts, tolerated)
 
 
 def _postcheck_failures(progress: Batch) -> str:

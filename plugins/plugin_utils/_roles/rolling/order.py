@@ -252,8 +252,11 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
 def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     """A Sentinel that matches no host may be on any host that has no other one.
 
-    While all answer, that is not assumed: Sentinels on machines outside the inventory are an ordinary set-up.
+    That is assumed only while a Sentinel is dead, and only if another one is known to share a host with a node.
+    Sentinels on their own machines, outside the inventory, are an ordinary set-up.
     """
+    if not group.on(sentinel.host for sentinel in group.sentinels if sentinel.host):
+        return ""
     silent = [sentinel.address for sentinel in group.sentinels if not sentinel.is_reachable]
     staying = [sentinel for sentinel in group.sentinels if sentinel.is_reachable and sentinel.host not in batch]
     unmatched = [sentinel.address for sentinel in staying if not sentinel.host]
@@ -266,6 +269,21 @@ def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
         f"{len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
         "Start the silent Sentinel. Or set redis_ha_address for the hosts that the others are on, or add those hosts."
     )
+
+
+def warn_of_unmatched_sentinels(groups: Sequence[MasterGroup]) -> list[str]:
+    """Warn if a Sentinel is dead, and the majority depends on others whose hosts are not known."""
+    unmatched = set()
+    for group in groups:
+        alive = [sentinel for sentinel in group.sentinels if sentinel.is_reachable]
+        if len(alive) < len(group.sentinels) and len(alive) <= group.needed:
+            unmatched |= {sentinel.address for sentinel in alive if not sentinel.host}
+    warning = (
+        f"Warning: a Sentinel is unreachable, and automatic failover needs {', '.join(sorted(unmatched))}. "
+        "The inventory has no host for them, so the run assumes that it does not stop them. "
+        "If it does, set redis_ha_address for their hosts."
+    )
+    return [warning] if unmatched else []
 
 
 def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: int) -> str:
@@ -346,7 +364,8 @@ def targets(
         groups: The masters.
         batch: The hosts that the masters must leave.
         done: The hosts that are done.
-        lacking: The replicas that lack a user of their master. Another replica is chosen if there is one, even on a host that is not done.
+        lacking: The replicas that lack a user of their master, or cannot take over.
+            Another replica is chosen if there is one, even on a host that is not done.
     """
     finished = set(done) - set(batch)
     load = {host: masters_on(groups, host) for host in {node.host for group in groups for node in group.nodes}}

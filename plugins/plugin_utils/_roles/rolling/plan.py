@@ -19,6 +19,7 @@ from ..._common.results import Result
 from ..._records.health import Health, MasterView
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
+from .blocked_replicas import Repair, plan_repairs, read_blockers, reopen_hosts
 from .edits import Answer, calls, checksums, left_out, survey
 from .order import (
     MasterGroup,
@@ -30,6 +31,7 @@ from .order import (
     read_groups,
     refuse_duplicate_addresses,
     wanted_hosts,
+    warn_of_unmatched_sentinels,
     with_stopped_sentinels,
 )
 from .refused_writes import refused_writes
@@ -107,6 +109,8 @@ def plan(results: Result) -> dict[str, Any]:
         wanted = list(record.hosts)
         description = _state_file_lines(inputs, record, is_resumed)
         record, again = _with_edited_hosts_again(inputs, record)
+        repairs = plan_repairs(groups, inputs.health, inputs.waivers, wanted)
+        record = reopen_hosts(record, repairs)
         _refuse_after_deadline(inputs, inputs.now)
         left = [host for host in wanted if host not in record.done]
         _refuse_outside_limit(left, inputs.selected or left)
@@ -114,7 +118,7 @@ def plan(results: Result) -> dict[str, Any]:
         if not is_resumed:
             _refuse_existing_cordons(cordoned)
         _refuse_held_nodes(inputs)
-        order = _remaining_batches(inputs, groups, record, cordoned)
+        order = _remaining_batches(inputs, groups, record, cordoned, repairs)
     except RefusalError as refusal:
         return {**nothing, "refusal": f"{refusal} Nothing was done."}
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
@@ -125,10 +129,12 @@ def plan(results: Result) -> dict[str, Any]:
     edit_lines += left_out(groups, wanted, left)
     in_turn = [host for batch in order for host in batch]
     warnings = refused_writes(inputs.masters, groups, in_turn)
+    warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     return {
         **nothing,
         "calls": calls("look", (node for group in groups for node in group.nodes), wanted),
         "edits": edits,
+        "blocked_before": _list_blocked_before(inputs, groups, record),
         "batches": order,
         "order": in_turn,
         "serial": [len(batch) for batch in order] or [1],
@@ -152,6 +158,13 @@ def _starting_record(inputs: PlanInput, wanted: Sequence[str], groups: Sequence[
     return without_refusals(record), True
 
 
+def _list_blocked_before(inputs: PlanInput, groups: Sequence[MasterGroup], record: Record) -> list[str]:
+    """List the replicas that cannot take over, on hosts that this maintenance has not touched and so has not harmed."""
+    touched = [*record.in_hand, *(host for visit in record.visits for host in visit["hosts"])]
+    blocked = {blocker.address for blocker in read_blockers(inputs.health, inputs.waivers)}
+    return sorted(blocked - {node.address for group in groups for node in group.on(touched)})
+
+
 def connection(options: Result, state: object, hosts: Mapping[str, Sequence[str]]) -> dict[str, Any]:
     """The options of the connection for the plan. A run that resumes asks every Sentinel, because the named one may be stopped."""
     sentinels = stored_sentinels(state, _normalize_sentinels(options.get("sentinels")), hosts)
@@ -172,7 +185,7 @@ def _with_edited_hosts_again(inputs: PlanInput, record: Record) -> tuple[Record,
 
 
 def _remaining_batches(
-    inputs: PlanInput, groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str]
+    inputs: PlanInput, groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str], repairs: Sequence[Repair]
 ) -> list[list[str]]:
     """The hosts that are left, in batches. Those that an earlier run has begun come first.
 
@@ -185,14 +198,19 @@ def _remaining_batches(
     moving = {move.name: move.old_master for move in record.pending}
     unfinished = {*moving, *(group.name for group in groups if group.is_down_on(in_hand))}
     health = [result for result in inputs.health if result.item not in unfinished]
-    own_cordon = [group.name for group in groups if _has_cordoned_replica_in_sync(group, cordoned)]
-    _refuse_unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], own_cordon)
+    # A replica in sync that this maintenance has cordoned counts as eligible.
+    excused: dict[str, Sequence[str]] = {
+        group.name: ["fit_replicas"] for group in groups if _has_cordoned_replica_in_sync(group, cordoned)
+    }
+    excused |= {repair.group.name: repair.checks for repair in repairs}
+    _refuse_unhealthy(health, [*inputs.waivers, *CURED_BY_A_MOVE], excused)
     restored = [
         group.restored(in_hand, moving.get(group.name, "")) for group in with_stopped_sentinels(groups, in_hand)
     ]
     others = [host for host in inputs.hosts if host in record.hosts and host not in (*record.done, *in_hand)]
     # No master can move to a host at which the run has stopped, until that host is done and its cordon is lifted.
-    later = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first=cordoned)
+    first = [host for repair in repairs for host in repair.hosts] or cordoned
+    later = batches(restored, others, max(1, inputs.serial), inputs.min_replicas, first)
     return [in_hand, *later] if in_hand else later
 
 
@@ -259,13 +277,13 @@ def _refuse_held_nodes(inputs: PlanInput) -> None:
                 raise RefusalError(f"{check.detail}. {check.remedy}")
 
 
-def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], own_cordon: Sequence[str]) -> None:
+def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], excused: Mapping[str, Sequence[str]]) -> None:
     """Refuse the maintenance if a check of any master has failed and is not waived. A cause that several masters share is named once.
 
     Args:
         health: The results of health_check.
         waivers: The checks that are waived.
-        own_cordon: The masters with a replica that is in sync, and that this maintenance has cordoned. It counts as eligible.
+        excused: For each master, further checks that may fail.
 
     Raises:
         RefusalError: Such a check has failed.
@@ -273,7 +291,7 @@ def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], own_cord
     causes: dict[str, list[str]] = {}
     remedies: dict[str, str] = {}
     for result in health:
-        waived = [*waivers, *(["fit_replicas"] if result.item in own_cordon else [])]
+        waived = [*waivers, *excused.get(result.item, ())]
         for text in failed_checks(result, waived):
             causes.setdefault(text, []).append(result.item)
         remedies.update({check.detail: check.remedy for check in result.unwaived(waived) if check.remedy})

@@ -15,10 +15,10 @@ from dataclasses import asdict, dataclass, field
 from typing import Any, Callable
 
 from ..._common.results import Result
-from ..._records.health import Topology
+from ..._records.health import Health, Topology
 from ..._records.parser import parse
 from .edits import Answer, calls, failures
-from .flow import USERS, flow
+from .flow import USERS, Batch, flow, judge_takeover
 from .order import MasterGroup, Node, named_hosts_first, read_groups
 from .state_file import read_record
 
@@ -64,6 +64,7 @@ class Steps:
             "copy_to_drain": self._copy_to_drain,
             "drain": self._cordon_and_drain_hosts,
             "verify": self._wait_for_sync_and_postcheck,
+            "check_takeover": self._check_takeover,
             "copy_to_uncordon": self._copy_to_uncordon,
             "uncordon": self._uncordon_hosts,
             "put_back": self._put_back,
@@ -180,6 +181,17 @@ class Steps:
             self.seen["health"] = [self._run_health_check(name, "after") for name in step["touched"]]
             self._batch_state_or_raise_if_failed()
 
+    def _check_takeover(self) -> None:
+        """Check that the maintained replicas could be promoted. This follows the last hook, which may set them up."""
+        names = self._batch_state_or_raise_if_failed()["step"]["touched"]
+        health = [parse(Health, self._run_health_check(name, "before", patience=0)) for name in names]
+        failure, warnings = judge_takeover(parse(Batch, self.seen), health, bool(self.move_options.get("accept_loss")))
+        if warnings:
+            self.show(warnings)
+        if failure:
+            self.seen["takeover_failure"] = failure
+            raise StopError(failure)
+
     def _uncordon_hosts(self) -> None:
         self.seen["uncordon"] = self._run_cordon_module(
             self._batch_state_or_raise_if_failed()["step"]["leave"], "absent"
@@ -207,8 +219,8 @@ class Steps:
         arguments = {"hosts": hosts, "state": state, **self._select_role_options("rewrite_config")}
         return self.run_module("cordon", arguments) if self.options["cordon"] and hosts else {}
 
-    def _run_health_check(self, master_name: str, phase: str) -> Result:
-        arguments = {"master_name": master_name, "phase": phase, **self._select_role_options("max_lag_bytes")}
+    def _run_health_check(self, master_name: str, phase: str, **more: Any) -> Result:
+        arguments = {"master_name": master_name, "phase": phase, **more, **self._select_role_options("max_lag_bytes")}
         if self.options["min_sentinels"]:
             arguments.update(self._select_role_options("min_sentinels"))
         return {**self.run_module("health_check", arguments), "item": master_name}

@@ -354,7 +354,7 @@ def watched_by(numbers: Sequence[int], silent: int = 0, quorum: int = 2, **of_no
 @pytest.mark.parametrize(
     ("masters", "host", "said"),
     [
-        (watched_by((11, 12, 13), 13), "redis-2", "no host for 192.0.2.11:26379, 192.0.2.12:26379, so only 1 of 3"),
+        (watched_by((11, 12, 13), 13), "redis-2", ""),
         (watched_by((1, 12, 3), 3), "redis-2", "no host for 192.0.2.12:26379, so only 1 of 3"),
         (watched_by((1, 2, 4), 1), "redis-4", "1 of 3 Sentinels of shop would be left"),
         (watched_by((1, 12, 3), 3), "redis-3", ""),

@@ -1,0 +1,38 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lists what keeps replicas from being promoted until somebody repairs them.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from .._checks.context import CheckContext
+from .._checks.eligibility import assess_replicas, reason_remedy
+from .._checks.takeover import compare
+from .._plan.candidate import HARMS_AS_MASTER
+
+
+def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
+    """Return a row for each lasting reason against a replica, such as a ``maxmemory`` below the size of the data.
+
+    Lag and broken links are left out because they pass, and cordons and priority 0 because the operator wants them.
+    """
+    snapshot, max_lag_bytes = context.snapshot, context.thresholds.max_lag_bytes
+    rows = []
+    for replica in assess_replicas(snapshot, max_lag_bytes):
+        if replica.priority == 0:
+            continue
+        address = replica.address
+        reasons = [
+            (code, f"{address}: {text}", reason_remedy(snapshot, address, code, max_lag_bytes))
+            for code, text in replica.own_reasons
+            if code in HARMS_AS_MASTER
+        ]
+        reasons += [(check.name, check.detail, check.remedy) for check in compare(snapshot, address).obstacles()]
+        rows += [
+            {"address": str(address), "error": code, "detail": detail, "remedy": remedy}
+            for code, detail, remedy in reasons
+        ]
+    return rows

@@ -1,0 +1,114 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides what rolling maintenance does about replicas that are in sync but cannot take over.
+
+For example, the maintenance sets a ``maxmemory`` below the size of the data. A replica ignores that limit and passes
+the post-check, but it would evict keys as a master. The run must stop before every replica has the setting, and a
+corrected run must be allowed to repair it.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from ..._records.health import Health
+from ..._records.parser import parse
+from .order import MasterGroup
+from .state_file import Record
+
+FIT_REPLICAS = "fit_replicas"
+
+
+@dataclass(frozen=True)
+class Blocker:
+    """A row of ``promotion_blockers`` in the result of health_check."""
+
+    address: str
+    error: str
+    detail: str
+    remedy: str
+
+
+@dataclass(frozen=True)
+class Repair:
+    """A master that no replica can take over from, the hosts that may repair that, and the checks that fail for it."""
+
+    group: MasterGroup
+    hosts: tuple[str, ...]
+    checks: tuple[str, ...]
+    warning: str
+
+
+def read_blockers(health: Iterable[Health], waivers: Collection[str]) -> list[Blocker]:
+    """Read the blockers from some pre-checks, except those that are waived."""
+    rows = (parse(Blocker, row) for result in health for row in result.raw.get("promotion_blockers") or ())
+    return [row for row in rows if row.error not in waivers]
+
+
+def plan_repairs(
+    groups: Sequence[MasterGroup], health: Iterable[Health], waivers: Collection[str], hosts: Sequence[str]
+) -> list[Repair]:
+    """Find the masters whose pre-check fails because of replicas that are on ``hosts``, away from their master."""
+    repairs, by_name = [], {result.item: result for result in health}
+    for group in (group for group in groups if group.name in by_name):
+        nodes = {node.address: node.host for node in group.on(hosts) if not group.master_on([node.host])}
+        blockers = [it for it in read_blockers([by_name[group.name]], waivers) if it.address in nodes]
+        checks = (FIT_REPLICAS, *(it.error for it in blockers))
+        if blockers and any(check.name in checks for check in by_name[group.name].unwaived(waivers)):
+            warning = (
+                f"Warning: no replica of {group.name} can take over: {_describe(blockers)} "
+                "Their hosts are maintained first, and the master moves only if that repairs one of them."
+            )
+            repairs.append(Repair(group, tuple(nodes[it.address] for it in blockers), checks, warning))
+    return repairs
+
+
+def reopen_hosts(record: Record, repairs: Sequence[Repair]) -> Record:
+    """Mark the hosts to repair as not done. A master's host that an earlier run could not drain waits for them."""
+    done = tuple(host for host in record.done if not any(host in repair.hosts for repair in repairs))
+    is_untouched = not (record.is_drained or record.pending)
+    must_wait = is_untouched and any(repair.group.master_on(record.in_hand) for repair in repairs)
+    return replace(record, done=done, in_hand=() if must_wait else record.in_hand)
+
+
+def judge_batch(
+    groups: Sequence[MasterGroup],
+    blockers: Sequence[Blocker],
+    batch: Sequence[str],
+    later_hosts: Sequence[str],
+    tolerated: Collection[str],
+) -> tuple[str, list[str]]:
+    """Return why the run must stop after the maintenance of ``batch``, if it must, and the warnings to show.
+
+    It stops if the master has yet to move, and the same change on ``later_hosts`` would leave no replica to move to.
+    The replicas in ``tolerated`` only cause a warning.
+    """
+    blocked = {it.address for it in blockers}
+    failures, warnings = [], []
+    for group in groups:
+        own = [it for node in group.on(batch) for it in blockers if it.address == node.address]
+        if not own:
+            continue
+        text = f"a replica of {group.name} cannot take over: {_describe(own)}"
+        has_spare = any(
+            node.is_eligible and node.priority and node.address not in blocked and node.host not in later_hosts
+            for node in group.nodes
+        )
+        if has_spare or not group.master_on(later_hosts) or all(it.address in tolerated for it in own):
+            warnings.append(f"Warning: {text}")
+        else:
+            failures.append(text)
+    advice = (
+        "With the same change on every replica, the master could not be moved. "
+        f"If the change is meant for this host only, add {FIT_REPLICAS} to waivers."
+    )
+    return " ".join([*failures, advice]) if failures else "", warnings
+
+
+def _describe(blockers: Sequence[Blocker]) -> str:
+    details = "; ".join(it.detail for it in blockers)
+    return " ".join([f"{details}.", *dict.fromkeys(it.remedy for it in blockers)])

@@ -1,0 +1,107 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Rolling maintenance with replicas that cannot take over, and with Sentinels outside the inventory."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from lab import Deployment
+from lab.maintenance import look_often
+from lab.modules import run_module
+from lab.releases import HOSTS, inventory
+
+pytestmark = pytest.mark.timeout(1500)
+exhaustive = pytest.mark.exhaustive
+TOO_SMALL, ENOUGH = 2_000_000, 200_000_000
+
+
+@pytest.fixture
+def three():
+    with Deployment(host=HOSTS, down_after_ms=30_000) as started:
+        look_often(started.sentinels)
+        started.master().command("SETRANGE", "data", 2 * TOO_SMALL, "x")
+        started.wait_for(lambda: all(it.command("DBSIZE") for it in started.nodes()), 60, "the data to replicate")
+        yield started
+
+
+@pytest.fixture
+def roll(workspace, tmp_path):
+    """A function that runs a maintenance which sets maxmemory."""
+
+    def run(deployment, maxmemory, **more):
+        connect = "exec 3<>/dev/tcp/{{ inventory_hostname }}/{{ node_ports[inventory_hostname] }}"
+        task = {"raw": f"bash -c '{connect}; echo CONFIG SET maxmemory {maxmemory} >&3; head -n 1 <&3'"}
+        (tmp_path / "set.yml").write_text(json.dumps([task]))
+        given = {
+            "sentinels": deployment.sentinel_addresses,
+            "rolling_maintenance_tasks": str(tmp_path / "set.yml"),
+            "rolling_state_file": str(tmp_path / "state.json"),
+            "node_ports": {node.host: node.port for node in deployment.nodes()},
+            "ansible_become": False,
+        }
+        return workspace.run("rolling_maintenance.yml", {**given, **more}, inventory=inventory(workspace))
+
+    return run
+
+
+def limits(deployment):
+    return [node.command("INFO")["maxmemory"] for node in deployment.nodes()]
+
+
+def test_health_check_lists_only_a_replica_that_needs_a_repair(three):
+    def blockers():
+        result = run_module("health_check", sentinels=three.sentinel_addresses, master_name="mymaster", patience=0)
+        return [(row["address"], row["error"]) for row in result["promotion_blockers"]]
+
+    assert blockers() == []
+    replica = three.replicas()[0]
+    replica.command("CONFIG", "SET", "maxmemory", TOO_SMALL)
+    assert blockers() == [(replica.address, "target_too_small")]
+
+
+def test_a_harmful_setting_reaches_only_the_first_replica(three, roll):
+    stopped = roll(three, TOO_SMALL)
+    assert limits(three) == [0, TOO_SMALL, 0], stopped.stdout
+    assert stopped.artifacts["redis_ha_rolling"]["stage"] == "takeover"
+    assert f"its maxmemory is {TOO_SMALL} bytes" in stopped.message
+
+
+@exhaustive
+def test_a_rerun_stops_again_until_the_setting_is_corrected(three, roll):
+    for _attempt in range(2):
+        assert (roll(three, TOO_SMALL).status, limits(three)) == ("failed", [0, TOO_SMALL, 0])
+    corrected = roll(three, ENOUGH)
+    assert (corrected.succeeded, limits(three)) == (True, [ENOUGH] * 3), corrected.stdout
+
+
+@exhaustive
+def test_a_corrected_run_repairs_replicas_that_are_all_too_small(three, roll):
+    waived = roll(three, TOO_SMALL, waivers="fit_replicas")
+    assert (waived.status, limits(three)) == ("failed", [0, TOO_SMALL, TOO_SMALL]), waived.stdout
+    assert "Warning: a replica of mymaster cannot take over" in waived.stdout
+    corrected = roll(three, ENOUGH)
+    assert (corrected.succeeded, limits(three)) == (True, [ENOUGH] * 3), corrected.stdout
+    assert three.master().command("DBSIZE") == 1
+
+
+class SentinelsApart(Deployment):
+    """A deployment whose Sentinels are on the hosts after those of the nodes."""
+
+    def _new_place(self, name, index, offset):
+        place = super()._new_place(name, index, offset)
+        return place if name else replace(place, host=self._hosts[len(HOSTS) + index])
+
+
+@exhaustive
+def test_a_dead_sentinel_outside_the_inventory_only_causes_a_warning(roll):
+    with SentinelsApart(host=(*HOSTS, "127.0.0.5", "127.0.0.6", "127.0.0.7"), down_after_ms=30_000) as apart:
+        look_often(apart.sentinels)
+        apart.sentinels[2].stop()
+        run = roll(apart, ENOUGH, min_sentinels=2)
+        assert (run.succeeded, limits(apart)) == (True, [ENOUGH] * 3), run.stdout
+        assert "Warning: a Sentinel is unreachable" in run.stdout

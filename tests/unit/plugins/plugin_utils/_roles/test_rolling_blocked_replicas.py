@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""When a replica that cannot take over stops a rolling maintenance, and when a run may repair it."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Health
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling import blocked_replicas
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.order import MasterGroup, Node
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.state_file import Record
+
+NODES = tuple(Node(f"{host}:1", host, True, 100, False, "", 0, "") for host in "abc")
+GROUPS = [MasterGroup("shop", "a:1", NODES, (), 2)]
+
+
+def precheck(blocked_hosts, status="ok"):
+    rows = [{"address": f"{host}:1", "error": "target_too_small"} for host in blocked_hosts]
+    checks = [{"name": "fit_replicas", "status": status}]
+    return [parse(Health, {"item": "shop", "checks": checks, "promotion_blockers": rows})]
+
+
+@pytest.mark.parametrize(
+    ("blocked", "later", "tolerated", "stops", "warns"),
+    [
+        pytest.param("b", "ca", [], True, False, id="the first replica"),
+        pytest.param("bc", "a", [], True, False, id="the last good replica"),
+        pytest.param("b", "a", [], False, True, id="another replica stays good"),
+        pytest.param("b", "c", [], False, True, id="the master need not move"),
+        pytest.param("b", "ca", ["b:1"], False, True, id="blocked before"),
+        pytest.param("c", "ca", [], False, False, id="another host"),
+    ],
+)
+def test_the_run_stops_only_if_it_would_be_refused_later(blocked, later, tolerated, stops, warns):
+    blockers = blocked_replicas.read_blockers(precheck(blocked), [])
+    failure, warnings = blocked_replicas.judge_batch(GROUPS, blockers, ["b"], list(later), tolerated)
+    assert (bool(failure), bool(warnings)) == (stops, warns)
+
+
+@pytest.mark.parametrize(
+    ("status", "hosts", "done", "in_hand"),
+    [("critical", "abc", (), ()), ("critical", "a", ("b", "c"), ("a",)), ("ok", "abc", ("b", "c"), ("a",))],
+)
+def test_hosts_are_maintained_again_only_if_the_master_cannot_move(status, hosts, done, in_hand):
+    repairs = blocked_replicas.plan_repairs(GROUPS, precheck("bc", status), [], list(hosts))
+    record = blocked_replicas.reopen_hosts(Record(done=("b", "c"), in_hand=("a",)), repairs)
+    assert (record.done, record.in_hand) == (done, in_hand)
