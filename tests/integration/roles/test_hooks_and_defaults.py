@@ -49,6 +49,7 @@ def test_the_module_warns_if_avoid_keeps_it_from_reaching_the_target(own):
     asked = {"sentinels": own.east.sentinel_addresses, "master_name": "mymaster", "target": target.address}
     result = run_module("failover", **asked, avoid=[other.host])
     assert (result["outcome"], own.east.master()) == ("unchanged", master)
-    assert f"not moved to the target {target.address}" in str(result["warnings"])
+    warnings = [note for note in result["notes"] if note.startswith("warning: ")]
+    assert f"not moved to the target {target.address}" in " ".join(warnings)
     run_module("failover", **asked)
     assert own.east.master() is target
