@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from tools.surface import ROOT, surface
 
-from lab.releases import RELEASES, kept
+from lab.releases import RELEASES, names
 
 MAY_GO = (" internal", " required")
 """An internal plugin may become public, and a required option optional."""
@@ -24,7 +24,7 @@ def private() -> set[str]:
     """The plugins, as `KIND NAME`, that every release which had them has marked as internal."""
     marked, public = set(), set()
     for release in RELEASES:
-        lines = kept(release, "surface.txt").splitlines()
+        lines = names(release, "surface.txt")
         internal = {line.removesuffix(" internal") for line in lines if line.endswith(" internal")}
         marked |= internal
         public |= {line.removesuffix(" exists") for line in lines if line.endswith(" exists")} - internal
@@ -34,13 +34,13 @@ def private() -> set[str]:
 @pytest.mark.parametrize("release", RELEASES)
 def test_no_name_of_a_release_is_gone(release: str, today: set[str], private: set[str]) -> None:
     free = (*(f"{plugin} " for plugin in private), *(f"group all has {plugin.split()[1]} " for plugin in private))
-    gone = set(kept(release, "surface.txt").splitlines()) - today
+    gone = names(release, "surface.txt") - today
     assert sorted(line for line in gone if not f"{line} ".startswith(free) and not line.endswith(MAY_GO)) == []
 
 
 @pytest.mark.parametrize("release", RELEASES)
 def test_no_option_has_become_required(release: str, today: set[str], private: set[str]) -> None:
-    released = set(kept(release, "surface.txt").splitlines())
+    released = names(release, "surface.txt")
     owners = {line: " ".join(line.split()[:2]) for line in today - released if line.endswith(" required")}
     assert [line for line, owner in owners.items() if f"{owner} exists" in released and owner not in private] == []
 
@@ -51,8 +51,9 @@ def test_a_plugin_that_was_ever_public_is_not_private(private: set[str]) -> None
 
 
 def test_names_of_every_kind_are_kept() -> None:
-    assert {"46150c5", "1d81442", "c226b7fd", "4227e575", "5c3b63b9"} <= set(RELEASES)
-    assert set(kept("46150c5", "surface.txt").splitlines()) >= {
+    assert {"46150c5", "1d81442", "c226b7fd", "4227e575", "1.0.0", "1.1.0", "1.2.0"} <= set(RELEASES)
+    assert all(names(release, file) for release in RELEASES for file in ("surface.txt", "results.txt"))
+    assert names("46150c5", "surface.txt") >= {
         "module health_info option phase choice after",
         "module failover option redis_password environment REDIS_PASSWORD",
         "module failover result timeline.what",

@@ -19,8 +19,7 @@ from lab.own_plays import Ended, Site
 from lab.release_plays import CASES, outcome
 from lab.releases import having, kept
 
-V1_0, V1_1 = "5c3b63b9", "e5a2ab79"
-VERSIONS = {V1_0: "1.0.0", V1_1: "1.1.0"}
+V1_0, V1_1 = "1.0.0", "1.1.0"
 
 
 @dataclass(frozen=True)
@@ -90,7 +89,7 @@ STEPS = (
 def upgrade_steps(release: str) -> str:
     """What the user of a release must read: the porting guides of all later versions, also of the unreleased one."""
     released = yaml.safe_load((CHECKOUT / "changelogs/changelog.yaml").read_text())["releases"]
-    notes = [it["changes"] for version, it in released.items() if Version(version) > Version(VERSIONS[release])]
+    notes = [it["changes"] for version, it in released.items() if Version(version) > Version(release)]
     notes += [yaml.safe_load(file.read_text()) for file in CHECKOUT.glob("changelogs/fragments/*.yml")]
     return "\n".join(step for it in notes for step in it.get("breaking_changes", ())).replace("``", "`")
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -16,8 +16,16 @@ from lab.pages import with_addresses
 from lab.playbooks import PlaybookRun, Workspace
 
 FOLDER = Path(__file__).resolve().parents[1] / "releases"
-RELEASES = tuple(sorted(path.parent.name for path in FOLDER.glob("*/surface.txt")))
-LAST_RELEASE = "e5a2ab79"
+COMMITS = {
+    # These four were all numbered 0.1.0, so they go by their commits.
+    **{commit: commit for commit in ("46150c5", "1d81442", "c226b7fd", "4227e575")},
+    "1.0.0": "5c3b63b9",
+    "1.1.0": "e5a2ab79",
+    "1.2.0": "aa357a02",
+}
+"""The commit or tag of each release, oldest first."""
+RELEASES = tuple(COMMITS)
+LAST_RELEASE = "1.1.0"
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 """Where the servers for the examples are."""
 COLLECTION = "redis_ha.sentinel."
@@ -47,6 +55,38 @@ SETTLE = {
 def kept(release: str, name: str) -> str:
     """The text of a file that is kept of a release."""
     return (FOLDER / release / name).read_text()
+
+
+def names(release: str, file: str) -> set[str]:
+    """Read the names of one release from surface.txt or results.txt.
+
+    These files list each name once, in sections. A heading such as `[1.1.0 1.2.0]` says which releases have them.
+    """
+    sections = (section.splitlines() for section in (FOLDER / file).read_text().split("\n\n") if section)
+    return {name for heading, *lines in sections if release in heading.strip("[]").split() for name in lines}
+
+
+def store_names(release: str, file: str, found: Iterable[str]) -> None:
+    """Replace the names of one release in surface.txt or results.txt."""
+    by_release = {other: names(other, file) for other in RELEASES} | {release: set(found)}
+    sections: dict[str, str] = {}
+    for name in sorted(set().union(*by_release.values())):
+        heading = " ".join(other for other in RELEASES if name in by_release[other])
+        sections[heading] = f"{sections.get(heading, '')}{name}\n"
+    (FOLDER / file).write_text("\n".join(f"[{heading}]\n{lines}" for heading, lines in sections.items()))
+
+
+def render_applied_config(tree: Path, workspace: Workspace) -> str:
+    """Render the redis.conf.applied that the example project of a tree writes for some fixed settings."""
+    settings = {"redis_settings": {"maxmemory": "1gb", "appendonly": True, "save": ""}}
+    local = {"ansible_connection": "local", "ansible_python_interpreter": str(workspace.python)}
+    applied = workspace.folder / "redis.conf.applied"
+    status, output = workspace.type(
+        f"ansible redis-1 -i {tree}/examples/inventory -e '{json.dumps({**settings, **local})}' "
+        f"-m template -a 'src={tree}/examples/templates/wanted.conf.j2 dest={applied}'"
+    )
+    assert status == 0, output
+    return applied.read_text()
 
 
 def having(name: str) -> list[str]:

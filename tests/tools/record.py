@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run a release on real servers, and keep what it returned and wrote: `record.py COMMIT`, after `surface.py COMMIT`.
+"""Run a release on real servers, and keep what it returned and wrote: `record.py VERSION`, after `surface.py VERSION`.
 
 results.txt has the keys of the results of its examples. baseline.json, history.jsonl, pending.json and the state files are as the release wrote them.
 cordon.json has the `replica-priority` of a node before its cordon, and with it. plays.json has how the plays of lab/release_plays.py end.
+cordon-unsaved.json has the settings of a node whose cordon was not saved. redis.conf.applied is from the example project.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from tools.surface import as_text, unpacked
+from tools.surface import unpacked
 
 from lab import Deployment
 from lab.errors import LabError
@@ -27,7 +28,17 @@ from lab.own_plays import site_of, two_deployments
 from lab.playbooks import PlaybookRun, Workspace
 from lab.priorities import priority
 from lab.release_plays import CASES, outcome
-from lab.releases import FOLDER, HOSTS, inventory, result_keys, run_examples
+from lab.releases import (
+    COMMITS,
+    FOLDER,
+    HOSTS,
+    RELEASES,
+    inventory,
+    render_applied_config,
+    result_keys,
+    run_examples,
+    store_names,
+)
 
 
 def _demand(run: PlaybookRun, status: str = "successful") -> None:
@@ -76,13 +87,17 @@ def record_states(workspace: Workspace, environment: Mapping[str, str], folder: 
 
 
 def record_cordon(deployment: Deployment, workspace: Workspace, environment: Mapping[str, str], folder: Path) -> None:
-    """Keep what a cordon makes of a priority that the operator has set."""
-    node = deployment.replicas()[0]
-    node.command("CONFIG", "SET", "replica-priority", 42)
+    """Keep what a cordon makes of a priority that the operator has set, and how it notes that it was not saved."""
+    node, unsaved = deployment.replicas()
+    for replica in (node, unsaved):
+        replica.command("CONFIG", "SET", "replica-priority", 42)
     play = {
         "hosts": "localhost",
         "gather_facts": False,
-        "tasks": [{"redis_ha.sentinel.cordon": {"hosts": [node.host]}}],
+        "tasks": [
+            {"redis_ha.sentinel.cordon": {"hosts": [node.host]}},
+            {"redis_ha.sentinel.cordon": {"hosts": [unsaved.host], "rewrite_config": False}},
+        ],
     }
     (workspace.folder / "cordon.yml").write_text(json.dumps([play]))
     _demand(
@@ -91,9 +106,13 @@ def record_cordon(deployment: Deployment, workspace: Workspace, environment: Map
         )
     )
     (folder / "cordon.json").write_text(json.dumps({"before": 42, "cordoned": priority(node)}) + "\n")
+    with unsaved.client() as client:
+        settings = client.config_get("replica-priority", "cluster-migration-barrier")
+    if settings["cluster-migration-barrier"] != "1":
+        (folder / "cordon-unsaved.json").write_text(json.dumps(settings, sort_keys=True) + "\n")
 
 
-def record_stored(commit: str, tree: Path, folder: Path) -> None:
+def record_stored(release: str, tree: Path, folder: Path) -> None:
     """Keep the results of the examples, and the files that the release stores."""
     with (
         Deployment(host=HOSTS, down_after_ms=10_000, failover_timeout_ms=10_000) as deployment,
@@ -106,9 +125,9 @@ def record_stored(commit: str, tree: Path, folder: Path) -> None:
             "REDIS_SENTINELS": deployment.sentinel_addresses[0],
             "USER": "ann",
         }
-        run = run_examples([commit], deployment, workspace, environment)
+        run = run_examples([release], deployment, workspace, environment)
         _demand(run)
-        (folder / "results.txt").write_text(as_text(result_keys(run)))
+        store_names(release, "results.txt", result_keys(run))
         # The example of health_check had the first of these names up to 1.2.0.
         (checked,) = run.results("Look whether the deployment is fit") or run.results(
             "Check whether a switchover would"
@@ -123,6 +142,8 @@ def record_stored(commit: str, tree: Path, folder: Path) -> None:
             record_pending(workspace, environment, folder)
         if (tree / "plugins/modules/cordon.py").exists():
             record_cordon(deployment, workspace, environment, folder)
+        if (tree / "examples/templates/wanted.conf.j2").exists():
+            (folder / "redis.conf.applied").write_text(render_applied_config(tree, workspace))
 
 
 def record_plays(tree: Path, folder: Path, patterns: Sequence[str]) -> None:
@@ -139,15 +160,15 @@ def record_plays(tree: Path, folder: Path, patterns: Sequence[str]) -> None:
 def main(arguments: Sequence[str]) -> None:
     """Write the files of one release."""
     parser = argparse.ArgumentParser(prog="record.py", description="Keeps what a release returns and writes.")
-    parser.add_argument("commit", help="as for surface.py")
+    parser.add_argument("release", choices=RELEASES, help="as for surface.py")
     parser.add_argument(
         "--plays", nargs="+", metavar="PATTERN", help="record the plays of these names, and nothing else"
     )
     given = parser.parse_args(arguments)
-    with unpacked(given.commit) as tree:
+    with unpacked(COMMITS[given.release]) as tree:
         if not given.plays:
-            record_stored(given.commit, tree, FOLDER / given.commit)
-        record_plays(tree, FOLDER / given.commit, given.plays or ["*"])
+            record_stored(given.release, tree, FOLDER / given.release)
+        record_plays(tree, FOLDER / given.release, given.plays or ["*"])
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write down what users can rely on in a release: `surface.py COMMIT`. The result is kept in tests/releases/COMMIT.
+"""Write down what users can rely on in a release: `surface.py VERSION`. The result is kept in tests/releases.
 
 surface.txt has one public name or default on each line. examples.json has its examples. Both are read from the files of the commit: none of its
 code runs. Other tests hold the documentation of modules and roles against what these really take and return.
@@ -25,7 +25,7 @@ from typing import Any
 
 import yaml
 
-from lab.releases import FOLDER
+from lab.releases import COMMITS, FOLDER, RELEASES, store_names
 
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = "redis_ha.sentinel."
@@ -226,20 +226,15 @@ def unpacked(commit: str) -> Iterator[Path]:
         yield tree
 
 
-def as_text(lines: Iterable[str]) -> str:
-    """The lines in order."""
-    return "".join(f"{line}\n" for line in sorted(lines))
-
-
 def main(arguments: Sequence[str]) -> None:
     """Write the files of one release."""
     parser = argparse.ArgumentParser(prog="surface.py", description="Writes down the public names of a release.")
-    parser.add_argument("commit", help="a commit or a tag; the folder gets this name")
-    commit = parser.parse_args(arguments).commit
-    with unpacked(commit) as tree:
-        folder = FOLDER / commit
+    parser.add_argument("release", choices=RELEASES, help="add a new one to COMMITS in tests/lab/releases.py first")
+    release = parser.parse_args(arguments).release
+    with unpacked(COMMITS[release]) as tree:
+        folder = FOLDER / release
         folder.mkdir(parents=True, exist_ok=True)
-        (folder / "surface.txt").write_text(as_text(surface(tree)))
+        store_names(release, "surface.txt", surface(tree))
         (folder / "examples.json").write_text(json.dumps(examples(tree), indent=1) + "\n")
 
 

@@ -15,7 +15,8 @@ from lab.priorities import priority
 from lab.releases import HOSTS, having, kept
 
 
-@pytest.mark.parametrize("release", having("cordon.json"))
+# Releases that have stored the same values share one test.
+@pytest.mark.parametrize("release", {kept(it, "cordon.json"): it for it in having("cordon.json")}.values())
 def test_it_holds_and_is_lifted(release: str) -> None:
     stored = json.loads(kept(release, "cordon.json"))
     with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:
@@ -31,3 +32,18 @@ def test_it_holds_and_is_lifted(release: str) -> None:
         assert run_module("failover", **asked, target=node.address)["error"] == "target_cordoned"
         assert run_module("cordon", **asked, hosts=[node.host], state="absent")["changed"]
         assert priority(node) == stored["before"]
+
+
+@pytest.mark.parametrize("release", having("cordon-unsaved.json"))
+def test_an_unsaved_one_is_saved_later(release: str) -> None:
+    stored = json.loads(kept(release, "cordon-unsaved.json"))
+    with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:
+        deployment.ask_every_second()
+        node = deployment.replicas()[0]
+        for setting, value in stored.items():
+            node.command("CONFIG", "SET", setting, value)
+
+        assert run_module("cordon", sentinels=deployment.sentinel_addresses, hosts=[node.host])["changed"]
+        assert f"replica-priority {stored['replica-priority']}" in node.config_path.read_text()
+        with node.client() as client:
+            assert client.config_get("cluster-migration-barrier") == {"cluster-migration-barrier": "1"}

@@ -17,7 +17,7 @@ from lab import Deployment
 from lab.modules import run_module
 from lab.pages import blocks, with_addresses
 from lab.playbooks import PlaybookRun, Workspace
-from lab.releases import HOSTS, RELEASES, examples, inventory, kept, result_keys, run_examples
+from lab.releases import HOSTS, RELEASES, examples, inventory, names, result_keys, run_examples
 
 pytestmark = pytest.mark.timeout(1800)
 OF_TODAY = {command for block in blocks() for command in block.commands}
@@ -40,7 +40,7 @@ def ran(deployment: Deployment, workspace: Workspace) -> PlaybookRun:
 @pytest.mark.parametrize("release", RELEASES)
 def test_the_examples_of_modules_and_roles_run_and_return_what_they_did(release: str, ran: PlaybookRun) -> None:
     assert ran.succeeded, ran.stdout[-4000:]
-    assert sorted(set(kept(release, "results.txt").splitlines()) - result_keys(ran)) == []
+    assert sorted(names(release, "results.txt") - result_keys(ran)) == []
 
 
 def lead_back(deployment: Deployment) -> None:

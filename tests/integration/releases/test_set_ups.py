@@ -19,7 +19,7 @@ from tools.surface import unpacked
 from lab import Deployment
 from lab.modules import COLLECTIONS
 from lab.playbooks import Workspace, files_with
-from lab.releases import HOSTS, LAST_RELEASE
+from lab.releases import COMMITS, HOSTS, LAST_RELEASE
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1800)]
 FOREIGN = "foreign-7f3a9c"
@@ -100,7 +100,7 @@ SET_UPS = {
 
 @pytest.fixture(scope="module")
 def released():
-    with unpacked(LAST_RELEASE) as tree:
+    with unpacked(COMMITS[LAST_RELEASE]) as tree:
         yield tree.parents[2]
 
 

@@ -1,0 +1,17 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The example's configure.yml restarts a node if its redis.conf.applied differs. An upgrade must not cause that."""
+
+from __future__ import annotations
+
+import pytest
+
+from lab.modules import CHECKOUT
+from lab.playbooks import Workspace
+from lab.releases import having, kept, render_applied_config
+
+
+@pytest.mark.parametrize("release", having("redis.conf.applied"))
+def test_the_same_settings_give_the_same_file(release: str, workspace: Workspace) -> None:
+    assert render_applied_config(CHECKOUT, workspace) == kept(release, "redis.conf.applied")
