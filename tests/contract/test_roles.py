@@ -122,7 +122,7 @@ OWN = {
     "rolling": {
         *("hosts", "serial", "min_replicas", "give_back", "state_file", "postcheck", "cordon", "set_stats"),
         *("maintenance_tasks", "before_tasks", "after_tasks", "failure_tasks"),
-        *("services", "packages", "reboot_timeout", "resume", "not_after", *WINDOW),
+        *("services", "packages", "reboot_timeout", "resume", "resume_with_new_hosts", "not_after", *WINDOW),
     },
     "replace_host": {"old", "new", "stop_sentinel_tasks", "set_stats", *WINDOW},
     "cordon": {"set_stats", "not_after", *WINDOW},
