@@ -37,6 +37,8 @@ def first_write_s(deployment: Deployment, state: str, collections: Path) -> floa
     """The time until the new master has taken a write, and a Sentinel leads clients to it."""
     broken = STATES[state](deployment)
     options = {"sentinels": deployment.sentinel_addresses, "master_name": NAME, **broken.options}
+    # With a target, the run does not first give a dead master 30 s to restart.
+    options["target"] = broken.master.address
     began_s = time.monotonic()
     with (
         RunningModule("recover", collections=collections, **options) as running,

@@ -173,6 +173,6 @@ def test_a_recovery_closes_them(server: str) -> None:
             # Without a link, such a replica refuses most commands.
             node.command("CONFIG", "SET", "replica-serve-stale-data", "no")
         with RoleKeeper(deployment.nodes()) as keeper:
-            result = run_module("recover", **options_for(deployment, **state.options))
+            result = run_module("recover", **options_for(deployment, target=state.master.address, **state.options))
             assert not result.get("failed"), result
             wait_until_it_writes(deployment, keeper)
