@@ -271,11 +271,9 @@ from ..module_utils._ansible.argspec import HEALTH
 from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import invalid, master_name
 from ..module_utils._checks.baseline import Baseline, parse_baseline, unmasked
-from ..module_utils._checks.commands import PROBED_COMMANDS
 from ..module_utils._checks.config_files import role_changers
 from ..module_utils._checks.context import BEFORE, CheckContext, ProbeResults, Thresholds
 from ..module_utils._checks.diagnosis import state_result
-from ..module_utils._checks.result import Check
 from ..module_utils._client.clock import Clock
 from ..module_utils._client.polling import polling_loop
 from ..module_utils._client.pool import ConnectionPool
@@ -284,9 +282,11 @@ from ..module_utils._health.blockers import list_promotion_blockers
 from ..module_utils._health.main import connected_clients, examine, is_healthy, may_recover
 from ..module_utils._health.probes import probed_context, save_role, save_sentinel_configs
 from ..module_utils._info.output import deployment_view, require_master
+from ..module_utils._model.finding import Check
 from ..module_utils._model.formats import BASELINE_FORMAT
 from ..module_utils._model.no_log import is_masked
 from ..module_utils._model.snapshot import Snapshot
+from ..module_utils._state.commands import PROBED_COMMANDS
 
 RETRY_AFTER_S = 0.25
 

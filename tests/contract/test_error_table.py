@@ -18,7 +18,7 @@ SOURCES = {path: ast.parse(path.read_text()) for path in (ROOT / "plugins").rglo
 
 RAISING = re.compile(r"failure|refusal|(Guard|Refused|Aborted|Incomplete|UnknownOutcome|Failover)Error")
 """What takes an error code as its first argument."""
-DECIDING = ("_checks", "_plan", "_drain")
+DECIDING = ("_state", "_checks", "takeover", "_plan", "_drain")
 """The packages in which the name of a critical finding is the code of a refusal."""
 COMPOSED = {
     f"{server}_{cause}"

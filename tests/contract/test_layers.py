@@ -29,7 +29,7 @@ ROWS = re.findall(r"^\| `\w+_utils/(_\w+)` \| .* \|(.*)\|$", (ROOT / "CONTRIBUTI
 BELOW = {package: re.findall(r"`(\w+)`", imported) for package, imported in ROWS}
 """The packages that each package stands on, from the table of CONTRIBUTING.md."""
 
-PURE_PACKAGES = ("_model", "_checks", "_plan", "_info", "_wait", "_health")
+PURE_PACKAGES = ("_model", "_state", "_checks", "_plan", "_info", "_wait", "_health")
 PURE_FILES = (
     "_watch.timing",
     "_move.record",

@@ -17,10 +17,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context 
     ProbeResults,
     Thresholds,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check, critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import findings
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import Check, critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from unit.builders import (
     L0,

@@ -8,12 +8,12 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.result import critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._client.pool import ConnectionPool
 from .._client.snapshots import take_snapshot, watched_masters
 from .._input.lists import words
 from .._model.address import Address
+from .._model.finding import critical, refuse
 from .read_options import invalid
 
 

@@ -8,13 +8,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.finding import WARNING, Check, finding, not_known, ok
 from .._model.identity import is_name
 from .._model.snapshot import Snapshot
+from .._state.saving import how_to_save
 from .difference import shown
-from .result import WARNING, Check, finding, not_known, ok
-from .saving import how_to_save
 from .spec import CheckSpec
-from .takeover import compare
+from .takeover.comparison import compare
 
 SETTING = "replica-announce-ip"
 

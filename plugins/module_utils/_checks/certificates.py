@@ -8,10 +8,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.finding import WARNING, Check, finding, ok
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
-from .access import LOAD_CERTIFICATE
-from .result import WARNING, Check, finding, joined, ok
+from .._model.wording import joined
+from .._state.access import LOAD_CERTIFICATE
 from .spec import CheckSpec
 
 WARN_DAYS = 14

@@ -11,11 +11,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from .._model.finding import WARNING, Check, finding, not_known, ok
 from .._model.identity import own_nodes
 from .._model.snapshot import NodeView
+from .._model.wording import joined
 from .context import CheckContext
 from .difference import Difference, Pair, Weight
-from .result import WARNING, Check, finding, joined, not_known, ok
 from .spec import CheckSpec
 
 CLOCKS_APART_MS = 1_000

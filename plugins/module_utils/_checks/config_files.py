@@ -9,13 +9,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.finding import CRITICAL, WARNING, Check, finding, not_known, ok
 from .._model.identity import own_nodes
 from .._model.notes import no_config_file
 from .._model.snapshot import Snapshot
+from .._model.wording import counted, joined
+from .._state.markers import fenced_nodes, overridden_nodes
+from .._state.saving import lacks_config_file
 from .context import AFTER, CheckContext
-from .markers import fenced_nodes, overridden_nodes
-from .result import CRITICAL, WARNING, Check, counted, finding, joined, not_known, ok
-from .saving import lacks_config_file
 from .spec import CheckSpec
 
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)

@@ -14,13 +14,13 @@ from functools import wraps
 from typing import Any, Callable, NamedTuple, TypeVar
 
 from .._model.address import Address
+from .._model.finding import Check
 from .._model.identity import own_nodes
 from .._model.refusals import Refusals
 from .._model.replies import ClientRow, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.strategy import Strategy
 from .baseline import Baseline, NodeBefore
-from .result import Check
 
 BEFORE = "before"
 AFTER = "after"

@@ -17,28 +17,24 @@ from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import FailoverError, RefusedError
+from .._model.finding import CRITICAL, OK, Check
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
-from .access import is_outside_network, outside_network_check
-from .deployment_state import DeploymentState, Situation, deployment_state
-from .eligibility import CORDONED, assess_replicas
-from .lost_master import (
-    OVERDUE_MS,
-    can_sentinels_elect,
-    may_still_take_writes,
-    why_replicas_may_be_older,
-)
+from .._model.wording import counted, joined
+from .._state.access import is_outside_network, outside_network_check
+from .._state.deployment_state import DeploymentState, Situation, deployment_state
+from .._state.eligibility import CORDONED, assess_replicas
+from .._state.lost_master import OVERDUE_MS, can_sentinels_elect, may_still_take_writes, why_replicas_may_be_older
+from .._state.next_commands import failover_command, recover_command
+from .._state.node_remedies import FIX_THE_DISK, has_own_writes, hold_before_demotion, hold_remedy, node_remedy
+from .._state.node_state import NodeState, is_loading, key_count, node_state, why_cannot_save
+from .._state.restarted_master import replicas_to_be_overwritten
+from .._state.stuck_leader import stuck_leader_in
 from .master import has_restarted_as_replica
-from .next_commands import failover_command, recover_command
-from .node_remedies import FIX_THE_DISK, has_own_writes, hold_before_demotion, hold_remedy, node_remedy
-from .node_state import NodeState, is_loading, key_count, node_state, why_cannot_save
-from .restarted_master import replicas_to_be_overwritten
-from .result import CRITICAL, OK, Check, counted, joined
 from .sentinel_links import has_never_answered, locked_out, login_of_master, never_answered
 from .sentinel_votes import prevents_failover, refused_votes
-from .stuck_leader import stuck_leader_in
 
 _OF_SENTINELS = {
     *("sentinels_missing", "sentinel_unreachable", "sentinels_disagree", "sentinels_apart", "no_quorum"),

@@ -14,9 +14,9 @@ from typing import NamedTuple
 
 from .._model.abridged import abridged
 from .._model.address import Address
+from .._model.finding import Check, Status
 from .._model.profile import Profile
 from .._model.snapshot import NodeView
-from .result import Check, Status
 
 LONGEST_TEXT = 120
 MOST_NAMED = 5

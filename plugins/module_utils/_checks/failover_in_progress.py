@@ -8,10 +8,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.finding import CRITICAL, WARNING, Check, Status, critical, finding, ok
+from .._state.stuck_leader import stuck_leader_in
 from .context import BEFORE, CheckContext
-from .result import CRITICAL, WARNING, Check, Status, critical, finding, ok
 from .spec import CheckSpec
-from .stuck_leader import stuck_leader_in
 
 
 @CheckSpec(

@@ -13,15 +13,16 @@ from dataclasses import dataclass, replace
 
 from .._model.address import Address
 from .._model.command_line import Remedy
+from .._model.finding import CRITICAL, WARNING, Check, Status, critical, finding, ok
 from .._model.identity import own_nodes
 from .._model.replies import NEVER_MS
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
-from .access import node_check
+from .._model.wording import counted, joined
+from .._state.access import node_check
+from .._state.eligibility import Eligibility, assess_replicas, evicts_less, last_info, reason_remedy, skipped_writes
+from .._state.node_state import WITHOUT_LINK, node_state
 from .context import CheckContext, once_per_context
-from .eligibility import Eligibility, assess_replicas, evicts_less, last_info, reason_remedy, skipped_writes
-from .node_state import WITHOUT_LINK, node_state
 from .replicas import check_replicas_exist, replica_entries
-from .result import CRITICAL, WARNING, Check, Status, counted, critical, finding, joined, ok
 from .spec import CheckSpec
 
 RECONNECT_S = 2.0

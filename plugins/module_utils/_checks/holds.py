@@ -12,11 +12,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from .._model.finding import WARNING, Check, finding, ok, refusal, refuse
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot
-from .node_remedies import hold_remedy
-from .node_state import hold_cause
-from .result import WARNING, Check, finding, ok, refusal, refuse
+from .._state.node_remedies import hold_remedy
+from .._state.node_state import hold_cause
 from .spec import CheckSpec
 
 

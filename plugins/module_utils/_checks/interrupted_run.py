@@ -9,10 +9,11 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.finding import CRITICAL, WARNING, Check, Status, finding, not_known, ok
+from .._model.wording import joined, with_verb
+from .._state.markers import fenced_nodes, overridden_nodes
+from .._state.saving import lacks_config_file
 from .context import BEFORE, CheckContext
-from .markers import fenced_nodes, overridden_nodes
-from .result import CRITICAL, WARNING, Check, Status, finding, joined, not_known, ok, with_verb
-from .saving import lacks_config_file
 from .spec import CheckSpec
 
 

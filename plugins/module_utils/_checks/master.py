@@ -12,15 +12,16 @@ from dataclasses import replace
 
 from .._model.address import Address
 from .._model.condition import Condition
+from .._model.finding import CRITICAL, Check, finding, ok, refusal
 from .._model.hold import is_held
 from .._model.identity import NO_REPLID, holds_data, own_nodes
 from .._model.snapshot import NodeView, Snapshot
-from .access import CONNECTIONS_TO_A_NODE, access_check, node_check
+from .._model.wording import counted
+from .._state.access import CONNECTIONS_TO_A_NODE, access_check, node_check
+from .._state.deployment_state import Situation, deployment_state, who_takes_writes
+from .._state.node_remedies import FIX_THE_DISK, node_remedy
+from .._state.node_state import is_loading, node_state, why_cannot_save
 from .context import CheckContext
-from .deployment_state import Situation, deployment_state, who_takes_writes
-from .node_remedies import FIX_THE_DISK, node_remedy
-from .node_state import is_loading, node_state, why_cannot_save
-from .result import CRITICAL, Check, counted, finding, ok, refusal
 from .spec import CheckSpec
 
 MINIMUM_SERVER = (6, 0, 0)

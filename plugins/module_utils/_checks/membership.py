@@ -12,14 +12,15 @@ from collections.abc import Iterable, Sequence
 
 from .._model.address import Address
 from .._model.command_line import Remedy
+from .._model.finding import Check, ok, refusal
 from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, is_name, may_follow_our_node, other_names
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
+from .._state.next_commands import forget_command
+from .._state.node_remedies import hold_before_demotion, node_remedy
+from .._state.node_state import node_state
+from .._state.saving import how_to_save
 from .difference import shown
-from .next_commands import forget_command
-from .node_remedies import hold_before_demotion, node_remedy
-from .node_state import node_state
-from .result import Check, joined, ok, refusal
-from .saving import how_to_save
 from .spec import CheckSpec, Required
 
 

@@ -12,14 +12,15 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from .._model.address import Address
+from .._model.finding import WARNING, Check, finding, not_known, ok, refusal
 from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import counted, joined, with_verb
+from .._state.eligibility import assess_replicas
+from .._state.markers import wanted_replicas
+from .._state.node_state import node_state
+from .._state.saving import how_to_save
 from .context import AFTER, CheckContext
-from .eligibility import assess_replicas
-from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
-from .node_state import node_state
-from .result import WARNING, Check, counted, finding, joined, not_known, ok, refusal, with_verb
-from .saving import how_to_save
 from .spec import CheckSpec
 
 
@@ -70,14 +71,6 @@ def _check_writes_now(master: NodeView | None) -> list[Check]:
             "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
         )
     ]
-
-
-def wanted_replicas(node: NodeView) -> int:
-    """``min-replicas-to-write`` without our fence; 0 if it is switched off."""
-    count, lag = node.number("min-replicas-to-write") or 0, node.number("min-replicas-max-lag") or 0
-    if count >= FENCE_MIN_REPLICAS:
-        count, lag = count - FENCE_MIN_REPLICAS, lag - FENCE_MAX_LAG if lag >= FENCE_MAX_LAG else lag
-    return count if lag > 0 else 0
 
 
 def too_few_after(snapshot: Snapshot, promoted: Address) -> str:

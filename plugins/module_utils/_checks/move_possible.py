@@ -12,9 +12,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._model.command_line import Remedy
-from .commands import is_asked
+from .._model.finding import CRITICAL, Check, critical, finding, ok
+from .._state.commands import is_asked
 from .context import CheckContext
-from .result import CRITICAL, Check, critical, finding, ok
 from .spec import DECLARED, CheckSpec
 
 

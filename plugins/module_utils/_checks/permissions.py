@@ -12,9 +12,11 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from .._model.address import Address
+from .._model.finding import CRITICAL, WARNING, Check, critical, finding, not_known, ok, refusal
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.strategy import Strategy
-from .commands import (
+from .._model.wording import joined
+from .._state.commands import (
     OLD_MASTER_COMMANDS,
     PAUSE_COMMANDS,
     RENAMED_REMEDY,
@@ -23,7 +25,6 @@ from .commands import (
     out_of_memory,
 )
 from .context import CheckContext
-from .result import CRITICAL, WARNING, Check, critical, finding, joined, not_known, ok, refusal
 from .spec import CheckSpec
 
 FOR_COORDINATED = ", which strategy coordinated needs"

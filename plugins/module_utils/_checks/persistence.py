@@ -8,9 +8,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.finding import WARNING, Check, finding, not_known, ok
+from .._state.saving import how_to_save
 from .context import CheckContext
-from .result import WARNING, Check, finding, not_known, ok
-from .saving import how_to_save
 from .spec import CheckSpec
 
 

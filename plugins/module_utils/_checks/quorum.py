@@ -8,10 +8,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.finding import WARNING, Check, finding, ok, refusal
 from .._model.snapshot import SentinelView, Snapshot
-from .access import FORGET_REPLACED
-from .result import WARNING, Check, finding, ok, refusal
-from .sentinels import CALLED_DOWN
+from .._state.access import FORGET_REPLACED
+from .._state.node_state import CALLED_DOWN
 from .spec import CheckSpec, Required
 
 

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from .._model.finding import WARNING, Check, critical
 from .._model.snapshot import Snapshot
 from . import (
-    access,
     announced_name,
     certificates,
     clocks,
@@ -25,6 +25,7 @@ from . import (
     membership,
     min_replicas,
     move_possible,
+    nodes_reachable,
     permissions,
     persistence,
     quorum,
@@ -37,16 +38,14 @@ from . import (
     sentinel_votes,
     sentinels,
     since_baseline,
-    takeover,
     tilt,
     write_pause,
 )
 from .context import AFTER, CheckContext
-from .result import WARNING, Check, critical
 from .spec import DECLARED, Declared, Required
+from .takeover import comparison as takeover
 
 SUBJECTS = (
-    access,
     announced_name,
     certificates,
     clocks,
@@ -59,6 +58,7 @@ SUBJECTS = (
     membership,
     min_replicas,
     move_possible,
+    nodes_reachable,
     permissions,
     persistence,
     quorum,

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from .._model.address import Address
 from .._model.condition import Condition
+from .._model.finding import CRITICAL, Check, finding, ok
 from .._model.hold import is_held
+from .._state.node_remedies import node_remedy, when_repointed
+from .._state.node_state import NodeState, node_state
 from .context import CheckContext
-from .node_remedies import node_remedy, when_repointed
-from .node_state import NodeState, node_state
-from .result import CRITICAL, Check, finding, ok
 from .spec import CheckSpec
 
 

@@ -12,15 +12,16 @@ from collections.abc import Iterable, Mapping
 
 from .._model.address import Address
 from .._model.condition import Condition
+from .._model.finding import WARNING, Check, finding, ok, refusal
 from .._model.identity import is_name, unlisted_replicas
 from .._model.replies import ReplicaEntry
 from .._model.snapshot import Snapshot, once_per_snapshot
+from .._model.wording import counted, joined, with_verb
+from .._state.eligibility import Eligibility, assess_replicas
+from .._state.node_remedies import node_remedy
+from .._state.node_state import node_state
+from .._state.saving import how_to_save
 from .context import CheckContext
-from .eligibility import Eligibility, assess_replicas
-from .node_remedies import node_remedy
-from .node_state import node_state
-from .result import WARNING, Check, counted, finding, joined, ok, refusal, with_verb
-from .saving import how_to_save
 from .spec import CheckSpec
 
 _SHOW_IT = (

@@ -11,10 +11,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from .._model.address import Address
+from .._model.finding import WARNING, Check, finding, not_known, ok, refusal
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
+from .._state.saving import how_to_save
 from .context import CheckContext
-from .result import WARNING, Check, finding, joined, not_known, ok, refusal
-from .saving import how_to_save
 from .spec import CheckSpec
 
 

@@ -11,12 +11,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from .._model.address import Address
+from .._model.finding import CRITICAL, WARNING, Check, finding, ok, refusal
 from .._model.replies import MasterEntry
 from .._model.snapshot import Snapshot
+from .._model.wording import joined, with_verb
+from .._state.node_state import CALLED_DOWN, DEAD_AFTER_MS, why_cannot_save
 from .context import AFTER, CheckContext
-from .node_state import DEAD_AFTER_MS, why_cannot_save
-from .result import CRITICAL, WARNING, Check, finding, joined, ok, refusal, with_verb
-from .sentinels import CALLED_DOWN
 from .spec import CheckSpec, Required
 
 FIRST_TO_RECONNECT = (7, 0, 0)

@@ -9,10 +9,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.address import Address
+from .._model.finding import WARNING, Check, finding, ok
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
 from .quorum import votes_needed
-from .result import WARNING, Check, finding, ok
 from .spec import CheckSpec
 
 PLACEMENT = "sentinel_placement"

@@ -13,12 +13,14 @@ from difflib import SequenceMatcher
 from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.errors import ErrorKind
+from .._model.finding import OK, WARNING, Check, critical, finding, ok, refusal
 from .._model.identity import equal_ids, is_name
 from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
-from .access import DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
+from .._model.wording import counted, joined, with_verb
+from .._state.access import DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
+from .._state.node_state import CALLED_DOWN
 from .context import CheckContext
-from .result import OK, WARNING, Check, counted, critical, finding, joined, ok, refusal, with_verb
 from .spec import CheckSpec, Required
 
 HELLO_MAX_AGE_MS = 10_000
@@ -27,9 +29,6 @@ HELLO_MAX_AGE_MS = 10_000
 MOST_NAMES_SHOWN = 10
 
 DOWN_FLAGS = frozenset({"s_down", "o_down", "disconnected"})
-
-CALLED_DOWN = frozenset({"s_down", "o_down"})
-"""Flags by which a Sentinel calls a server down. ``disconnected`` alone means only that the Sentinel reconnects, as after each failover."""
 
 
 @CheckSpec(

@@ -10,12 +10,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from .._model.finding import CRITICAL, WARNING, Check, finding, not_known, ok
 from .._model.snapshot import NodeView
-from .access import node_check
+from .._model.wording import joined
+from .._state.access import node_check
+from .._state.markers import plain_priority
+from .._state.saving import lacks_config_file
 from .context import CheckContext
-from .markers import plain_priority
-from .result import CRITICAL, WARNING, Check, finding, joined, not_known, ok
-from .saving import lacks_config_file
 from .spec import CheckSpec
 
 

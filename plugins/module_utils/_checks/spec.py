@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Callable, NamedTuple
 
+from .._model.finding import CRITICAL, WARNING, Check, Status
 from .._model.snapshot import Snapshot
 from .context import CheckContext
-from .result import CRITICAL, WARNING, Check, Status
 
 OfContext = Callable[[CheckContext], list[Check]]
 """A check returns several findings if it looks at each replica or finds several faults, and none if there is nothing to look at."""

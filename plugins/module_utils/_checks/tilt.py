@@ -8,9 +8,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.finding import OK, WARNING, Check, finding, ok, refusal
 from .._model.snapshot import Snapshot
+from .._model.wording import with_verb
 from .context import CheckContext
-from .result import OK, WARNING, Check, finding, ok, refusal, with_verb
 from .spec import CheckSpec, Required
 
 

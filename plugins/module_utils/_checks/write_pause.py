@@ -8,9 +8,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._model.finding import WARNING, Check, finding, not_known, ok
 from .._model.snapshot import NodeView
+from .._model.wording import joined
 from .context import CheckContext
-from .result import WARNING, Check, finding, joined, not_known, ok
 from .spec import CheckSpec
 
 LEAST_DOWN_AFTER_MS = 2_000

@@ -13,16 +13,17 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Callable, NamedTuple
 
-from .._checks.access import access_check
 from .._checks.diagnosis import diagnose
-from .._checks.node_state import is_loading
 from .._checks.registry import warnings_for_move
-from .._checks.result import joined, refuse
 from .._checks.sentinel_links import why_not_monitored
 from .._model.address import Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
+from .._model.finding import refuse
 from .._model.notes import warning
 from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .._model.wording import joined
+from .._state.access import access_check
+from .._state.node_state import is_loading
 from .clock import Clock
 from .config_file import has_no_file, rewrite_config
 from .pool import ConnectionPool

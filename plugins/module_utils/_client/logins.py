@@ -12,12 +12,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
-from .._checks.commands import is_asked
 from .._model.address import Address
 from .._model.errors import AuthError, LinkError, ReplyError
 from .._model.hold import is_held
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
+from .._state.commands import is_asked
 from .options import Access
 from .pool import ConnectionPool
 

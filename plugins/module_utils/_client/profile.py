@@ -13,8 +13,8 @@ import os
 from collections.abc import Sequence
 from typing import Any
 
-from .._checks.settings_table import HIDDEN, may_be_secret, one_name
 from .._model.profile import Profile, parse_clients, parse_commands, parse_users
+from .._model.settings_table import HIDDEN, may_be_secret, one_name
 
 _SALT = os.urandom(32)
 """With it a fingerprint is of no use outside this process, even if it should ever be printed."""

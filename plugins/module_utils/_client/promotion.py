@@ -12,12 +12,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from .._checks.commands import CLOSING_COMMANDS, may, unclosed_warning, why_cannot_close
 from .._model.errors import ReplyError, ServerError
 from .._model.release import NO_CONNECTIONS, ClosingCost
 from .._model.replica_clients import batch_size, closed_after_promotion, closed_with_promotion
 from .._model.replies import ClientRow, parse_client_list
 from .._model.snapshot import NodeView
+from .._state.commands import CLOSING_COMMANDS, may, unclosed_warning, why_cannot_close
 from .clients import CLIENT_LIST_TIMEOUT_S, kill_commands
 from .connection import Client, Reply, raise_first_error
 

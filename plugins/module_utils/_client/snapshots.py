@@ -14,15 +14,15 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Callable
 
-from .._checks.access import access_check
-from .._checks.limits import require_few_masters, require_few_named_sentinels, require_few_servers
-from .._checks.result import refuse
 from .._model.address import Address
 from .._model.errors import ErrorKind, ReplyError, ServerError
+from .._model.finding import refuse
 from .._model.identity import ID_DIGITS, is_name, one_server_once, own_nodes, unexplained_watchers
+from .._model.limits import require_few_masters, require_few_named_sentinels, require_few_servers
 from .._model.replies import HELLO_CHANNEL, Hello, MasterEntry, parse_hello, parse_info, parse_master_entry
 from .._model.snapshot import Host, NodeView, SentinelView, Snapshot
 from .._model.upstream import with_upstreams
+from .._state.access import access_check
 from .connection import Client
 from .error_translation import ClosedError
 from .pool import ConnectionPool

@@ -14,7 +14,6 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from .._checks.node_state import is_loading
 from .._model.address import Address
 from .._model.errors import ErrorKind, LinkError, ReplyError, ServerError
 from .._model.replies import (
@@ -30,6 +29,7 @@ from .._model.replies import (
     parse_watchers,
 )
 from .._model.snapshot import NodeView, SentinelView
+from .._state.node_state import is_loading
 from .bounded_reads import MOST_ELEMENTS
 from .connection import Client
 from .included_files import included_directives

@@ -12,9 +12,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from .._checks.commands import PROBED_COMMANDS, is_asked
-from .._checks.markers import is_cordon
-from .._checks.result import joined
 from .._client.clock import Clock
 from .._client.config_file import has_no_file, rewrite_config
 from .._client.connection import Client
@@ -27,6 +24,9 @@ from .._model.address import Address
 from .._model.errors import LinkError, ServerError
 from .._model.replies import parse_role
 from .._model.snapshot import SentinelView, Snapshot
+from .._model.wording import joined
+from .._state.commands import PROBED_COMMANDS, is_asked
+from .._state.markers import is_cordon
 from .plan import UNSAVED, UNSAVED_SETTING, CordonRequest, NodeChange, change_from, nodes_on, plan_cordon, plan_notes
 from .result import cordon_result
 

@@ -3,7 +3,7 @@
 
 """Which nodes get a cordon or lose it, and what speaks against that.
 
-A cordon is a high ``replica-priority`` from which the earlier one can be read (``_checks/markers.py``). So the node itself is the only store, and
+A cordon is a high ``replica-priority`` from which the earlier one can be read (``_state/markers.py``). So the node itself is the only store, and
 Sentinel follows it without us. Pure. This module is private to the collection redis_ha.sentinel.
 """
 
@@ -12,11 +12,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from .._checks.access import access_check
-from .._checks.commands import command_checks, is_out_of_memory
 from .._checks.holds import require_no_hold
-from .._checks.hosts import require_known_hosts
-from .._checks.markers import (
+from .._model.address import Address
+from .._model.finding import Check, refuse
+from .._model.identity import own_nodes
+from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
+from .._state.access import access_check
+from .._state.commands import command_checks, is_out_of_memory
+from .._state.hosts import require_known_hosts
+from .._state.markers import (
     CORDON_PRIORITY,
     HIGHEST_PRIORITY,
     fenced_nodes,
@@ -26,11 +31,7 @@ from .._checks.markers import (
     plain_priority,
     without_override,
 )
-from .._checks.node_state import node_state
-from .._checks.result import Check, joined, refuse
-from .._model.address import Address
-from .._model.identity import own_nodes
-from .._model.snapshot import NodeView, Snapshot
+from .._state.node_state import node_state
 
 LOCK_COMMANDS = ("CLIENT SETNAME", "CLIENT ID", "CLIENT LIST")
 

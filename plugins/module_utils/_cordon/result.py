@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._checks.markers import is_cordon, plain_priority
 from .._model.abridged import abridged
 from .._model.errors import failure
+from .._state.markers import is_cordon, plain_priority
 from .plan import CordonPlan, CordonRequest, NodeChange
 
 MOST_NAMED = 5

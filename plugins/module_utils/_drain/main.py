@@ -17,8 +17,6 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import Any, Callable
 
-from .._checks.commands import PROBED_COMMANDS, may_rewrite
-from .._checks.hosts import servers_on
 from .._client.clock import Clock
 from .._client.config_file import read_role_changes
 from .._client.polling import polling_loop
@@ -37,6 +35,8 @@ from .._move.record import Record
 from .._move.result import tried_again
 from .._move.stranded import Stranded
 from .._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
+from .._state.commands import PROBED_COMMANDS, may_rewrite
+from .._state.hosts import servers_on
 from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain
 from .result import Ended
 

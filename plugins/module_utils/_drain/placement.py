@@ -14,15 +14,15 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .._checks.hosts import require_known_hosts, servers_on
-from .._checks.result import refusal, refuse
 from .._model.address import Address
 from .._model.errors import RefusedError
+from .._model.finding import refusal, refuse
 from .._model.request import Request
 from .._model.snapshot import Host, Snapshot
 from .._plan.decide import decide
 from .._plan.plan import Action, Plan
 from .._plan.ranking import equally_suited
+from .._state.hosts import require_known_hosts, servers_on
 
 QUICK_MS = 15.0
 SLOW_MS = 30.0

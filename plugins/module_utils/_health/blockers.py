@@ -9,9 +9,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.context import CheckContext
-from .._checks.eligibility import assess_replicas, reason_remedy
-from .._checks.takeover import compare
+from .._checks.takeover.comparison import compare
 from .._plan.candidate import HARMS_AS_MASTER
+from .._state.eligibility import assess_replicas, reason_remedy
 
 
 def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:

@@ -17,8 +17,8 @@ from .._checks.diagnosis import diagnosed_checks
 from .._checks.permissions import FOR_COORDINATED, sentinel_user_check
 from .._checks.registry import CHECKS, in_phase
 from .._checks.replication_login import failed_logins
-from .._checks.result import CRITICAL, OK, WARNING, Check, refuse
 from .._model.errors import RefusedError
+from .._model.finding import CRITICAL, OK, WARNING, Check, refuse
 from .._model.request import Request
 from .._model.snapshot import Snapshot, once_per_snapshot
 from .._model.strategy import Strategy

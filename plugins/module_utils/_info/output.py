@@ -11,16 +11,16 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._checks.markers import is_cordoned
-from .._checks.node_remedies import hold_remedy
-from .._checks.node_state import is_loading, node_state
-from .._checks.result import critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
+from .._model.finding import critical, refuse
 from .._model.hold import is_held
 from .._model.identity import is_foreign, unlisted_replicas
 from .._model.replies import NEVER_MS, AttachedReplica, MasterEntry, PeerEntry, ReplicaEntry, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes
+from .._state.markers import is_cordoned
+from .._state.node_remedies import hold_remedy
+from .._state.node_state import is_loading, node_state
 
 
 def require_master(snapshot: Snapshot) -> None:

@@ -10,14 +10,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._checks.difference import Pair, Weight
-from .._checks.node_state import is_loading
-from .._checks.result import joined
-from .._checks.takeover_data import databases_beyond
-from .._checks.takeover_modules import compare_modules
+from .._checks.takeover.data import databases_beyond
+from .._checks.takeover.modules import compare_modules
 from .._model.errors import failure
 from .._model.identity import holds_data
 from .._model.snapshot import NodeView, Snapshot
 from .._model.versions import can_copy, has_expiring_fields
+from .._model.wording import joined
+from .._state.node_state import is_loading
 
 
 def is_member(snapshot: Snapshot, node: NodeView) -> bool:

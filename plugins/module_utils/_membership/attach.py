@@ -13,10 +13,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from .._checks.holds import require_no_hold
-from .._checks.markers import OVERRIDE_PRIORITY, without_override
-from .._checks.node_state import node_state
 from .._checks.replication_login import by_certificate
-from .._checks.result import CRITICAL, Check, joined
 from .._client.job import Job, refusal_of
 from .._client.logins import try_logins
 from .._client.polling import polling_loop
@@ -25,8 +22,12 @@ from .._client.views import ask_node, ask_settings, error_fields
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ServerError, failure
+from .._model.finding import CRITICAL, Check
 from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
+from .._state.markers import OVERRIDE_PRIORITY, without_override
+from .._state.node_state import node_state
 from .._wait.deadline import Verdict
 from .._wait.replicas import Progress, ReplicasWait, gave_up, replication_progress
 from .admission import is_member, require_compatible, risks, what_is_at_stake

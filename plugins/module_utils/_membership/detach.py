@@ -12,13 +12,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
-from .._checks.result import joined
 from .._client.connection import KILL_CLIENTS
 from .._client.job import Job
 from .._client.snapshots import with_settings
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
 from .follow_itself import follow_itself
 from .forget import carry_out, prepare, survey
 from .named_node import query_node, require_commands, with_node

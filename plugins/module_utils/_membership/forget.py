@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Callable
 
-from .._checks.result import joined
 from .._client.job import Job, refusal_of
 from .._client.lock import take_lock
 from .._client.polling import polling_loop
@@ -22,6 +21,7 @@ from .._model.address import Address
 from .._model.errors import ServerError, failure
 from .._model.notes import warning
 from .._model.snapshot import Snapshot
+from .._model.wording import joined
 from .reset import reset_one_by_one
 from .stable_master import diagnosing, require_known_master
 from .stale_entries import ResetPlan, Selection, plan_reset, too_recent, without_second_addresses

@@ -12,17 +12,18 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._checks.commands import PROBED_COMMANDS
 from .._checks.difference import Weight, described
-from .._checks.node_remedies import node_remedy
-from .._checks.node_state import node_state
-from .._checks.result import joined, refuse
-from .._checks.takeover import compare
+from .._checks.takeover.comparison import compare
 from .._client.job import Job
 from .._client.snapshots import with_settings
 from .._model.condition import Condition
 from .._model.errors import failure
+from .._model.finding import refuse
 from .._model.snapshot import Snapshot
+from .._model.wording import joined
+from .._state.commands import PROBED_COMMANDS
+from .._state.node_remedies import node_remedy
+from .._state.node_state import node_state
 from .attach import AttachRequest, admit
 from .detach import COMMANDS
 from .forget import prepare, survey

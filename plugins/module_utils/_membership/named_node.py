@@ -12,14 +12,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from .._checks.commands import PROBED_COMMANDS, command_checks
-from .._checks.node_state import is_loading
-from .._checks.result import refuse
 from .._client.job import Job
 from .._client.snapshots import snapshot_of
 from .._client.views import ask_node, ask_settings
 from .._model.address import Address
+from .._model.finding import refuse
 from .._model.snapshot import NodeView, Snapshot
+from .._state.commands import PROBED_COMMANDS, command_checks
+from .._state.node_state import is_loading
 
 
 def query_node(job: Job, address: Address) -> NodeView:

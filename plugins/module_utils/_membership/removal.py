@@ -11,13 +11,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .._checks.min_replicas import wanted_replicas
-from .._checks.node_state import SILENT, node_state
-from .._checks.result import counted, joined, refuse
 from .._model.condition import Condition
 from .._model.errors import failure
+from .._model.finding import refuse
 from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import counted, joined
+from .._state.markers import wanted_replicas
+from .._state.node_state import SILENT, node_state
 from .stable_master import is_linked, unreachable_check
 from .stale_entries import Selection, is_attached
 

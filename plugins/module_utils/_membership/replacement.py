@@ -12,14 +12,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from .._checks.deployment_state import Situation, deployment_state
-from .._checks.node_state import SILENT, node_state
-from .._checks.result import joined
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import failure
 from .._model.identity import own_nodes
 from .._model.snapshot import SentinelView, Snapshot
+from .._model.wording import joined
+from .._state.deployment_state import Situation, deployment_state
+from .._state.node_state import SILENT, node_state
 
 
 class ReplaceRequest(NamedTuple):

@@ -14,7 +14,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from .._checks.result import joined
 from .._client.connection import as_pattern
 from .._client.job import Job
 from .._client.polling import polling_loop
@@ -23,6 +22,7 @@ from .._model.address import Address
 from .._model.errors import FailoverError, ServerError, failure
 from .._model.replies import Replication, parse_info, parse_replication
 from .._model.snapshot import SentinelView
+from .._model.wording import joined
 from .follow_itself import follow_itself
 from .stable_master import instability
 from .stale_entries import ResetPlan

@@ -12,16 +12,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
-from .._checks.access import node_check
-from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnosed
-from .._checks.node_state import SILENT, NodeState, node_state
-from .._checks.result import Check, critical, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_agree, check_sentinels_reachable
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import RefusedError, failure
+from .._model.finding import Check, critical, refuse
 from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .._state.access import node_check
+from .._state.deployment_state import Situation, deployment_state
+from .._state.node_state import SILENT, NodeState, node_state
 
 _ANY_LAG_BYTES = 2**63
 

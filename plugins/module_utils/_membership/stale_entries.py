@@ -15,15 +15,16 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from .._checks.access import access_check
 from .._checks.holds import require_no_hold
 from .._checks.membership import announce_remedy
-from .._checks.result import joined, refuse
 from .._model.address import Address
 from .._model.errors import failure
+from .._model.finding import refuse
 from .._model.identity import duplicate_addresses, is_name
 from .._model.replies import PeerEntry, ReplicaEntry
 from .._model.snapshot import SentinelView, Snapshot
+from .._model.wording import joined
+from .._state.access import access_check
 from .stable_master import require_stable_master, shown_replicas
 
 FRESH_HELLO_MS = 4500

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The names of a node's states. ``_checks/node_state.py`` assigns them, and results carry them to the controller.
+"""The names of a node's states. ``_state/node_state.py`` assigns them, and results carry them to the controller.
 
 This module is private to the collection redis_ha.sentinel.
 """

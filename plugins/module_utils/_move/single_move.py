@@ -13,7 +13,6 @@ import traceback
 from dataclasses import replace
 from typing import Any, Callable
 
-from .._checks.node_state import is_loading
 from .._model.address import Address
 from .._model.errors import FailoverError, ServerError, failure
 from .._model.outcome import Outcome
@@ -21,6 +20,7 @@ from .._model.request import failback, understood
 from .._model.snapshot import runs_older_version
 from .._model.strategy import Strategy
 from .._plan.plan import Action, Plan
+from .._state.node_state import is_loading
 from .context import Run
 from .queries.outage import notice_stuck_leader
 from .result import failed_result, result_of

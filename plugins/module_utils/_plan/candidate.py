@@ -12,21 +12,21 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from .._checks.commands import SETTING_COMMANDS, is_asked, may
 from .._checks.difference import Weight, described
-from .._checks.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, reason_remedy, skipped_writes
-from .._checks.hosts import require_known_hosts
 from .._checks.min_replicas import too_few_after
 from .._checks.permissions import check_failover_permitted
 from .._checks.replicas import hidden_check
-from .._checks.result import Check, critical, refusal, refuse
-from .._checks.takeover import Comparison, compare
+from .._checks.takeover.comparison import Comparison, compare
 from .._model.address import Address
+from .._model.finding import Check, critical, refusal, refuse
 from .._model.identity import known_replicas
 from .._model.notes import DIFFERS, warning
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot, runs_older_version
 from .._model.strategy import PromotedBy, Promoter
+from .._state.commands import SETTING_COMMANDS, is_asked, may
+from .._state.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, reason_remedy, skipped_writes
+from .._state.hosts import require_known_hosts
 from .leader import eligible_leaders
 from .plan import PriorityOverride
 from .preference import preference_notes

@@ -11,10 +11,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
-from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose, diagnosed
 from .._checks.holds import check_no_hold
-from .._checks.hosts import NAME_THE_HOST
 from .._checks.master import (
     check_last_copies,
     check_master_node,
@@ -23,10 +21,8 @@ from .._checks.master import (
     expected_mismatch,
 )
 from .._checks.min_replicas import check_writes_without
-from .._checks.node_state import is_loading
 from .._checks.registry import unmet, warnings_for_move
 from .._checks.replicas import check_replicas_exist
-from .._checks.result import Check, critical, refusal, refuse
 from .._checks.sentinel_placement import PLACEMENT, check_host_of_master
 from .._checks.sentinels import (
     check_master_known,
@@ -37,10 +33,14 @@ from .._checks.sentinels import (
 from .._checks.spec import Required
 from .._model.address import Address
 from .._model.errors import RefusedError, failure
+from .._model.finding import Check, critical, refusal, refuse
 from .._model.notes import warning
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
+from .._state.deployment_state import Situation, deployment_state
+from .._state.hosts import NAME_THE_HOST
+from .._state.node_state import is_loading
 from .candidate import choose_move
 from .plan import Action, Plan, Repair
 from .strategies import is_down, plan_move

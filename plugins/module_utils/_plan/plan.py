@@ -11,12 +11,12 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from .._checks.markers import OVERRIDE_PRIORITY
 from .._model.address import Address
 from .._model.release import Release
 from .._model.snapshot import NodeView
 from .._model.strategy import PromotedBy, Strategy
 from .._model.text_enum import TextEnum, text_or_none
+from .._state.markers import OVERRIDE_PRIORITY
 from .clients import ClientGroup
 from .fence import FenceKind
 

@@ -10,15 +10,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from .._checks.commands import is_asked
 from .._checks.difference import Weight, described
-from .._checks.eligibility import Eligibility, skipped_writes
 from .._checks.min_replicas import too_few_after
-from .._checks.takeover import Comparison
+from .._checks.takeover.comparison import Comparison
 from .._model.address import Address
 from .._model.notes import DIFFERS
 from .._model.request import Request
 from .._model.snapshot import Snapshot
+from .._state.commands import is_asked
+from .._state.eligibility import Eligibility, skipped_writes
 
 
 def on_preferred_hosts(snapshot: Snapshot, request: Request, replicas: Sequence[Eligibility]) -> list[Eligibility]:

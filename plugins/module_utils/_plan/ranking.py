@@ -12,16 +12,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from .._checks.deployment_state import Situation, deployment_state
 from .._checks.difference import Weight, described, shown
-from .._checks.eligibility import Eligibility, assess_replicas, skipped_writes
 from .._checks.min_replicas import too_few_after
-from .._checks.result import Check
-from .._checks.takeover import Comparison, compare
+from .._checks.takeover.comparison import Comparison, compare
 from .._model.address import Address
+from .._model.finding import Check
 from .._model.notes import DIFFERS
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
+from .._state.deployment_state import Situation, deployment_state
+from .._state.eligibility import Eligibility, assess_replicas, skipped_writes
 from .preference import on_preferred_hosts, shared_zone
 
 

@@ -11,8 +11,22 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Callable
 
-from .._checks.access import access_check
-from .._checks.commands import (
+from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
+from .._checks.min_replicas import check_writes_after
+from .._checks.replicas import check_hidden_replicas
+from .._checks.replication_login import by_certificate
+from .._model.address import Address
+from .._model.command_line import Remedy
+from .._model.errors import ErrorKind, RefusedError
+from .._model.finding import Check, critical, refusal, refuse
+from .._model.libraries import with_libraries
+from .._model.move_options import AUTO, LATE
+from .._model.notes import warning
+from .._model.release import ClosingCost, Release, plan_release, release_warnings
+from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .._model.strategy import PromotedBy, Strategy
+from .._state.access import access_check
+from .._state.commands import (
     NEW_MASTER_COMMANDS,
     OLD_MASTER_COMMANDS,
     PAUSE_COMMANDS,
@@ -22,26 +36,12 @@ from .._checks.commands import (
     unclosed_warning,
     why_cannot_close,
 )
-from .._checks.deployment_state import Situation, deployment_state
-from .._checks.lost_master import is_stalled, why_replicas_may_be_older
-from .._checks.markers import OVERRIDE_PRIORITY
-from .._checks.master import MINIMUM_SERVER, check_connections, check_master_node
-from .._checks.min_replicas import check_writes_after
-from .._checks.next_commands import recover_command
-from .._checks.node_state import DEAD_AFTER_MS, silence_ms
-from .._checks.replicas import check_hidden_replicas
-from .._checks.replication_login import by_certificate
-from .._checks.result import Check, critical, refusal, refuse
-from .._checks.saving import how_to_save
-from .._model.address import Address
-from .._model.command_line import Remedy
-from .._model.errors import ErrorKind, RefusedError
-from .._model.libraries import with_libraries
-from .._model.move_options import AUTO, LATE
-from .._model.notes import warning
-from .._model.release import ClosingCost, Release, plan_release, release_warnings
-from .._model.snapshot import NodeView, SentinelView, Snapshot
-from .._model.strategy import PromotedBy, Strategy
+from .._state.deployment_state import Situation, deployment_state
+from .._state.lost_master import is_stalled, why_replicas_may_be_older
+from .._state.markers import OVERRIDE_PRIORITY
+from .._state.next_commands import recover_command
+from .._state.node_state import DEAD_AFTER_MS, silence_ms
+from .._state.saving import how_to_save
 from .candidate import Move
 from .clients import client_groups, duplicate_write_warnings, framework_notes, rows_of, unmatched_entry_warnings
 from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms

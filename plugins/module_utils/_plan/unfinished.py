@@ -11,15 +11,15 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
-from .._checks.markers import fenced_nodes, overridden_nodes
 from .._checks.master import expected_mismatch, has_restarted_as_replica, last_copies
-from .._checks.result import refuse
 from .._model.address import Address
+from .._model.finding import refuse
 from .._model.hold import is_held
 from .._model.identity import is_foreign, known_replicas, other_names
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.strategy import PromotedBy, Strategy
+from .._state.markers import fenced_nodes, overridden_nodes
 from .leader import eligible_leaders
 from .plan import Action, Plan, Repair, self_recovery_within_ms
 from .promoter import choose_promoter, find_promoter, scripted_sentinels

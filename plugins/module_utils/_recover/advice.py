@@ -13,11 +13,6 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
-from .._checks.markers import own_priority
-from .._checks.node_history import has_had_no_link, replication_of
-from .._checks.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s, silence_ms
-from .._checks.restarted_master import is_emptied, restart_age_s
-from .._checks.result import counted, joined
 from .._model.address import Address
 from .._model.command_line import Remedy, Shell
 from .._model.errors import FailoverError, failure
@@ -25,6 +20,11 @@ from .._model.hold import PLACEHOLDER_AUTH, Hold, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.request import command
 from .._model.snapshot import NodeView
+from .._model.wording import counted, joined
+from .._state.markers import own_priority
+from .._state.node_history import has_had_no_link, replication_of
+from .._state.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s, silence_ms
+from .._state.restarted_master import is_emptied, restart_age_s
 from .choice import Choice, RecoverRequest, is_barred_from_promotion
 from .evidence import Evidence
 from .members import Members, is_agreed_master, is_reported

@@ -8,7 +8,6 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.result import joined
 from .._client.connection import as_pattern
 from .._client.job import Job, refusal_of
 from .._client.polling import polling_loop
@@ -18,6 +17,7 @@ from .._model.errors import ServerError, failure
 from .._model.notes import warning
 from .._model.replies import parse_info, parse_master_entry
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
 from .hellos import detour_address, hello_commands, hello_sender, needs_detour, next_epoch
 from .members import is_agreed_master
 

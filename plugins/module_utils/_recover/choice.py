@@ -11,14 +11,14 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from .._checks.node_history import replication_of, write_count
-from .._checks.node_state import is_loading, node_state
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.hold import is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
+from .._state.node_history import replication_of, write_count
+from .._state.node_state import is_loading, node_state
 from .evidence import Evidence
 from .members import (
     follows_itself,

@@ -14,7 +14,12 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from .._checks.node_history import (
+from .._model.address import Address
+from .._model.hold import is_held, is_held_as_diverged
+from .._model.identity import holds_data
+from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import counted
+from .._state.node_history import (
     DELETING_COMMANDS,
     ROLE_COMMANDS,
     WRITING_COMMANDS,
@@ -22,13 +27,8 @@ from .._checks.node_history import (
     replication_of,
     was_promoted,
 )
-from .._checks.node_state import is_loading, key_count, link_down_s
-from .._checks.restarted_master import is_emptied, key_counts_speak_against
-from .._checks.result import counted
-from .._model.address import Address
-from .._model.hold import is_held, is_held_as_diverged
-from .._model.identity import holds_data
-from .._model.snapshot import NodeView, Snapshot
+from .._state.node_state import is_loading, key_count, link_down_s
+from .._state.restarted_master import is_emptied, key_counts_speak_against
 from .comparison import Comparison, Difference
 from .history import Histories
 from .members import follows, follows_itself, has_fully_resynced, is_agreed_master, is_linked, is_loading_full_sync

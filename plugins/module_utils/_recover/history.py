@@ -13,10 +13,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .._checks.node_history import WRITING_COMMANDS, has_run, is_unwritten, replication_of
 from .._model.identity import holds_data
 from .._model.replies import Position, Replication
 from .._model.snapshot import NodeView
+from .._state.node_history import WRITING_COMMANDS, has_run, is_unwritten, replication_of
 
 MAX_OFFSET = 2**63
 UNRELATED = -1

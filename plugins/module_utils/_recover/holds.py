@@ -13,8 +13,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
-from .._checks.markers import own_priority
-from .._checks.node_state import is_loading
 from .._client.job import Job
 from .._client.lock import take_lock
 from .._model.address import CLOSED_PORT, Address
@@ -23,6 +21,8 @@ from .._model.hold import PLACEHOLDER_AUTH, hold_of, is_held
 from .._model.notes import warning
 from .._model.replies import parse_role
 from .._model.snapshot import NodeView
+from .._state.markers import own_priority
+from .._state.node_state import is_loading
 from .evidence import Evidence
 from .settings import (
     REWRITE,

@@ -13,8 +13,6 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from .._checks.node_state import is_loading
-from .._checks.result import joined
 from .._client.job import Job
 from .._model.address import Address
 from .._model.command_line import Remedy
@@ -22,6 +20,8 @@ from .._model.errors import FailoverError, ServerError, failure
 from .._model.notes import warning
 from .._model.outcome import Outcome
 from .._model.snapshot import NodeView
+from .._model.wording import joined
+from .._state.node_state import is_loading
 from .advice import Advice
 from .announce import require_sentinel_permissions
 from .choice import Choice, RecoverRequest, evaluate_candidate

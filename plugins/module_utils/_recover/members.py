@@ -15,14 +15,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
-from .._checks.deployment_state import Situation, deployment_state
-from .._checks.markers import own_priority
-from .._checks.node_history import has_taken_writes, replication_of
-from .._checks.node_state import is_loading
 from .._model.address import CLOSED_PORT, Address
 from .._model.hold import is_held
 from .._model.identity import ID_DIGITS, is_foreign
 from .._model.snapshot import NodeView, Snapshot
+from .._state.deployment_state import Situation, deployment_state
+from .._state.markers import own_priority
+from .._state.node_history import has_taken_writes, replication_of
+from .._state.node_state import is_loading
 from .history import Histories
 from .settings import is_marked_for_overwrite
 

@@ -10,21 +10,22 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from .._checks.access import access_check
-from .._checks.commands import command_checks, is_out_of_memory
-from .._checks.deployment_state import Situation, deployment_state
-from .._checks.lost_master import may_still_take_writes
-from .._checks.markers import own_priority
-from .._checks.node_history import has_had_no_link, replication_of, was_promoted
-from .._checks.node_state import is_loading, node_state
-from .._checks.result import critical, joined, refuse
 from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.condition import Condition
 from .._model.errors import FailoverError, failure
+from .._model.finding import critical, refuse
 from .._model.hold import hold_of, is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot, is_loopback
+from .._model.wording import joined
+from .._state.access import access_check
+from .._state.commands import command_checks, is_out_of_memory
+from .._state.deployment_state import Situation, deployment_state
+from .._state.lost_master import may_still_take_writes
+from .._state.markers import own_priority
+from .._state.node_history import has_had_no_link, replication_of, was_promoted
+from .._state.node_state import is_loading, node_state
 from .choice import Choice, RecoverRequest
 from .members import (
     UNKNOWN_SENTINELS,

@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .._checks.node_history import replication_of, write_count
-from .._checks.node_state import is_loading, key_count
 from .._model.hold import is_held
 from .._model.outcome import Outcome
 from .._model.snapshot import NodeView
+from .._state.node_history import replication_of, write_count
+from .._state.node_state import is_loading, key_count
 from .advice import Advice, hold_config_lines
 from .choice import Choice
 from .evidence import Evidence

@@ -15,8 +15,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from .._checks.markers import own_priority
-from .._checks.node_history import (
+from .._model.address import Address
+from .._model.hold import is_held_as_diverged
+from .._model.snapshot import NodeView
+from .._state.markers import own_priority
+from .._state.node_history import (
     ROLE_COMMANDS,
     changed_key_count,
     has_had_no_link,
@@ -27,11 +30,8 @@ from .._checks.node_history import (
     replication_of,
     was_promoted,
 )
-from .._checks.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s
-from .._checks.restarted_master import is_emptied
-from .._model.address import Address
-from .._model.hold import is_held_as_diverged
-from .._model.snapshot import NodeView
+from .._state.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s
+from .._state.restarted_master import is_emptied
 from .choice import Choice, candidates, endangered, fewest_nodes_with_all_writes
 from .evidence import Evidence
 from .members import is_downstream_of, is_reported

@@ -10,9 +10,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS, OVERRIDE_PRIORITY, own_priority, without_override
 from .._model.hold import PLACEHOLDER_AUTH, Hold, hold_of
 from .._model.snapshot import NodeView
+from .._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS, OVERRIDE_PRIORITY, own_priority, without_override
 
 RedisCommand = tuple[object, ...]
 REWRITE = ("CONFIG", "REWRITE")

@@ -15,10 +15,6 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .._checks.markers import own_priority
-from .._checks.node_history import replication_of
-from .._checks.node_state import is_loading, node_state
-from .._checks.result import joined
 from .._client.clients import kill_blocked_commands
 from .._client.connection import KILL_CLIENTS, NO_FILE, raise_first_error
 from .._client.job import Job
@@ -30,6 +26,10 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.notes import UNWRITABLE_REMEDY, warning
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
+from .._state.markers import own_priority
+from .._state.node_history import replication_of
+from .._state.node_state import is_loading, node_state
 from .advice import Advice
 from .announce import announce
 from .choice import Choice, choose, endangered, evaluate_candidate

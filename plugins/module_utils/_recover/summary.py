@@ -10,14 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from .._checks.restarted_master import why_restart_lost_writes
-from .._checks.result import joined
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.errors import FailoverError, failure
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.notes import KEPT, warning
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
+from .._state.restarted_master import why_restart_lost_writes
 from .advice import Advice
 from .choice import Choice
 from .plan import no_sentinel

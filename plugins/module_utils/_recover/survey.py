@@ -15,19 +15,19 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from .._checks.commands import PROBED_COMMANDS
-from .._checks.limits import require_few_servers
-from .._checks.node_history import ROLE_COMMANDS, WRITING_COMMANDS, replication_of
-from .._checks.node_state import is_loading
 from .._client.pool import ConnectionPool
 from .._client.snapshots import snapshot_of, take_snapshot
 from .._client.views import ask_node, ask_sentinel, ask_settings, error_fields, master_count
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import ServerError
 from .._model.identity import is_name
+from .._model.limits import require_few_servers
 from .._model.profile import Profile, parse_commands
 from .._model.replies import parse_info, parse_master_entry
 from .._model.snapshot import NodeView, SentinelView, Snapshot
+from .._state.commands import PROBED_COMMANDS
+from .._state.node_history import ROLE_COMMANDS, WRITING_COMMANDS, replication_of
+from .._state.node_state import is_loading
 from .choice import RecoverRequest
 from .members import master_address_of
 from .plan import no_sentinel

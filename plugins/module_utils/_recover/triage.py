@@ -16,10 +16,6 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from .._checks.markers import own_priority
-from .._checks.node_history import write_count
-from .._checks.node_state import is_loading
-from .._checks.result import joined
 from .._client.clients import point_to
 from .._client.job import Job
 from .._client.polling import polling_loop
@@ -29,6 +25,10 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.notes import warning
 from .._model.snapshot import NodeView
+from .._model.wording import joined
+from .._state.markers import own_priority
+from .._state.node_history import write_count
+from .._state.node_state import is_loading
 from .advice import Advice
 from .choice import Choice, RecoverRequest, choose, endangered, fewest_nodes_with_all_writes, given_up, why_unfit
 from .compare import compare

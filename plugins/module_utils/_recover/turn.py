@@ -10,16 +10,16 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.eligibility import assess_replicas
-from .._checks.lost_master import OVERDUE_MS, can_sentinels_elect, cut_off_before_s
-from .._checks.node_history import has_append_only_file
-from .._checks.node_state import DEFAULT_MAX_LAG_BYTES
 from .._checks.sentinel_votes import prevents_failover
-from .._checks.stuck_leader import stuck_leader_in
 from .._model.errors import ErrorKind
 from .._model.hold import is_held
 from .._model.replies import MasterEntry
 from .._model.snapshot import NodeView, Snapshot
+from .._state.eligibility import assess_replicas
+from .._state.lost_master import OVERDUE_MS, can_sentinels_elect, cut_off_before_s
+from .._state.node_history import has_append_only_file
+from .._state.node_state import DEFAULT_MAX_LAG_BYTES
+from .._state.stuck_leader import stuck_leader_in
 from .members import Members, is_linked, is_reported
 from .settings import DISKLESS, SYNC_DELAY
 

@@ -11,7 +11,6 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
-from .._checks.commands import PROBED_COMMANDS
 from .._checks.context import BEFORE, Thresholds
 from .._client.clock import Clock
 from .._client.polling import polling_loop
@@ -24,6 +23,7 @@ from .._model.deliberate import MAY_BE_DELIBERATE
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
+from .._state.commands import PROBED_COMMANDS
 from .rows import Examined, with_outage, with_restart
 
 MASTERS_IN_PARALLEL = 24

@@ -13,24 +13,25 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from .._checks.context import CheckContext
-from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose, state_result
 from .._checks.fit_replicas import assess
-from .._checks.markers import is_cordoned
-from .._checks.next_commands import failover_command
-from .._checks.node_state import node_state
 from .._checks.registry import CHECKS
-from .._checks.restarted_master import may_have_restarted_cleanly, why_restart_lost_writes
-from .._checks.result import CRITICAL, OK, WARNING, Check, counted, critical
 from .._health.main import after_probes
 from .._info.output import deployment_view
 from .._model.command_line import Remedy
 from .._model.errors import RefusedError
+from .._model.finding import CRITICAL, OK, WARNING, Check, critical
 from .._model.hold import is_held
 from .._model.identity import known_replicas, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
+from .._model.wording import counted
 from .._plan.plan import Action, Plan
+from .._state.deployment_state import Situation, deployment_state
+from .._state.markers import is_cordoned
+from .._state.next_commands import failover_command
+from .._state.node_state import node_state
+from .._state.restarted_master import may_have_restarted_cleanly, why_restart_lost_writes
 
 WORST_FIRST = (CRITICAL, WARNING, OK)
 FAILS = {"never": (), CRITICAL: (CRITICAL,), WARNING: (CRITICAL, WARNING)}

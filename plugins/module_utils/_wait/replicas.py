@@ -12,18 +12,18 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .._checks.access import STALLED_SENTINEL
-from .._checks.deployment_state import Situation, deployment_state
 from .._checks.diagnosis import diagnose
-from .._checks.node_remedies import node_remedy
-from .._checks.node_state import SILENT, NodeState, node_state
-from .._checks.result import CRITICAL, Check
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind
+from .._model.finding import CRITICAL, Check
 from .._model.hold import is_held_as_diverged
 from .._model.identity import own_nodes
 from .._model.snapshot import SentinelView, Snapshot
+from .._state.access import STALLED_SENTINEL
+from .._state.deployment_state import Situation, deployment_state
+from .._state.node_remedies import node_remedy
+from .._state.node_state import SILENT, NodeState, node_state
 from .deadline import Deadline, Verdict, in_vain
 
 IN_SYNC = "in_sync"

@@ -13,18 +13,17 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .._checks.access import STALLED_SENTINEL
-from .._checks.node_remedies import node_remedy
-from .._checks.node_state import SILENT as SILENT_NODE
-from .._checks.node_state import node_state
 from .._checks.sentinel_links import locked_out, login_remedy
-from .._checks.sentinels import CALLED_DOWN
 from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.errors import ErrorKind, LinkError
 from .._model.replies import MasterEntry
 from .._model.snapshot import SentinelView, Snapshot, once_per_snapshot
+from .._state.access import STALLED_SENTINEL
+from .._state.node_remedies import node_remedy
+from .._state.node_state import CALLED_DOWN, node_state
+from .._state.node_state import SILENT as SILENT_NODE
 from .deadline import Deadline, Verdict, in_vain
 from .replicas import unsettled_master
 

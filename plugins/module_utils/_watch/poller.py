@@ -13,12 +13,12 @@ import time
 from dataclasses import replace
 from typing import Any, Callable
 
-from .._checks.min_replicas import wanted_replicas
 from .._client.pool import ConnectionPool
 from .._model.address import Address
 from .._model.errors import LinkError, ServerError
 from .._model.replies import Event, Replication, parse_info, parse_replication
 from .._model.snapshot import Snapshot
+from .._state.markers import wanted_replicas
 from .timing import SILENT_S, LastAnswer, NodeSample, Watched, replicas_to_wait_for
 
 POLL_EVERY_S = 0.02

@@ -19,7 +19,7 @@ from ...module_utils._ansible.connection_options import CONNECTION
 from ...module_utils._ansible.ranges import RANGES
 from ...module_utils._ansible.read_move import library_entries
 from ...module_utils._ansible.read_options import checks
-from ...module_utils._checks.takeover_data import DATA
+from ...module_utils._checks.takeover.data import DATA
 from ...module_utils._input import addresses
 from ...module_utils._input.lists import InputError, is_blank, names, require_entries, trimmed
 from ...module_utils._input.secrets import Mask, shown

@@ -11,7 +11,7 @@ umask 077
 export LC_ALL=C
 
 ROLE='replicaof|slaveof' PRIORITY='(replica|slave)-priority' FENCE='min-(replicas|slaves)-(to-write|max-lag)'
-CORDON=2000000000 MARKER=1000000000 # See module_utils/_checks/markers.py.
+CORDON=2000000000 MARKER=1000000000 # See module_utils/_state/markers.py.
 MOVE_S=30
 
 lines() { grep -aiE "^[[:space:]]*($1)[[:space:]]" "$2" || [ $? = 1 ]; }

@@ -11,7 +11,7 @@ import subprocess
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.limits import MOST_REPLICAS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.limits import MOST_REPLICAS
 
 from lab import Deployment, broken
 from lab.adhoc import ad_hoc_command, read_results

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ..._checks.commands import may
 from ..._checks.config_files import nodes_without_file
 from ..._client.config_file import has_no_file, rewrite_config
 from ..._client.connection import Client
 from ..._model.address import Address
 from ..._model.errors import LinkError, ServerError
 from ..._model.notes import no_config_file, roles_not_saved, warning
+from ..._state.commands import may
 from ..context import Run
 
 NOT_REWRITTEN = "rewrite_config is false, so this run has rewritten no node's configuration file: a node that restarts takes the role that its file has"

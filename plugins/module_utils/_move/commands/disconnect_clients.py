@@ -11,7 +11,6 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Sequence
 
-from ..._checks.commands import CLOSING_COMMANDS, may
 from ..._client.clients import CLIENT_LIST_TIMEOUT_S, kill_commands, other_connections
 from ..._client.connection import KILL_CLIENTS, SHORTEST_WAIT_S, Client
 from ..._client.lock import LOCK_NAME
@@ -24,6 +23,7 @@ from ..._model.release import may_split_transaction
 from ..._model.replies import ClientRow, parse_client_list
 from ..._plan.clients import with_arrivals
 from ..._plan.plan import Plan
+from ..._state.commands import CLOSING_COMMANDS, may
 from ..context import Run, Wait
 from ..queries.nodes import FAST_ANSWER_S
 from ..stranded import ANSWER_S, COMES_BACK_S, Stranded, read_refusals, time_to_wait_s

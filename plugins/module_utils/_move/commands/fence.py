@@ -13,7 +13,6 @@ import re
 from abc import ABC, abstractmethod
 from typing import Callable
 
-from ..._checks.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..._client.clock import Clock
 from ..._client.connection import Client, Reply, raise_first_error
 from ..._client.polling import polling_loop
@@ -23,6 +22,7 @@ from ..._model.errors import LinkError, ReplyError, ServerError, failure
 from ..._model.replies import Position, Replication, parse_info, parse_replication
 from ..._plan.fence import SURE_PART_OF_LEASE, FenceKind, longest_pause_ms
 from ..._plan.plan import Plan
+from ..._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
 from ..context import Run
 from ..values import EarlyRelease, FenceSettings
 

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ..._checks.commands import is_asked
 from ..._client.clients import kill_blocked_commands, point_to
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
@@ -18,6 +17,7 @@ from ..._model.errors import ServerError
 from ..._model.identity import NO_REPLID, own_nodes
 from ..._model.replies import Replication, parse_info, parse_replication
 from ..._plan.plan import Plan
+from ..._state.commands import is_asked
 from ..context import Run
 from ..queries.crashes import why_data_are_in_doubt
 from ..queries.nodes import FAST_ANSWER_S, replication, replications, role

@@ -10,10 +10,10 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._checks.commands import is_asked
 from ..._client.clients import point_to
 from ..._model.address import Address
 from ..._model.errors import FailoverError, ReplyError, ServerError, failure
+from ..._state.commands import is_asked
 from ..commands.config_files import rewrite
 from ..commands.disconnect_clients import close_connections
 from ..context import Run

@@ -8,10 +8,10 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._checks.commands import is_asked
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
+from ..._state.commands import is_asked
 from ..commands.config_files import save_role
 from ..commands.promotion import make_master
 from ..context import Run

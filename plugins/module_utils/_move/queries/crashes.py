@@ -8,7 +8,6 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._checks.commands import is_asked
 from ..._client.connection import Client
 from ..._client.error_translation import is_refused
 from ..._model.address import Address
@@ -19,6 +18,7 @@ from ..._model.replies import (
     parse_replication,
 )
 from ..._plan.plan import Plan
+from ..._state.commands import is_asked
 from ..context import Run
 from .nodes import FAST_ANSWER_S, replications
 

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from ..._checks.permissions import FOR_COORDINATED, sentinel_user_check
 from ..._checks.replication_login import failed_logins
-from ..._checks.result import refuse
 from ..._client.logins import coordination_refused, try_logins
+from ..._model.finding import refuse
 from ..._model.strategy import Strategy
 from ..._plan.plan import Plan
 from ..context import Run

@@ -8,11 +8,11 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._checks.eligibility import skipped_writes
 from ..._model.address import Address
 from ..._model.replies import Replication
 from ..._model.snapshot import runs_older_version
 from ..._model.strategy import PromotedBy
+from ..._state.eligibility import skipped_writes
 from ..context import Run
 from ..values import Demotion, Promotion
 from .crashes import has_restarted

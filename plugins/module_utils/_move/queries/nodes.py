@@ -11,7 +11,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ..._checks.node_state import link_fault
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import LinkError, ServerError
@@ -24,6 +23,7 @@ from ..._model.replies import (
 )
 from ..._model.snapshot import NodeView
 from ..._plan.plan import Plan
+from ..._state.node_state import link_fault
 from ..context import Run, each
 
 FAST_POLL_S = 0.001

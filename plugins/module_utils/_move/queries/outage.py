@@ -8,10 +8,10 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._checks.min_replicas import wanted_replicas
-from ..._checks.stuck_leader import stuck_leader, stuck_leader_in
 from ..._model.address import Address
 from ..._model.replies import Replication
+from ..._state.markers import wanted_replicas
+from ..._state.stuck_leader import stuck_leader, stuck_leader_in
 from ..context import Run
 from ..record import Outage
 from ..values import SentinelPoll

@@ -12,11 +12,11 @@ from collections.abc import Callable
 
 from ..._checks.config_files import FIRST_WITH_SAVE_ERRORS, sentinel_cannot_save
 from ..._checks.sentinel_links import unanswered
-from ..._checks.sentinels import CALLED_DOWN
 from ..._model.address import Address
 from ..._model.errors import ReplyError
 from ..._model.notes import warning
 from ..._model.replies import MasterEntry
+from ..._state.node_state import CALLED_DOWN
 from ..context import Run
 from .sentinels import DEAD_SERVER_WAIT_S, SENTINEL_ANSWER_S, poll_sentinels
 

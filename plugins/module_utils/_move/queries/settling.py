@@ -10,8 +10,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ..._checks.node_remedies import when_repointed
-from ..._checks.node_state import DEAD_AFTER_MS, is_loading, node_state
 from ..._checks.sentinels import unresolved
 from ..._model.address import Address
 from ..._model.condition import Condition
@@ -20,6 +18,8 @@ from ..._model.identity import is_name
 from ..._model.replies import MasterEntry, Replication, parse_info
 from ..._model.snapshot import NodeView
 from ..._model.versions import can_copy
+from ..._state.node_remedies import when_repointed
+from ..._state.node_state import DEAD_AFTER_MS, is_loading, node_state
 from ..context import Run
 from ..record import why_two_masters
 from ..values import SentinelPoll

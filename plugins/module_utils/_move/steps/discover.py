@@ -8,7 +8,6 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._checks.commands import PROBED_COMMANDS
 from ..._client.snapshots import take_snapshot
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
@@ -17,6 +16,7 @@ from ..._model.snapshot import Snapshot
 from ..._model.steps import DISCOVER
 from ..._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
 from ..._plan.unfinished import hello_under_way
+from ..._state.commands import PROBED_COMMANDS
 from ..context import Run
 
 SPREAD_WAIT_S = 5.0

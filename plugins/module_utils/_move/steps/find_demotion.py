@@ -8,7 +8,6 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ..._checks.eligibility import assess_replicas
 from ..._model.address import Address
 from ..._model.errors import FailoverError, ServerError, failure
 from ..._model.identity import has_copied
@@ -16,6 +15,7 @@ from ..._model.replies import Position, Replication, parse_info
 from ..._model.steps import FINISH
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
+from ..._state.eligibility import assess_replicas
 from ..context import Run, each
 from ..faults.rollback import roll_back
 from ..queries.nodes import FAST_ANSWER_S, LATE_BYTES_WAIT_S, replication, replications, wait_applied

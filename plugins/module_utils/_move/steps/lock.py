@@ -10,14 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ..._checks.commands import is_asked
-from ..._checks.markers import is_cordon, is_cordoned
 from ..._client.lock import LOCK_NAME
 from ..._model.address import Address
 from ..._model.errors import ServerError, failure
 from ..._model.replies import ClientRow, Replication
 from ..._model.steps import LOCK
 from ..._plan.plan import Action, Plan
+from ..._state.commands import is_asked
+from ..._state.markers import is_cordon, is_cordoned
 from ..context import Run
 from ..queries.nodes import FAST_ANSWER_S, replications
 from ..queries.other_runs import check_lock

@@ -11,13 +11,13 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Callable
 
-from ..._checks.eligibility import sentinel_reasons
 from ..._model.address import Address
 from ..._model.errors import failure
 from ..._model.replies import ReplicaEntry
 from ..._model.steps import STEER
 from ..._model.strategy import Strategy
 from ..._plan.plan import Plan, PriorityOverride
+from ..._state.eligibility import sentinel_reasons
 from ..commands.replica_priority import PriorityOverrides
 from ..context import Run
 from ..queries.sentinels import poll_sentinels, replicas_shown, sentinels_missing

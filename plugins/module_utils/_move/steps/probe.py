@@ -11,7 +11,6 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import replace
 
-from ..._checks.markers import OVERRIDE_PRIORITY
 from ..._model.address import Address
 from ..._model.errors import RefusedError, ServerError, failure
 from ..._model.replies import Replication
@@ -19,6 +18,7 @@ from ..._model.steps import PROBE
 from ..._model.strategy import PromotedBy
 from ..._plan.decide import decide
 from ..._plan.plan import Plan, PriorityOverride
+from ..._state.markers import OVERRIDE_PRIORITY
 from ..context import Run
 from ..queries.crashes import checked_master, has_restarted, record_restart
 from ..queries.logins import check_logins

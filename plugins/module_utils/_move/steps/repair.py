@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ..._checks.commands import may_rewrite
 from ..._client.config_file import read_role_changes
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
@@ -20,6 +19,7 @@ from ..._model.replies import parse_role
 from ..._model.role_changes import RoleChanges, would_save
 from ..._model.steps import REPAIR
 from ..._plan.plan import Repair
+from ..._state.commands import may_rewrite
 from ..commands.config_files import rewrite, try_to_save_roles
 from ..commands.disconnect_clients import watch_old_master
 from ..context import Run

@@ -13,13 +13,13 @@ from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from ..._checks.commands import is_asked
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import FailoverError
 from ..._model.steps import SETTLE
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Action, Plan
+from ..._state.commands import is_asked
 from ..commands.config_files import NOT_REWRITTEN, save_other_roles
 from ..commands.disconnect_clients import disconnect_stranded_if_due, wait_until_clients_left, watch_old_master
 from ..commands.replica_priority import PriorityOverrides

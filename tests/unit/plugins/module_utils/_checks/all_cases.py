@@ -6,12 +6,15 @@
 from __future__ import annotations
 
 from importlib import import_module
+from types import ModuleType
 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import SUBJECTS
 from unit.situations import Case
 
-TABLE: list[Case] = [
-    case
-    for subject in SUBJECTS
-    for case in import_module(f"unit.plugins.module_utils._checks.test_{subject.__name__.rpartition('.')[2]}").CASES
-]
+
+def tests_of(subject: ModuleType) -> ModuleType:
+    package, _dot, name = subject.__name__.partition(".plugins.")[2].rpartition(".")
+    return import_module(f"unit.plugins.{package}.test_{name}")
+
+
+TABLE: list[Case] = [case for subject in SUBJECTS for case in tests_of(subject).CASES]

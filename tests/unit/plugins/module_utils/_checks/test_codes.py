@@ -10,12 +10,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.master i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.permissions import check_failover_permitted
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.quorum import check_quorum
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.replicas import check_replicas_exist
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check, critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.sentinels import (
     check_master_known,
     check_sentinels_agree,
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.tilt import check_tilt
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import Check, critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
 from unit.builders import OM, R, S, master_entry, master_node, replica_node, snapshot
 from unit.situations import codes, nodes, unreachable, views, with_view

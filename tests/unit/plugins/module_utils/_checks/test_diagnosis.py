@@ -9,11 +9,11 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import Diagnosis, diagnose
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import Access, ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls import Tls
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
@@ -21,7 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide imp
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.replicas import replication_progress
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import everything, missing
 from unit.builders import L0, L1, L2, NAME, OM, R, S, master_node, replica_entry, replica_node, snapshot, snapshot_with
-from unit.plugins.module_utils._checks.test_deployment_state import DEMOTED, SILENT, SITUATIONS
+from unit.plugins.module_utils._state.test_deployment_state import DEMOTED, SILENT, SITUATIONS
 from unit.situations import before, dead, nodes, unreachable, views
 
 ALL = f"sentinels={L0},{L1},{L2} master_name=mymaster"

@@ -9,13 +9,13 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.holds import require_no_hold
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.node_state import hold_cause
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.hold import Hold
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.node_state import hold_cause
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.second_masters import second_masters
 from unit.builders import NAME, OM, R, S, master_node, replica_node, snapshot_with
 from unit.situations import Case, before, nodes, unreachable, views

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import (
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import (
     fenced_nodes,
     overridden_nodes,
     plain_priority,

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.node_remedies import hold_before_demotion
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.node_remedies import hold_before_demotion
 from unit.builders import OM, R, S, master_entry, master_node
 from unit.situations import (
     Case,

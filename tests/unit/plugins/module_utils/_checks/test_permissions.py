@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.commands import PROBED_COMMANDS
 from unit.builders import OM, R, S, master_node, replica_node
 from unit.situations import (
     Case,

@@ -16,16 +16,16 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry
     in_phase,
     unmet,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Status, ok
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec import CheckSpec, Required
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.error_table import ERRORS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import Status, ok
 from unit.builders import snapshot
 from unit.plugins.module_utils._checks.all_cases import TABLE
 from unit.situations import views
 
 
 def test_every_file_that_declares_a_check_is_loaded() -> None:
-    files = Path(registry.__file__).parent.glob("*.py")
+    files = Path(registry.__file__).parent.rglob("*.py")
     declaring = {path.stem for path in files if "CheckSpec(" in path.read_text()} - {"spec"}
     assert declaring == {subject.__name__.rpartition(".")[2] for subject in SUBJECTS}
 

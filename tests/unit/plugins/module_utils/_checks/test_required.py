@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import BEFORE
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import CRITICAL
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine, planned
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import CRITICAL
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.strategies import is_down
 from unit.plugins.module_utils._checks.all_cases import TABLE
 from unit.situations import Case

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import state_result
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import CORDON_PRIORITY
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.votes import refused_voter
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ReplyError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import CORDON_PRIORITY
 from unit.builders import OM, R, S, replica_node, snapshot
-from unit.plugins.module_utils._checks.test_deployment_state import SILENT
+from unit.plugins.module_utils._state.test_deployment_state import SILENT
 from unit.situations import Case, before, nodes, unreachable, views, with_view
 
 CASES = [

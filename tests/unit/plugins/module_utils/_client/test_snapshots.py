@@ -9,7 +9,6 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.connection import Client
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import take_snapshot, with_hellos
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.views import ask_node, ask_settings
@@ -17,6 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.identity import foreign_nodes
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.commands import PROBED_COMMANDS
 from unit.builders import L0, L1, L2, NAME, OM, S2, R, S, master_node, replica_node, sentinel_view, snapshot
 from unit.fake_connection import FakeConnection, FakePool
 from unit.scripted import Answer, Exchange, ScriptedClient, ScriptedFleet

@@ -8,11 +8,6 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import (
-    CORDON_PRIORITY,
-    OVERRIDE_PRIORITY,
-)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.lock import take_lock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import take_snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
@@ -23,6 +18,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run, Shared
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.commands import PROBED_COMMANDS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import CORDON_PRIORITY, OVERRIDE_PRIORITY
 from unit.builders import L2, NAME, OM, S2, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, Killed

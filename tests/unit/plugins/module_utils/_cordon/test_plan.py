@@ -9,13 +9,13 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import CORDON_PRIORITY, is_cordoned
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._cordon.plan import CordonRequest, plan_cordon
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import CORDON_PRIORITY, is_cordoned
 from unit.builders import (
     L0,
     L1,

@@ -13,7 +13,6 @@ from functools import partial
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
@@ -35,6 +34,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run, Shared
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Action, Plan
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.commands import PROBED_COMMANDS
 from unit.builders import L0, NAME, OM, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault

@@ -13,7 +13,6 @@ from itertools import product
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import OVERRIDE_PRIORITY
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.placement import (
     DrainPlan,
     DrainRequest,
@@ -29,6 +28,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Host, NodeView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.result import nothing_done
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import OVERRIDE_PRIORITY
 from unit.builders import (
     L0,
     L1,

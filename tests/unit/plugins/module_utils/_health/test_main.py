@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import Check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine, is_healthy, may_recover
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import Check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_client_list
 from unit.builders import L0, L1, L2, OM, R, S, replica_node, sentinel_view, snapshot
 from unit.plugins.module_utils._checks.all_cases import TABLE

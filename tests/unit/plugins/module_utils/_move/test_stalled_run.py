@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import FENCE_MIN_REPLICAS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import FENCE_MIN_REPLICAS
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault
 from unit.runs import kinds, masters, named, run, world_with_quick_copies

@@ -10,8 +10,6 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.commands import PROBED_COMMANDS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.markers import OVERRIDE_PRIORITY
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, Role
@@ -19,6 +17,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Plan, PriorityOverride
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.commands import PROBED_COMMANDS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import OVERRIDE_PRIORITY
 from unit.builders import (
     L0,
     L1,

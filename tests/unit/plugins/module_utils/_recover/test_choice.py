@@ -8,7 +8,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.node_history import is_unwritten
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.views import node_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
@@ -21,6 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice 
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.evidence import Compared, Evidence
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.node_history import is_unwritten
 
 A, B, C = (Address(f"192.0.2.{number}", 6379) for number in (1, 2, 3))
 MARKED = {"min-replicas-to-write": "2000000000", "min-replicas-max-lag": "10", "replica-priority": "1000000100"}

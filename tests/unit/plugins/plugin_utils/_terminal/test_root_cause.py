@@ -5,9 +5,9 @@
 
 from dataclasses import replace
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.result import with_verb
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.saving import how_to_save
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.wording import with_verb
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.saving import how_to_save
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import postcheck, precheck
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import check_lines
 from unit.builders import OM, R, S, master_node, replica_node

@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 
 from .._model.address import Address
+from .._model.finding import CRITICAL, Check, refuse
 from .._model.snapshot import Snapshot
-from .result import CRITICAL, Check, refuse
 
 NAME_THE_HOST = "Name the host as Sentinel shows it, or use a host of the inventory (-i) whose ansible_host or redis_ha_address is among these."
 

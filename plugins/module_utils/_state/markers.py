@@ -74,3 +74,11 @@ def fenced_nodes(snapshot: Snapshot) -> dict[Address, tuple[int, int]]:
         if count is not None and lag is not None and count >= FENCE_MIN_REPLICAS and not is_held(node):
             found[node.address] = (count - FENCE_MIN_REPLICAS, lag - FENCE_MAX_LAG if lag >= FENCE_MAX_LAG else lag)
     return found
+
+
+def wanted_replicas(node: NodeView) -> int:
+    """``min-replicas-to-write`` without our fence; 0 if it is switched off."""
+    count, lag = node.number("min-replicas-to-write") or 0, node.number("min-replicas-max-lag") or 0
+    if count >= FENCE_MIN_REPLICAS:
+        count, lag = count - FENCE_MIN_REPLICAS, lag - FENCE_MAX_LAG if lag >= FENCE_MAX_LAG else lag
+    return count if lag > 0 else 0

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from .._model.address import Address
+from .._model.finding import Check, refusal
 from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot
-from .result import Check, refusal
 
 RENAMED_REMEDY = (
     "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in renamed_commands, and check that "

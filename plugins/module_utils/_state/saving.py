@@ -9,7 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.snapshot import NodeView
-from .result import joined
+from .._model.wording import joined
 
 
 def lacks_config_file(node: NodeView | None) -> bool:

@@ -10,12 +10,10 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import node_check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.difference import Weight
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.eligibility import assess_replicas
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover import Comparison, compare
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.takeover.comparison import Comparison, compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.profile import profile_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, RefusedError, ReplyError
@@ -24,6 +22,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.ranking import equally_suited
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.access import node_check
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.eligibility import assess_replicas
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.render import render
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import check_lines

@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.deployment_state import deployment_state
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.deployment_state import deployment_state
 from unit.builders import OM, R, S, master_entry, master_node, replica_node, snapshot, snapshot_with
 from unit.situations import dead, nodes, settings, unreachable, views, with_view
 

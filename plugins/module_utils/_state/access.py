@@ -11,13 +11,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from .._model.address import Address
-from .._model.condition import Condition
 from .._model.errors import ErrorKind
+from .._model.finding import CRITICAL, Check, finding
 from .._model.snapshot import NodeView, SentinelView, Snapshot
-from .context import CheckContext
-from .node_state import heard_by, is_unlinked_since_start, node_state
-from .result import CRITICAL, WARNING, Check, counted, finding, joined, ok
-from .spec import CheckSpec
+from .._model.wording import joined
+from .node_state import heard_by, is_unlinked_since_start
 
 LOAD_CERTIFICATE = (
     "A server does not notice a renewed file, so load it: send each node CONFIG SET tls-cert-file PATH, even if the path is the same, and restart "
@@ -158,28 +156,3 @@ def outside_network_check(snapshot: Snapshot) -> Check:
         " Or publish each server's port, and replace each HOST:PORT with the address at which this host reaches it:"
         f" address_map={entries}",
     )
-
-
-@CheckSpec(
-    "nodes_reachable",
-    "Every node is reachable. A replica that is in sync and has priority 0 is exempt. A node that was already "
-    "unreachable in the baseline is only a warning, and passes if it is a replica that the other servers can reach.",
-    after=150,
-    may_recover=True,
-)
-def check_nodes_reachable(context: CheckContext) -> list[Check]:
-    checks = []
-    for node in context.snapshot.nodes:
-        if not node.reachable:
-            before = context.before(node.address)
-            check = node_check(context.snapshot, node)
-            state = node_state(context.snapshot, node.address, context.thresholds.max_lag_bytes)
-            was_silent = before is not None and not before.reachable
-            is_heard = state.condition == Condition.UNREACHABLE and not may_be_master(context.snapshot, node.address)
-            if state.in_sync or (was_silent and is_heard):
-                checks.append(ok(f"{node.address} {state.cause}"))
-            elif was_silent:
-                checks.append(finding(WARNING, f"{check.detail} (as in the baseline)", check.remedy))
-            else:
-                checks.append(check)
-    return checks or [ok(f"all {counted(len(context.snapshot.nodes), 'node')} answer")]

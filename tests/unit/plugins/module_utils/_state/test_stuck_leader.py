@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.stuck_leader import stuck_leader
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.stuck_leader import stuck_leader
 from unit.builders import L0, L1, L2, NAME, OM, R, master_entry
 
 

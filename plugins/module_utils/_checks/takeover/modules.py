@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from .difference import Difference, Pair, Weight, shown
+from ..difference import Difference, Pair, Weight, shown
 
 MODULES = "takeover_modules"
 

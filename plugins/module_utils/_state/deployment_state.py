@@ -15,9 +15,9 @@ from .._model.condition import Condition
 from .._model.identity import foreign_nodes, own_nodes
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
 from .._model.text_enum import TextEnum
+from .._model.wording import joined
 from .markers import FENCE_MIN_REPLICAS
 from .node_state import is_loading, node_state, why_cannot_save
-from .result import joined
 from .stuck_leader import stuck_leader_in
 
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.access import access_check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.baseline import Baseline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.access import access_check
 from unit.builders import (
     R,
     S,

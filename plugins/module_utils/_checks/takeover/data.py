@@ -10,12 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from .._model.profile import keys_by_database
-from .._model.snapshot import NodeView
-from .._model.versions import skipped_commands
-from .difference import Difference, Pair, Weight, counter
-from .eligibility import skipped_writes
-from .saving import how_to_save
+from ..._model.profile import keys_by_database
+from ..._model.snapshot import NodeView
+from ..._model.versions import skipped_commands
+from ..._state.eligibility import skipped_writes
+from ..._state.saving import how_to_save
+from ..difference import Difference, Pair, Weight, counter
 
 DATA = "takeover_data"
 

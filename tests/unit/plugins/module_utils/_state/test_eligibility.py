@@ -8,8 +8,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.eligibility import assess_replicas
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import NEVER_MS, parse_master_entry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.eligibility import assess_replicas
 from unit.builders import L0, OM, R, S, master_node, replica_entry, replica_node, sentinel_view, snapshot
 from unit.situations import nodes, views
 

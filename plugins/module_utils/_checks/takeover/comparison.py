@@ -12,20 +12,20 @@ from collections.abc import Collection, Iterable
 from functools import partial
 from typing import Callable, NamedTuple
 
-from .._model.address import Address
-from .._model.hold import is_held
-from .._model.snapshot import Snapshot
-from .clocks import compare_clocks, early_expiry
-from .context import CheckContext, once_per_context
-from .difference import Difference, Pair, Weight, as_check, described
-from .eligibility import assess_replicas
-from .result import CRITICAL, WARNING, Check, not_known, ok
-from .spec import CheckSpec
-from .takeover_data import DATA, compare_data
-from .takeover_modules import MODULES, compare_modules
-from .takeover_replication import REPLICATION, compare_replication
-from .takeover_settings import SETTINGS, compare_settings
-from .takeover_users import USERS, compare_users
+from ..._model.address import Address
+from ..._model.finding import CRITICAL, WARNING, Check, not_known, ok
+from ..._model.hold import is_held
+from ..._model.snapshot import Snapshot
+from ..._state.eligibility import assess_replicas
+from ..clocks import compare_clocks, early_expiry
+from ..context import CheckContext, once_per_context
+from ..difference import Difference, Pair, Weight, as_check, described
+from ..spec import CheckSpec
+from .data import DATA, compare_data
+from .modules import MODULES, compare_modules
+from .replication import REPLICATION, compare_replication
+from .settings import SETTINGS, compare_settings
+from .users import USERS, compare_users
 
 
 class Aspect(NamedTuple):

@@ -30,6 +30,9 @@ CLOCK_SLACK_S = 2
 REPLICATION_PING_S = 10
 """An idle master sends its replicas a ping this often (``repl-ping-replica-period``)."""
 
+CALLED_DOWN = frozenset({"s_down", "o_down"})
+"""Flags by which a Sentinel calls a server down. ``disconnected`` alone means only that the Sentinel reconnects, as after each failover."""
+
 SILENT = frozenset({Condition.NO_ACCESS, Condition.UNREACHABLE, Condition.DEAD})
 """The conditions of a node that could not be asked."""
 WITHOUT_LINK = frozenset(

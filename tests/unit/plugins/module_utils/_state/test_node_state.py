@@ -8,11 +8,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.node_state import node_state
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.condition import Condition
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import AttachedReplica, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.node_state import node_state
 from unit.builders import OM, R, S, master_entry, master_node, replica_entry, replica_node, snapshot, snapshot_with
 from unit.situations import nodes, unreachable, views
 

@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._model.errors import RefusedError
+from .errors import RefusedError
 
 MOST_MASTERS = 2000
 """In one run. A run for one master does not count the others."""

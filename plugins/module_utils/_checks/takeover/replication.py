@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from ipaddress import ip_address
 
-from .._model.snapshot import is_loopback
-from .difference import Difference, Pair, Weight, shown
-from .saving import how_to_save
+from ..._model.snapshot import is_loopback
+from ..._state.saving import how_to_save
+from ..difference import Difference, Pair, Weight, shown
 
 REPLICATION = "takeover_replication"
 

@@ -17,10 +17,10 @@ from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, is_unresolved, may_follow_our_node, written_apart
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
 from .access import node_check
 from .next_commands import recover_command
 from .node_state import SILENT, NodeState
-from .result import joined
 from .saving import how_to_save
 
 FIX_THE_DISK = "Fix its disk (its log has the error), and send it BGSAVE."

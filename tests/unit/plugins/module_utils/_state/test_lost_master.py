@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._status.rows import with_outage
 from unit.builders import NAME, OM, R, S, master_node, replica_entry, replica_node, snapshot
-from unit.plugins.module_utils._checks.test_deployment_state import SILENT, SITUATIONS
+from unit.plugins.module_utils._state.test_deployment_state import SILENT, SITUATIONS
 from unit.situations import nodes, unreachable, views
 
 PLAIN = Request(NAME, strategy="plain", expected_master=OM)

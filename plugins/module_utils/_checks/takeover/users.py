@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator
 
-from .._model.profile import User
-from .difference import Difference, Pair, Weight, shown
-from .saving import how_to_save
+from ..._model.profile import User
+from ..._state.saving import how_to_save
+from ..difference import Difference, Pair, Weight, shown
 
 USERS = "takeover_users"
 

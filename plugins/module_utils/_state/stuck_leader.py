@@ -13,10 +13,10 @@ from collections.abc import Mapping, Sequence
 
 from .._model.address import Address
 from .._model.command_line import Remedy
+from .._model.finding import Check, refusal
 from .._model.replies import MasterEntry
 from .._model.snapshot import Snapshot
 from .next_commands import recover_command
-from .result import Check, refusal
 
 
 def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry, Address | None]]) -> Check | None:

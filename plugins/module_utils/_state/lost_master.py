@@ -13,13 +13,9 @@ from .._model.errors import ErrorKind
 from .._model.identity import own_nodes
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
 from .eligibility import assess_replicas
-from .node_state import (
-    DEAD_AFTER_MS,
-    is_loading,
-    is_unlinked_since_start,
-)
-from .result import joined
+from .node_state import DEAD_AFTER_MS, is_loading, is_unlinked_since_start
 
 OVERDUE_MS = 10_000
 """Sentinels that see the master down agree and elect a leader within about two seconds."""

@@ -10,10 +10,10 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks import limits
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context import CheckContext
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model import limits
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request

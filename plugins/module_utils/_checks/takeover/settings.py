@@ -11,13 +11,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from .._model.hold import is_held
-from .._model.snapshot import NodeView
-from .difference import Difference, Pair, Weight, counter, shown
-from .eligibility import NEARLY_FULL, NO_EVICTION
-from .markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
-from .saving import how_to_save, lacks_config_file
-from .settings_table import (
+from ..._model.hold import is_held
+from ..._model.settings_table import (
     DEFAULTS_THAT_DIFFER,
     HIDDEN,
     MATTERS,
@@ -26,6 +21,11 @@ from .settings_table import (
     ON_OR_OFF,
     consequence_within_a_version,
 )
+from ..._model.snapshot import NodeView
+from ..._state.eligibility import NEARLY_FULL, NO_EVICTION
+from ..._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from ..._state.saving import how_to_save, lacks_config_file
+from ..difference import Difference, Pair, Weight, counter, shown
 
 SETTINGS = "takeover_settings"
 

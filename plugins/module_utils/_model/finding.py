@@ -8,15 +8,15 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .._model.address import Address
-from .._model.command_line import Remedy
-from .._model.error_table import ERRORS
-from .._model.errors import RefusedError
-from .._model.text_enum import TextEnum
+from .address import Address
+from .command_line import Remedy
+from .error_table import ERRORS
+from .errors import RefusedError
+from .text_enum import TextEnum
 
 
 class Status(TextEnum):
@@ -104,19 +104,3 @@ def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> Refus
         phase="check",
         seen={"reasons": [check.as_reason() for check in (*checks, *consequences)]},
     )
-
-
-def joined(items: Iterable[object]) -> str:
-    """Join several things with commas."""
-    return ", ".join(str(item) for item in items)
-
-
-def counted(number: int, noun: str) -> str:
-    """A number with its noun, for example ``2 replicas``."""
-    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
-
-
-def with_verb(items: Collection[object], singular: str, plural: str, noun: str = "") -> str:
-    """A list with the verb that agrees with it, for example ``Sentinel A is`` or ``Sentinels A, B are``."""
-    is_one = len(items) == 1
-    return f"{noun}{'s' if noun and not is_one else ''} {joined(items)} {singular if is_one else plural}".lstrip()

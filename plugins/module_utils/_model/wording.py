@@ -1,0 +1,27 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Lists and plurals for messages.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+
+
+def joined(items: Iterable[object]) -> str:
+    """Join several things with commas."""
+    return ", ".join(str(item) for item in items)
+
+
+def counted(number: int, noun: str) -> str:
+    """A number with its noun, for example ``2 replicas``."""
+    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
+
+
+def with_verb(items: Collection[object], singular: str, plural: str, noun: str = "") -> str:
+    """A list with the verb that agrees with it, for example ``Sentinel A is`` or ``Sentinels A, B are``."""
+    is_one = len(items) == 1
+    return f"{noun}{'s' if noun and not is_one else ''} {joined(items)} {singular if is_one else plural}".lstrip()
