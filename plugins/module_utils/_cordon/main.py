@@ -35,10 +35,12 @@ POLL_S = 0.25
 
 
 def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mode: bool = False) -> dict[str, Any]:
-    """Do what the request asks for, or in check mode only plan it. Return the result of the module.
+    """Cordon or uncordon the nodes on the requested hosts, and return the module's result.
+
+    A cordoned replica is Sentinel's last choice for promotion. Check mode only plans the changes.
 
     Raises:
-        RefusedError: Something speaks against the whole run. Nothing was changed.
+        RefusedError: A precondition of the whole run failed. Nothing was changed.
     """
     snapshots = _snapshots(pool, request)
     plan = plan_cordon(snapshots, request)
@@ -64,7 +66,7 @@ def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mod
 
 
 def _snapshots(pool: ConnectionPool, request: CordonRequest) -> dict[str, Snapshot]:
-    """A snapshot of each master. If one of its nodes is on the hosts, it has the settings, and what the nodes refuse."""
+    """Take a snapshot of each master. For those with a node on the hosts, also read settings and probe permissions."""
     names = [request.master_name] if request.master_name else watched_masters(pool)
     snapshots = take_snapshots(pool, names, settings=False, hosts=request.hosts)
     for snapshot in snapshots.values():
@@ -76,7 +78,10 @@ def _snapshots(pool: ConnectionPool, request: CordonRequest) -> dict[str, Snapsh
 def _change_nodes(
     pool: ConnectionPool, snapshot: Snapshot, changes: list[NodeChange], request: CordonRequest
 ) -> list[NodeChange]:
-    """Change the nodes of one master under the lock of a move, which would otherwise restore the priorities that it has read."""
+    """Apply the priority changes to one master's nodes, and return what happened to each.
+
+    This takes the switchover lock, because a concurrent switchover would restore the old priorities when it ends.
+    """
     if all(it.is_skipped for it in changes):
         return changes
     try:
@@ -89,7 +94,10 @@ def _change_nodes(
 
 
 def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
-    """Take the lock on the master, and return why that failed. A master that is down needs none, as in a move."""
+    """Lock the master against other runs. Return an empty string on success, or else the reason for the failure.
+
+    As in a switchover, a master that is down needs no lock.
+    """
     master = snapshot.master_address
     if master is None or not is_asked(snapshot, master):
         return ""
@@ -138,7 +146,7 @@ def _mark_as_unsaved(client: Client, change: NodeChange, barrier: int | None, re
 
 
 def _barrier(client: Client) -> int | None:
-    """The value of ``UNSAVED_SETTING``; ``None`` if the node lacks that setting."""
+    """Read ``cluster-migration-barrier``, in which an unsaved priority is flagged; ``None`` if the node lacks it."""
     reply = client.query("CONFIG", "GET", UNSAVED_SETTING)
     return int(reply[1]) if reply else None
 
@@ -153,7 +161,10 @@ def _planned_saving(client: Client, planned: NodeChange, request: CordonRequest)
 def _wait_for_sentinels(
     pool: ConnectionPool, snapshots: Mapping[str, Snapshot], changes: list[NodeChange], timeout_s: float, clock: Clock
 ) -> list[NodeChange]:
-    """Wait until every Sentinel that answers shows these nodes as they are. Those that one does not show in time get a problem."""
+    """Wait until every reachable Sentinel has seen the new priorities.
+
+    Return ``changes``, with ``problem`` set for each node whose priority was not seen in time.
+    """
     behind: dict[NodeChange, list[Address]] = {it: [] for it in changes if it.after and not it.problem}
     for _waited_s in polling_loop(clock, POLL_S, timeout_s):
         views = ask_sentinels(pool, {it.master_name for it in behind})
@@ -171,6 +182,10 @@ def _wait_for_sentinels(
 
 
 def _unaware(snapshot: Snapshot, views: Sequence[SentinelView], change: NodeChange) -> list[Address]:
-    """The Sentinels that still show the earlier state of a node. One that sees it down does not choose it, and reads it anew when it is back."""
+    """Return the Sentinels that have not yet noticed that a node was cordoned or uncordoned.
+
+    A Sentinel that sees the node down is left out: it will not promote the node, and rereads the priority on its
+    return.
+    """
     rows = ((view.address, view.replica(snapshot.aliases(change.address))) for view in views)
     return [it for it, row in rows if row and not row.down and is_cordon(row.priority) != is_cordon(change.after)]

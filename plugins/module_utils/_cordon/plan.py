@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which nodes get a cordon or lose it, and what speaks against that.
+"""Plans which nodes to cordon or uncordon, and checks that they can be changed.
 
-A cordon is a high ``replica-priority`` from which the earlier one can be read (``_state/markers.py``). So the node itself is the only store, and
-Sentinel follows it without us. Pure. This module is private to the collection redis_ha.sentinel.
+A cordon is a very high ``replica-priority`` that encodes the original value (``_state/markers.py``). So it needs no
+state outside the node, and Sentinel respects it in its own failovers.
+
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -36,14 +38,20 @@ from .._state.node_state import node_state
 LOCK_COMMANDS = ("CLIENT SETNAME", "CLIENT ID", "CLIENT LIST")
 
 UNSAVED_SETTING = "cluster-migration-barrier"
-"""No server shows what its file says. So a priority that is set but not saved is marked in this setting, which only Redis Cluster uses."""
+"""The setting used to flag a priority that was set but not saved with ``CONFIG REWRITE``.
+
+A flag is needed because Redis cannot show its configuration file. Only Redis Cluster uses this setting otherwise.
+"""
 UNSAVED = 2_000_000_000
-"""The mark adds this to the setting."""
+"""Added to ``UNSAVED_SETTING`` to flag the priority as unsaved."""
 
 
 @dataclass(frozen=True)
 class CordonRequest:
-    """The options of ``redis_ha.sentinel.cordon``. ``cordoned`` is the state that is wanted; an empty ``master_name`` means every master."""
+    """The options of ``redis_ha.sentinel.cordon``.
+
+    ``cordoned`` is the state that is wanted; an empty ``master_name`` means every master.
+    """
 
     hosts: tuple[str, ...]
     cordoned: bool = True
@@ -52,7 +60,10 @@ class CordonRequest:
     timeout_s: float = 60.0
 
     def wanted_priority(self, priority: int) -> int:
-        """What becomes of a ``replica-priority``. 0 stays: such a replica is never promoted, and a cordon would make it the last choice."""
+        """Return the ``replica-priority`` that a node should have after this request, given its current one.
+
+        0 stays 0: such a replica is never promoted, and a cordon would make it eligible as a last resort.
+        """
         if not self.cordoned:
             return plain_priority(priority) if is_cordon(priority) else priority
         return CORDON_PRIORITY + plain_priority(priority) if plain_priority(priority) else priority
@@ -68,7 +79,7 @@ class NodeChange:
         before: Its ``replica-priority`` before; ``None`` if it does not report it.
         after: The same afterwards.
         problem: Why it is not as wanted, or not known to be; empty if it is.
-        is_skipped: Whether nothing is sent to it, not even the order to save its file.
+        is_skipped: Whether nothing is sent to it, not even ``CONFIG REWRITE``.
         not_saved: Why its file may have another priority, and what to do; empty if it has this one.
         is_saved_late: Whether it saves a priority that an earlier run has only set.
     """
@@ -87,11 +98,18 @@ class NodeChange:
         return self.before != self.after or self.is_saved_late
 
     def saving(self, barrier: int | None, request: CordonRequest) -> NodeChange:
-        """Also plan to save the priority if ``barrier``, the value of ``UNSAVED_SETTING``, marks it as unsaved."""
+        """Return a copy of this change that also plans ``CONFIG REWRITE``, if an earlier run left the priority unsaved.
+
+        ``barrier`` is the node's ``cluster-migration-barrier``, in which that is flagged, or ``None`` if it has none.
+        """
         return replace(self, is_saved_late=request.rewrite_config and not self.is_skipped and (barrier or 0) >= UNSAVED)
 
     def settings(self, barrier: int | None, request: CordonRequest) -> list[tuple[str, int | None]]:
-        """What to set, in an order in which a killed run leaves no unsaved priority without its mark."""
+        """Return the ``CONFIG SET`` name and value pairs for the new priority and for the flag that it is unsaved.
+
+        ``barrier`` is the current value of ``UNSAVED_SETTING``, which stores the flag. The flag is set before the
+        priority and cleared after it, so that a killed run leaves no unsaved priority unflagged.
+        """
         priority = ("replica-priority", self.after)
         if barrier is None:
             return [priority]
@@ -102,7 +120,10 @@ class NodeChange:
         return [priority] if is_unsaved else [priority, (UNSAVED_SETTING, barrier - UNSAVED)]
 
     def skipped(self, why: str) -> NodeChange:
-        """The node as it stays if it cannot be changed now. That is no problem if it needs no change."""
+        """Return a copy of this change that leaves the node untouched.
+
+        ``why`` is recorded as its problem, unless the node needed no change anyway.
+        """
         is_done = self.before is not None and not self.changed
         return replace(self, after=self.before, problem="" if is_done else why, is_skipped=True, is_saved_late=False)
 
@@ -116,7 +137,7 @@ class CordonPlan:
 
 
 def nodes_on(snapshot: Snapshot, request: CordonRequest) -> list[NodeView]:
-    """The nodes of a master that are on the hosts. The master is among them: it may be a replica later."""
+    """Return this master's nodes on the requested hosts, including the master itself, which may become a replica."""
     return [node for node in own_nodes(snapshot) if snapshot.on_host(node.address, request.hosts)]
 
 
@@ -132,7 +153,7 @@ def plan_cordon(snapshots: Mapping[str, Snapshot], request: CordonRequest) -> Co
     if failed:
         raise refuse(failed)
     for name, nodes in concerned.items():
-        # The end of a hold restores the priority of before.
+        # Releasing a node that recover holds restores its earlier priority, which would undo this change.
         require_no_hold(snapshots[name], nodes)
     changes = (_change(snapshots[name], node, request) for name, nodes in concerned.items() for node in nodes)
     return CordonPlan(tuple(changes), unknown)
@@ -161,7 +182,7 @@ def _change(snapshot: Snapshot, node: NodeView, request: CordonRequest) -> NodeC
 
 
 def change_from(master_name: str, address: Address, priority: int, request: CordonRequest) -> NodeChange:
-    """The change of a node that has this ``replica-priority``."""
+    """Plan the cordon or uncordon of one node, given its current ``replica-priority``."""
     wanted = request.wanted_priority(priority)
     change = NodeChange(master_name, address, priority, wanted)
     if wanted > HIGHEST_PRIORITY:
@@ -172,7 +193,7 @@ def change_from(master_name: str, address: Address, priority: int, request: Cord
 
 
 def _move_in_progress(snapshot: Snapshot) -> str:
-    """Why no priority may change now: a move or a failover counts on them. Empty if they may."""
+    """Return a message if a switchover or failover is under way, so priorities must not change; otherwise empty."""
     name = snapshot.master_name
     in_progress = any(view.master.failover_in_progress for view in snapshot.sentinels if view.master)
     if in_progress or snapshot.master_address is None:
@@ -184,7 +205,7 @@ def _move_in_progress(snapshot: Snapshot) -> str:
 
 
 def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonRequest) -> list[str]:
-    """What the caller should know about the nodes of one master once they are cordoned."""
+    """Return notes on the limits of a cordon, for example that the master stays, or only cordoned replicas remain."""
     if not request.cordoned:
         return []
     name, master = snapshot.master_name, snapshot.master_address
@@ -198,6 +219,7 @@ def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonReq
     last = [it.address for it in replicas if it.address in cordoned or is_cordoned(snapshot, it.address)]
     if last and all(it.address in last or not it.reachable for it in replicas):
         notes.append(
-            f"{name} has only cordoned replicas left to promote ({joined(last)}): a switchover is refused, but Sentinel promotes one of them if the master dies"
+            f"{name} has only cordoned replicas left to promote ({joined(last)}): a switchover is refused, but"
+            " Sentinel promotes one of them if the master dies"
         )
     return notes

@@ -17,16 +17,16 @@ from .._state.markers import is_cordon, plain_priority
 from .plan import CordonPlan, CordonRequest, NodeChange
 
 MOST_NAMED = 5
-"""The message names so many nodes that are left. The key ``nodes`` has all."""
+"""The maximum number of failed nodes named in the message. The result key ``nodes`` lists all."""
 
 
 def nothing_cordoned() -> dict[str, Any]:
-    """The result of a run that ended before it had a plan."""
+    """Return the empty result for a run that failed before it had a plan."""
     return {"nodes": [], "unknown_hosts": [], "notes": [], "error": None, "remedy": None}
 
 
 def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str], check_mode: bool) -> dict[str, Any]:
-    """The result of a run in which these changes were made, or in check mode would be."""
+    """Build the module's result from the changes that were made, or planned in check mode."""
     unsaved = [
         f"after a restart, {it.address} takes the priority in its configuration file: {it.not_saved}"
         for it in done.changes

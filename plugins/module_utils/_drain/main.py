@@ -3,8 +3,8 @@
 
 """Moves many masters away from some hosts. Each master is moved by a run of its own.
 
-All servers are asked once for all masters, and all runs share one connection to each Sentinel for its events. This module is private to the
-collection redis_ha.sentinel.
+All servers are asked once for all masters, and all runs share one connection to each Sentinel for its events. This
+module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -41,10 +41,13 @@ from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain
 from .result import Ended
 
 SNAPSHOT_IS_GOOD_S = 20.0
-"""How old a snapshot may be when a move begins. What matters is checked again right before writes stop."""
+"""The maximum age of a snapshot when a switchover begins. Vital checks are repeated just before writes pause."""
 
 CHANGED_SINCE = ("master_changed", "failover_started", "target_cordoned")
-"""Errors that show that the shared snapshot is out of date: the master was moved, or a replica cordoned. The move is tried again with a new one."""
+"""Errors that show that the shared snapshot is out of date: the master was moved, or a replica cordoned.
+
+The move is tried again with a new one.
+"""
 
 EVENTS_LOST_CHANNEL = "events-lost"
 """The channel of the event that says that a Sentinel has closed the connection."""
@@ -65,7 +68,7 @@ def drain(
 
     Args:
         pool: The clients.
-        request: What the caller asks for.
+        request: The options of the drain.
         clock: The clock.
         check_mode: Whether to change nothing.
         stop_requested: Whether the user wants the drain to end. Then no further move begins.
@@ -85,7 +88,8 @@ def drain(
     if check_mode or (refused and request.stop_on_failure):
         return plan, {}
     if any(row.plan and row.plan.strategy == Strategy.COORDINATED for row in plan.rows):
-        # Such a move needs an election, and all masters share the Sentinels' epoch: of several at once, most lose theirs.
+        # A coordinated failover needs a leader election. All masters share the Sentinels' epoch, so most concurrent
+        # elections would fail.
         request = replace(request, max_parallel=1)
     moves = Moves(pool, request, clock, stop_requested, snapshots, asked_at_s, began_s, on_ended)
     # Interrupted moves come first: they may have left no master, and then writes are refused until they are finished.
@@ -94,7 +98,11 @@ def drain(
 
 
 def _with_unsaved_roles(pool: ConnectionPool, plan: DrainPlan, snapshots: Mapping[str, Snapshot]) -> DrainPlan:
-    """Find the unsaved roles of masters that may have left these hosts. A run that was killed at a promotion may leave no other sign."""
+    """Return the plan with ``unsaved`` filled in: the nodes whose role changed without a ``CONFIG REWRITE``.
+
+    Only masters that need no other work are checked. If an earlier drain was killed right after a promotion, this may
+    be the only trace.
+    """
 
     def is_unsaved(address: Address) -> bool:
         with closing(pool.node(address)) as client:
@@ -123,7 +131,10 @@ def _snapshots_when_reconnected(pool: ConnectionPool, request: DrainRequest, clo
 
 
 def ask_everybody(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snapshot]:
-    """Take a snapshot of each master. If one of its servers is on a host to avoid, the snapshot has all that a move needs."""
+    """Take a snapshot of each master, by name.
+
+    For masters with a server on a drained host, also read the settings and permissions that a switchover needs.
+    """
     names = request.master_names or watched_masters(pool)
     hosts = [host for named in request.named_hosts.values() for host in named]
     snapshots = take_snapshots(pool, names, settings=False, probe=True, hosts=hosts, targets=request.targets)
@@ -136,7 +147,7 @@ def ask_everybody(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snap
 
 
 class Events:
-    """Receives the events of each Sentinel over one connection, and passes them to the runs whose masters they are about."""
+    """Shares one event subscription per Sentinel among all switchovers, and routes each event by master name."""
 
     def __init__(self, pool: ConnectionPool) -> None:
         self._pool = pool
@@ -145,7 +156,7 @@ class Events:
         self._runs: dict[str, dict[Address, OnEvent]] = {}
 
     def subscribe(self, master_name: str, sentinel: Address, on_event: OnEvent) -> None:
-        """Pass to a run the events of a Sentinel about one master, and those about no master.
+        """Call ``on_event`` for this Sentinel's events about ``master_name``, and for those that name no master.
 
         Raises:
             LinkError: The Sentinel sends no events to the module.
@@ -158,7 +169,7 @@ class Events:
             self._runs = {**self._runs, master_name: {**self._runs.get(master_name, {}), sentinel: on_event}}
 
     def _begin(self, sentinel: Address) -> str:
-        """Listen to a Sentinel, once for all runs. Return why that is not possible, or an empty text."""
+        """Open the shared subscription to a Sentinel's events. Return the error message, or empty on success."""
         try:
             self._pool.listen(sentinel, self._pass_on)
         except LinkError as error:
@@ -166,7 +177,7 @@ class Events:
         return ""
 
     def leave(self, master_name: str) -> None:
-        """Pass on no further events about a master."""
+        """Unsubscribe from the events about this master."""
         with self._lock:
             self._runs = {name: them for name, them in self._runs.items() if name != master_name}
 
@@ -187,7 +198,7 @@ class Moves:
 
     Attributes:
         pool: The clients that all moves share for events. Each thread also has its own clients.
-        request: What the caller asks for.
+        request: The options of the drain.
         clock: The clock.
         stop_requested: Whether the user wants the drain to end.
         snapshots: The snapshot of each master, by name.
@@ -208,7 +219,7 @@ class Moves:
     results: dict[str, dict[str, Any]] = field(default_factory=dict)
 
     def make(self, rows: Sequence[Row]) -> dict[str, dict[str, Any]]:
-        """Make the moves. Return the result of each, by the name of the master. A move that did not begin has no result."""
+        """Run the planned switchovers, and return their results by master name. Those never started are omitted."""
         self._events = Events(self.pool)
         self._write_pause = threading.Lock()
         self._failed = threading.Event()
@@ -229,7 +240,7 @@ class Moves:
         return self.results
 
     def _take_over(self, name: str, stranded: Stranded) -> None:
-        """Send the clients of an old master away in a thread of its own, so that the next move need not wait for that."""
+        """Disconnect the clients left on an old master in the background, so that the next switchover need not wait."""
         self._sending_away.append((name, self._senders.submit(self._send_away, stranded)))
 
     def _send_away(self, stranded: Stranded) -> str:
@@ -245,7 +256,7 @@ class Moves:
             pool.close()
 
     def _work_on_next(self, pool: ConnectionPool, waiting: queue.SimpleQueue[Row]) -> bool:
-        """Wait for a turn, and move one master. Return whether to continue with another one."""
+        """Wait for a free slot, and switch over the next queued master. Return whether the worker should continue."""
         with self._turn:
             self._turn.wait_for(lambda: self._under_way < self._at_once)
             self._under_way += 1

@@ -3,8 +3,8 @@
 
 """Decides which masters leave some hosts, and where each of them goes.
 
-Each master is planned like a single move (``_plan/decide.py``). A drain adds the choice among equally suited replicas: it spreads the new masters
-over the hosts that stay. Pure. This module is private to the collection redis_ha.sentinel.
+Each master is planned like a single move (``_plan/decide.py``). A drain adds the choice among equally suited replicas:
+it spreads the new masters over the hosts that stay. Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -26,13 +26,15 @@ from .._state.hosts import require_known_hosts, servers_on
 
 QUICK_MS = 15.0
 SLOW_MS = 30.0
-"""Limits for the time that all Sentinels and nodes need to answer once (see :func:`pace`). The module has only until the leader orders a promotion of its own,
-and needs several such answers by then."""
+"""Thresholds for the time that one poll of all Sentinels and nodes takes: see :func:`pace`.
+
+A switchover has to complete several polls before the leading Sentinel orders a promotion of its own.
+"""
 
 
 @dataclass(frozen=True)
 class DrainRequest:
-    """What the caller asks for: the options of ``redis_ha.sentinel.drain``.
+    """The options of ``redis_ha.sentinel.drain``.
 
     Attributes:
         hosts: The hosts to leave.
@@ -58,7 +60,7 @@ class DrainRequest:
         return {"hosts": self.hosts, "avoid": self.avoid, "prefer": self.each.prefer}
 
     def of(self, master_name: str) -> Request:
-        """The request for one master."""
+        """Return the switchover request for one master of this drain."""
         return replace(
             self.each, master_name=master_name, target=self.targets.get(master_name), avoid=self.hosts, in_drain=True
         )
@@ -93,16 +95,16 @@ class Row:
 
     @property
     def is_to_do(self) -> bool:
-        """Whether something is to be done for this master."""
+        """Whether this master needs any action or repair."""
         return self.plan is not None and (self.plan.action != Action.NOTHING or bool(self.plan.repairs))
 
     @property
     def moves(self) -> bool:
-        """Whether the plan is a move that nobody has begun yet."""
+        """Whether the plan is to start a new switchover, as opposed to finishing an interrupted one."""
         return self.action == Action.MOVE
 
     def as_result(self) -> dict[str, Any]:
-        """The row as the module returns it."""
+        """Return this master's entry for the result key ``plan``."""
         plan = self.plan
         new_master = plan.new_master if plan and plan.new_master else None
         return {
@@ -133,7 +135,7 @@ class DrainPlan:
     unknown_hosts: tuple[str, ...] = ()
 
     def hosts_as_result(self) -> list[dict[str, Any]]:
-        """How many masters each host has and is to have, as the module returns it."""
+        """Return the result key ``hosts``: the current and the planned number of masters on each host."""
         return [
             {
                 "host": self.spelled.get(host, host),
@@ -145,14 +147,16 @@ class DrainPlan:
 
 
 def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> DrainPlan:
-    """Plan what is to be done for each master.
+    """Plan which masters to switch over, and spread them evenly over the remaining hosts.
 
     Args:
-        snapshots: The snapshot of each master, by its name. Where a server is on a host to avoid, it includes settings and probes.
-        request: What the caller asks for.
+        snapshots: The snapshot of each master, by its name. Where a server is on a host to avoid, it includes settings
+            and probes.
+        request: The options of the drain.
 
     Raises:
-        RefusedError: No server of these masters is on a host to avoid, or a target is given for a master that is not among them.
+        RefusedError: No server of these masters is on a host to avoid, or a target is given for a master that is not
+            among them.
     """
     unknown = tuple(
         host
@@ -182,14 +186,17 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
 
 
 def _request_of(snapshot: Snapshot, request: DrainRequest) -> Request:
-    """The request for one master. Only one that has to leave is kept from the hosts to avoid: for any other, they would be hosts to leave."""
+    """Return the switchover request for one master, adding the drain's ``avoid`` hosts only if it has to move.
+
+    Otherwise a master that already runs on an ``avoid`` host would be moved off it.
+    """
     own = request.of(snapshot.master_name)
     leaves = snapshot.master_address is not None and snapshot.on_host(snapshot.master_address, request.hosts)
     return replace(own, avoid=(*request.hosts, *request.avoid)) if leaves else own
 
 
 def _row(snapshot: Snapshot, request: Request) -> Row:
-    """What a single move would do for this master."""
+    """Plan the switchover of one master on its own. A refusal is stored in the returned row instead of raised."""
     master = snapshot.master_address
     if not servers_on(snapshot, request.avoid):
         note = f"no server of {request.master_name} is on a host to avoid"
@@ -208,7 +215,10 @@ def _row(snapshot: Snapshot, request: Request) -> Row:
 
 
 def _first_that_may(snapshot: Snapshot, row: Row, order: Sequence[Address]) -> Row:
-    """Return the row with the first replica of ``order`` that may be promoted. The replica that the row already plans to promote passes."""
+    """Return ``row`` with its target set to the first replica in ``order`` that is eligible for promotion.
+
+    The replica that the row already plans to promote is not checked again, and is also the fallback.
+    """
     for address in order:
         if row.plan is not None and snapshot.same(address, row.plan.new_master):
             break
@@ -223,12 +233,13 @@ def _first_that_may(snapshot: Snapshot, row: Row, order: Sequence[Address]) -> R
 
 
 def pace(at_once: int, most: int, recheck_ms: float | None) -> int:
-    """Return how many masters may be moved at once from now on.
+    """Return the new limit on parallel switchovers: halved if the servers answer slowly, one more if quickly.
 
     Args:
         at_once: How many may be moved at once now, at least 1.
         most: The highest number that is allowed.
-        recheck_ms: How long all Sentinels and nodes took to answer right before the last write pause; ``None`` if they were not asked.
+        recheck_ms: How long all Sentinels and nodes took to answer right before the last write pause; ``None`` if they
+            were not asked.
     """
     if recheck_ms is None or QUICK_MS < recheck_ms <= SLOW_MS:
         return at_once
@@ -246,7 +257,8 @@ def _require_known_targets(snapshots: Mapping[str, Snapshot], request: DrainRequ
                 refusal(
                     "targets_unknown",
                     f"targets names {', '.join(strangers)}, which is not among the masters of this drain",
-                    "Name masters as Sentinel does (topology_info lists them), and among master_names if that is given.",
+                    "Name masters as Sentinel does (topology_info lists them), and among master_names if that is"
+                    " given.",
                 )
             ]
         )
@@ -260,7 +272,7 @@ def _host(snapshot: Snapshot, address: Address | None) -> str:
 
 
 def _master_hosts(snapshots: Mapping[str, Snapshot]) -> list[Host]:
-    """The host of every known master, including masters that this drain leaves out."""
+    """Return the host of every known master, including masters that this drain leaves out."""
     known = next((dict(snapshot.master_hosts) for snapshot in snapshots.values()), {})
     for name, snapshot in snapshots.items():
         if (address := snapshot.master_address) is not None:
@@ -269,7 +281,7 @@ def _master_hosts(snapshots: Mapping[str, Snapshot]) -> list[Host]:
 
 
 def _load(snapshots: Mapping[str, Snapshot]) -> Counter[str]:
-    """How many masters each host has. Hosts that have only replicas are included, with 0."""
+    """Return how many masters each host has. Hosts that have only replicas are included, with 0."""
     load = Counter(host.address for host in _master_hosts(snapshots))
     for snapshot in snapshots.values():
         for node in snapshot.nodes:
@@ -278,7 +290,7 @@ def _load(snapshots: Mapping[str, Snapshot]) -> Counter[str]:
 
 
 def _destinations(snapshots: Mapping[str, Snapshot], rows: Mapping[str, Row]) -> dict[str, str]:
-    """The host that each master goes to, by its name. That of an interrupted move counts, too: the drain finishes it."""
+    """Return the destination host of each moving master, by name, including interrupted switchovers to be finished."""
     return {
         name: _host(snapshots[name], row.plan.new_master)
         for name, row in rows.items()
@@ -303,7 +315,11 @@ def _spelled(snapshots: Mapping[str, Snapshot]) -> dict[str, str]:
 def _spread(
     snapshots: Mapping[str, Snapshot], free: Mapping[str, Sequence[Address]], load: Mapping[str, int]
 ) -> dict[str, list[Address]]:
-    """For each master, its replicas in the order in which to try them: first the one on the host that the master is given, then by load."""
+    """Balance the masters over the hosts, and return each master's candidate replicas in the order to try them.
+
+    ``free`` has the candidates of each master without a fixed target, and ``load`` the number of other masters per
+    host. The replica on the assigned host comes first, then those on the emptiest hosts.
+    """
     by_host = {name: _best_on_each_host(snapshots[name], candidates) for name, candidates in free.items()}
     given, final = spread({name: list(hosts) for name, hosts in by_host.items()}, load)
     return {
@@ -315,7 +331,7 @@ def _spread(
 
 
 def _best_on_each_host(snapshot: Snapshot, candidates: Iterable[Address]) -> dict[str, Address]:
-    """The first candidate on each host, by host. The hosts stand in the order of these candidates."""
+    """Map each host to its first replica in ``candidates``, preserving their order."""
     found: dict[str, Address] = {}
     for address in candidates:
         found.setdefault(_host(snapshot, address), address)
@@ -323,10 +339,11 @@ def _best_on_each_host(snapshot: Snapshot, candidates: Iterable[Address]) -> dic
 
 
 def spread(choices: Mapping[str, Sequence[str]], load: Mapping[str, int]) -> tuple[dict[str, str], dict[str, int]]:
-    """Give each master one of its hosts, so that the fullest host has as few masters as possible, and the others are as even as possible.
+    """Assign each master to one of its possible hosts, minimizing the highest load and evening out the rest.
 
-    The masters are placed one after the other. Earlier masters may move to another of their hosts to make room. Each time, the emptiest host that
-    can be reached in this way gets one master more. The result is optimal (an optimal semi-matching: Harvey, Ladner, Lovasz, Tamir 2006).
+    The masters are placed one after the other. Earlier masters may move to another of their hosts to make room. Each
+    time, the emptiest host that can be reached in this way gets one master more. The result is optimal (an optimal
+    semi-matching: Harvey, Ladner, Lovasz, Tamir 2006).
 
     Args:
         choices: For each master the hosts that it may go to, the best first.
@@ -344,7 +361,11 @@ def spread(choices: Mapping[str, Sequence[str]], load: Mapping[str, int]) -> tup
 
 
 def _take(name: str, choices: Mapping[str, Sequence[str]], given: dict[str, str], load: dict[str, int]) -> None:
-    """Give one more master a host. Other masters move along the way to the emptiest host that can be reached."""
+    """Assign a host to the master ``name``, updating the assignments in ``given`` and the counts in ``load``.
+
+    Masters that are already assigned may shift to another of their ``choices``, so that the emptiest possible host
+    takes the extra load.
+    """
     came_by: dict[str, tuple[str, str | None]] = dict.fromkeys(choices[name], (name, None))
     to_look_at = deque(came_by)
     while to_look_at:

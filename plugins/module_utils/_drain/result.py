@@ -49,7 +49,10 @@ COPIED_KEYS = (
 
 @dataclass(frozen=True)
 class Ended:
-    """A move of a drain that has ended, ``at_ms`` after the start of the drain. It is number ``count`` of ``of`` moves."""
+    """A move of a drain that has ended, ``at_ms`` after the start of the drain.
+
+    It is number ``count`` of ``of`` moves.
+    """
 
     at_ms: float
     count: int
@@ -58,24 +61,24 @@ class Ended:
     result: Mapping[str, Any]
 
     def as_result(self) -> dict[str, Any]:
-        """The form in which the module reports it while the drain goes on."""
+        """Return the progress entry that reports this switchover while the drain is still running."""
         master = _master(self.row, self.result, check_mode=False)
         return {"at_ms": round(self.at_ms, 1), "count": self.count, "of": self.of, "master": master}
 
 
 def nothing_drained() -> dict[str, Any]:
-    """The result of a run that ended before any server was asked."""
+    """Return the empty result for a drain that failed before it queried any server."""
     return {"masters": [], "counts": {}, "plan": [], "hosts": [], "unknown_hosts": [], "longest_write_gap_ms": None}
 
 
 def drain_result(
     plan: DrainPlan, request: DrainRequest, results: Mapping[str, Mapping[str, Any]], check_mode: bool
 ) -> dict[str, Any]:
-    """The result of a drain, with every key that the documentation calls always returned.
+    """Return the result of a drain, with every key that the documentation calls always returned.
 
     Args:
         plan: Where each master was to go.
-        request: What the caller asked for.
+        request: The options of the drain.
         results: The results of the moves that were made, by the name of the master.
         check_mode: Whether nothing was to be changed.
     """
@@ -108,7 +111,10 @@ def _after(master: Mapping[str, Any]) -> Any:
 
 
 def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int) -> str:
-    """Say in one sentence what became of all masters. Of the unchanged ones, ``pinned`` stay on the hosts."""
+    """Summarize the outcomes of a drain in one sentence.
+
+    ``pinned`` is the number of unchanged masters that stay on the drained hosts because ``targets`` says so.
+    """
     words: dict[str, str] = {
         Outcome.SWITCHED: "moved",
         Outcome.PLANNED: "to be moved",
@@ -133,7 +139,7 @@ def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
 
 
 def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dict[str, Any]:
-    """What became of one master."""
+    """Build one entry of the result key ``masters``. ``result`` is that of its switchover, or ``None`` if none ran."""
     planned = row.plan.new_master if row.plan and row.is_to_do else None
     foreseen = {"planned_master": str(planned) if planned else None, "server_versions": dict(row.server_versions)}
     if result is not None:
@@ -162,7 +168,7 @@ def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dic
 
 
 def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, Any]:
-    """The fields that are not empty for a master that was not moved."""
+    """Return the outcome and related result fields for a master whose switchover was not run."""
     if row.refused is not None or plan is None:
         refused = row.refused
         if refused is None:

@@ -21,13 +21,13 @@ from .._state.node_state import is_loading
 
 
 def is_member(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node is the master, or was told to follow it."""
+    """Return whether a node is the master or is configured as its replica, even if the link is down."""
     master = snapshot.master_address
     return snapshot.same(node.address, master) or (node.role is not None and snapshot.same(node.role.master, master))
 
 
 def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> None:
-    """Refuse a server that could never copy the master.
+    """Fail if ``node`` could never replicate from ``master``.
 
     Raises:
         RefusedError: It is too old, has too few databases, is part of a cluster, or would not use TLS for the master.
@@ -38,13 +38,20 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
         raise failure(
             "replica_incompatible",
             f"{node.address} runs {node.program}, which cannot replicate a master that runs {master.program}{holding}",
-            remedy=f"Run {master.program} or later on it. docs/reference/compatibility.md says which version can replicate which.",
+            remedy=(
+                f"Run {master.program} or later on it. docs/reference/compatibility.md says which version can"
+                " replicate which."
+            ),
         )
     if beyond := databases_beyond(master, node.setting("databases")):
         raise failure(
             "replica_incompatible",
-            f"{node.address} has {node.setting('databases')} databases, and would exit when it loads the master's database {max(beyond)}",
-            remedy=f"Set databases {master.setting('databases') or max(beyond) + 1} in its configuration file, and restart it.",
+            f"{node.address} has {node.setting('databases')} databases, and would exit when it loads the master's"
+            f" database {max(beyond)}",
+            remedy=(
+                f"Set databases {master.setting('databases') or max(beyond) + 1} in its configuration file, and"
+                " restart it."
+            ),
         )
     if node.info.get("cluster_enabled") == "1":
         remedy = "Start it with cluster-enabled no."
@@ -57,11 +64,12 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
 
 
 def risks(master: NodeView, node: NodeView) -> list[str]:
-    """What may keep a server from replicating all that the master holds or is sent, although nothing proves it."""
+    """Return warnings about differences that may break replication: older version, fewer databases, missing modules."""
     found = []
     if node.older_than(master):
         found.append(
-            f"{node.address} runs {node.program} and the master {master.program}: it skips commands that it does not know"
+            f"{node.address} runs {node.program} and the master {master.program}: it skips commands that it does not"
+            " know"
         )
     ours, its = master.setting("databases"), node.setting("databases")
     if ours.isdecimal() and its.isdecimal() and int(its) < int(ours):
@@ -74,7 +82,7 @@ def risks(master: NodeView, node: NodeView) -> list[str]:
 
 
 def what_is_at_stake(snapshot: Snapshot, master: NodeView, node: NodeView) -> list[str]:
-    """The reasons to think that a server is in use elsewhere, or has data of its own."""
+    """Return the reasons not to overwrite ``node``: signs that it is in use elsewhere, or has data of its own."""
     replication = node.replication
     if replication is None or master.replication is None:
         return []

@@ -38,7 +38,7 @@ from .stable_master import diagnosing, require_stable_master
 POLL_S = 0.5
 
 _ANY_PROBE: dict[str, tuple[object, ...]] = {"ROLE": ("ROLE",)}
-"""With a probe, ``ask_settings`` reads all settings of a node."""
+"""A harmless command to probe. ``ask_settings`` reads all of a node's settings only if it is given one."""
 
 
 class AttachRequest(NamedTuple):
@@ -52,9 +52,9 @@ class AttachRequest(NamedTuple):
 
 
 def attach(job: Job, request: AttachRequest) -> str:
-    """Attach a server, unless it follows already, and wait for it. Return the sentence for ``msg``."""
+    """Make a server a replica of the master if it is not one yet, wait until it is in sync, and return ``msg``."""
     name, address = request.master_name, request.address
-    # The state is that without the new server, which would count as a second master.
+    # Report the state without the new server, which would count as a second master.
     before = take_snapshot(job.pool, name)
     job.note_state([before])
     with diagnosing(before):
@@ -78,16 +78,25 @@ def attach(job: Job, request: AttachRequest) -> str:
 
 
 def _note_priority_0(job: Job, node: NodeView) -> None:
-    """A removal leaves priority 0 behind, and the node does not show what it had before. On any other node it is the operator's choice."""
+    """Tell the operator that this replica has priority 0, and so will never be promoted.
+
+    This is a warning if an earlier removal set the priority, whose original value is lost. Otherwise it is a plain
+    note, since the operator chose the value.
+    """
     was_removed = follows_itself(node.address, node.role)
     since = " since it was removed" if was_removed else ""
-    text = f"{node.address} has replica-priority 0{since}, so it is never promoted. To change that, run on it: CONFIG SET replica-priority 100"
+    text = (
+        f"{node.address} has replica-priority 0{since}, so it is never promoted. To change that, run on it: CONFIG"
+        " SET replica-priority 100"
+    )
     text += ", and CONFIG REWRITE" if job.rewrite_config else ""
     job.note(warning(text) if was_removed else text)
 
 
 def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapshot, NodeView]:
-    """Ask the server, and refuse it if it may not or cannot follow. Return the snapshot with it, and what it says. Nothing is changed.
+    """Check that the requested server can safely become a replica, without changing anything.
+
+    Return the snapshot with that server added, and the server's own state.
 
     Raises:
         RefusedError: The master is not stable, or the server is refused.
@@ -135,7 +144,8 @@ def _follow(job: Job, node: NodeView, master: Address, priority: int | None) -> 
     if job.check_mode:
         return
     client = job.pool.node(address)
-    # Sentinel ranks by priority before offset. With a good priority, a replica that is still empty would win if the master died now.
+    # Sentinel ranks by priority before offset. With a good priority, a replica that is still empty would win if the
+    # master died now.
     if priority is not None and 0 < priority < OVERRIDE_PRIORITY:
         client.query("CONFIG", "SET", "replica-priority", priority + OVERRIDE_PRIORITY)
     job.save(address, ("REPLICAOF", master.host, master.port))
@@ -143,7 +153,7 @@ def _follow(job: Job, node: NodeView, master: Address, priority: int | None) -> 
 
 
 def _restore_priority(job: Job, address: Address, priority: int | None) -> None:
-    """Undo the override, also that of a run that was killed. A cordon stays."""
+    """Restore the ``replica-priority`` that this run, or a killed one, raised for the initial sync. Keep any cordon."""
     if priority is None or priority == without_override(priority):
         return
     if not job.has_changed:
@@ -153,7 +163,7 @@ def _restore_priority(job: Job, address: Address, priority: int | None) -> None:
 
 
 def _wait_until_in_sync(job: Job, request: AttachRequest) -> None:
-    """Raises ``FailoverError`` if nothing moves for too long, or the time is up."""
+    """Wait until the new replica is in sync and listed by the Sentinels. Fail if the sync stalls or times out."""
     watch = ReplicasWait(job.deadline_s - job.clock.now_s(), request.stall_timeout_s)
     for waited_s in polling_loop(job.clock, POLL_S):
         result = _progress(job, request).as_result()
@@ -169,7 +179,7 @@ def _wait_until_in_sync(job: Job, request: AttachRequest) -> None:
 
 
 def _progress(job: Job, request: AttachRequest) -> Progress:
-    """How far this one server has come. The other replicas are not waited for."""
+    """Query the servers, and return the sync progress of the new replica alone."""
     address = request.address
     try:
         node = ask_node(job.pool.node(address))
@@ -192,5 +202,8 @@ def _not_listed(snapshot: Snapshot, node: NodeView) -> list[Check]:
     # Sentinel never lists a replica with ``replica-announced no``.
     if not missing or node.info.get("replica_announced") == "0":
         return []
-    remedy = "Check that the Sentinels can reach it at the address that it announces, and that it accepts their password (auth-pass)."
+    remedy = (
+        "Check that the Sentinels can reach it at the address that it announces, and that it accepts their password"
+        " (auth-pass)."
+    )
     return [Check("sentinel_agrees", CRITICAL, f"Sentinel {joined(missing)} does not list it as in sync yet", remedy)]

@@ -31,7 +31,7 @@ COMMANDS = ("REPLICAOF", "CONFIG GET", "CONFIG SET", "CLIENT KILL")
 
 
 def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) -> str:
-    """Remove the selected replicas of one master, or of all if the name is empty. Return the sentence for ``msg``."""
+    """Remove the selected replicas of one master, or of all masters if the name is empty. Return ``msg``."""
 
     def plan() -> list[ResetPlan]:
         snapshots = survey(job, master_name, selection.hosts)
@@ -70,7 +70,10 @@ def _plan(job: Job, snapshot: Snapshot, selection: Selection, min_replicas: int)
 
 
 def _with_unlisted_followers(job: Job, snapshot: Snapshot, addresses: Iterable[Address]) -> Snapshot:
-    """Add a node that was told to follow the master and never reached it. Neither the master nor a Sentinel knows it."""
+    """Return the snapshot plus the first of ``addresses`` that is configured as a replica but is not listed.
+
+    If a replica never connected, neither the master nor any Sentinel knows it.
+    """
     for address in sorted(it for it in addresses if snapshot.node(it) is None):
         with suppress(ServerError):
             node = query_node(job, address)
@@ -81,7 +84,10 @@ def _with_unlisted_followers(job: Job, snapshot: Snapshot, addresses: Iterable[A
 
 
 def _take_off(job: Job, node: NodeView) -> None:
-    """Priority 0 comes first: from then on no Sentinel promotes the node, whatever becomes of this run."""
+    """Detach a replica from its master, keeping its data.
+
+    Its priority is set to 0 first, so that Sentinel cannot promote it even if this run is killed.
+    """
     address, followed = node.address, node.role.master if node.role else None
     job.record(f"{address} replica-priority", node.config.get("replica-priority", "unknown"), 0)
     job.record(f"{address} follows", followed or "nobody", "itself")
@@ -96,7 +102,10 @@ def _take_off(job: Job, node: NodeView) -> None:
 
 
 def _close_connections(job: Job, nodes: Sequence[NodeView]) -> None:
-    """Readers would go on reading data that no longer change. Now that Sentinel does not list the node, they reconnect elsewhere."""
+    """Disconnect the clients of the removed replicas, which would otherwise go on reading stale data.
+
+    Sentinel no longer lists these nodes, so the clients reconnect elsewhere.
+    """
     for node in nodes:
         with suppress(ServerError):
             job.pool.node(node.address).query_many([*KILL_CLIENTS])

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""Takes a replica off its master without making it one: as a replica of itself it keeps its data, and refuses writes.
+"""Detaches a replica without promoting it. As a replica of itself, it keeps its data and refuses writes.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -18,17 +18,19 @@ from .._model.replies import Role, parse_role
 
 
 def follows_itself(address: Address, role: Role | None) -> bool:
-    """Whether a node is as ``follow_itself`` leaves it."""
+    """Return whether a node is detached: a replica of its own address, or of a closed port on its host."""
     return role is not None and role.master in (address, Address(address.host, CLOSED_PORT))
 
 
 def follow_itself(job: Job, address: Address, again: bool = False) -> None:
-    """Let a node follow its own address, and save that. ``REPLICAOF NO ONE`` would let it take writes that nobody else gets.
+    """Detach a node by making it a replica of its own address, and save its configuration.
+
+    ``REPLICAOF NO ONE`` would make it a second master, which accepts writes that no other node gets.
 
     Args:
         job: The job.
         address: The node, as the Sentinels list it.
-        again: Only if a Sentinel has attached it again. A node that was stopped meanwhile needs nothing.
+        again: Act only if Sentinel has reattached the node, and ignore a node that has stopped meanwhile.
 
     Raises:
         ServerError: The node cannot be asked, or refuses.

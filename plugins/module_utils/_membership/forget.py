@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""Lets the Sentinels forget servers: finds the stale entries, has them reset, and looks again.
+"""Makes the Sentinels forget servers: finds stale entries, sends ``SENTINEL RESET``, and verifies the result.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -30,11 +30,14 @@ HELLOS_S = 3.0
 """Within this time a Sentinel that was reset hears of the others again (``sentinel_publish_period`` is 2 s)."""
 
 MOST_PASSES = 3
-"""A Sentinel that was not reset yet may attach a leaving replica again, and the others may learn of it. Then they need another reset."""
+"""The maximum number of rounds of resets.
+
+One may not be enough: a Sentinel that was not reset yet can reattach a removed replica, which the others rediscover.
+"""
 
 
 def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapshot]:
-    """The snapshot of one master, or of all if the name is empty.
+    """Return the snapshot of one master, or of all if the name is empty.
 
     Raises:
         RefusedError: No Sentinel answers, or none monitors this master.
@@ -43,7 +46,8 @@ def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapsh
     snapshots: list[Snapshot] = []
     for _waited_s in polling_loop(job.clock, 0.5, HELLOS_S):
         snapshots = list(take_snapshots(job.pool, names, settings=False, hosts=hosts).values())
-        # A killed run may just have reset the one Sentinel that we were given. The others would go unseen, with all that they list.
+        # Retry while the only known Sentinel lists no peers. A killed run may just have reset it, and we would miss the
+        # other Sentinels and their stale entries.
         if not any(len(it.monitoring_sentinels) == 1 and not it.monitoring_sentinels[0].peers for it in snapshots):
             break
     for snapshot in snapshots:
@@ -54,7 +58,7 @@ def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapsh
 
 
 def forget(job: Job, master_name: str, selection: Selection) -> str:
-    """Forget the selected servers, and the second addresses of any. Return the sentence for ``msg``."""
+    """Make the Sentinels forget the selected servers, and any duplicate addresses of a server. Return ``msg``."""
 
     def plan_one(snapshot: Snapshot) -> ResetPlan | None:
         with diagnosing(snapshot):
@@ -78,19 +82,20 @@ def forget(job: Job, master_name: str, selection: Selection) -> str:
 
 
 def _recently_down(snapshots: Iterable[Snapshot], selection: Selection) -> str:
-    """Name the servers that are down, but not for ``dead_for`` yet. Empty if there are none."""
+    """Return a message naming the servers that have been down for less than ``dead_for``; empty if there are none."""
     silent_ms = {address: age for it in snapshots for address, age in too_recent(it, selection).items()}
     if not silent_ms:
         return ""
     servers = joined(f"{address} (for {age // 1000} s)" for address, age in sorted(silent_ms.items()))
     return (
-        f"down for less than dead_for={selection.dead_for_s:g}: {servers}. Sentinel restarts this count after a failover or"
+        f"down for less than dead_for={selection.dead_for_s:g}: {servers}. Sentinel restarts this count after a"
+        " failover or"
         f" its own restart. To forget them now, set servers={','.join(map(str, sorted(silent_ms)))}"
     )
 
 
 def prepare(job: Job, plans: Sequence[ResetPlan]) -> None:
-    """Try the permission to reset, and keep moves of these masters away until the job ends.
+    """Check that ``SENTINEL RESET`` is permitted, and lock the masters against switchovers until the job ends.
 
     Raises:
         RefusedError: A Sentinel refuses ``SENTINEL RESET``, or another run holds the lock of a master.
@@ -115,7 +120,7 @@ def _lock(job: Job, master_name: str, master: Address) -> None:
 
 
 def carry_out(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], list[ResetPlan]]) -> None:
-    """Reset the Sentinels until a new plan finds nothing stale. Only then does anything count as forgotten.
+    """Reset the Sentinels until ``plan_again`` finds no stale entry, then record the entries as forgotten.
 
     Raises:
         FailoverError: The deployment has changed meanwhile, the time is up, or the entries keep coming back.

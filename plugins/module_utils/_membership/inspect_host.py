@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""Finds out what the replacement of a host still has to do, and refuses now what any later step would refuse. Changes nothing.
+"""Finds the remaining steps of a host replacement, and fails early if any would be refused. Changes nothing.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -43,7 +43,7 @@ from .stale_entries import Selection, plan_reset
 
 
 def nothing_found() -> dict[str, Any]:
-    """The keys that every result has."""
+    """Return the result keys of ``replace_host_info`` with empty values."""
     return {
         "nodes": [],
         "has_master": False,
@@ -58,7 +58,7 @@ def nothing_found() -> dict[str, Any]:
 
 
 def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
-    """The result of ``replace_host_info``.
+    """Check that the old host can be replaced, and return its servers as the result of ``replace_host_info``.
 
     Raises:
         RefusedError: The host cannot be replaced now.
@@ -70,7 +70,7 @@ def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
     for snapshot in snapshots:
         pairs, sentinels = pairs_of(snapshot, request), sentinels_on(snapshot, old)
         if not request.compare and has_unfinished_move(snapshot, pairs):
-            # Nothing can be judged before the move is finished. The comparison then checks all of it.
+            # The checks need a finished switchover. The later call with compare=true runs all of them.
             found["unfinished"].append(snapshot.master_name)
             _add(found, snapshot, pairs, request)
             # The Sentinels may report different masters, so the old node need not count as the master.
@@ -93,8 +93,10 @@ def _refuse_wrong_words(job: Job, snapshots: Sequence[Snapshot], request: Replac
     old, new = request.old_host, request.new_host
     if _is_one_host(job, old, new):
         remedy = (
-            "A host that is rebuilt at the same address needs no replacement. Move its masters away with the module drain, rebuild it, and attach each"
-            " of its empty servers with the module replica. Then run the module forget without servers, to drop the old run id of its Sentinel."
+            "A host that is rebuilt at the same address needs no replacement. Move its masters away with the module"
+            " drain, rebuild it, and attach each"
+            " of its empty servers with the module replica. Then run the module forget without servers, to drop the"
+            " old run id of its Sentinel."
         )
         raise failure("option_invalid", f"old_host and new_host are the same host, {old}", remedy=remedy)
     if unknown := sorted(request.ports.keys() - {it.master_name for it in snapshots}):
@@ -111,13 +113,16 @@ def _refuse_wrong_words(job: Job, snapshots: Sequence[Snapshot], request: Replac
 
 
 def _with_successors(job: Job, snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest) -> Snapshot:
-    """The snapshot with the new servers. Raises what attaching them, or removing the old ones, would be refused for."""
+    """Check that the new servers can be attached and the old ones removed. Return the snapshot with the new ones.
+
+    Raise the same error that the real step would raise.
+    """
     require_quorum_without(snapshot, request.old_host)
     running = [node for pair in pairs if (node := snapshot.node(pair.old)) is not None and node.reachable]
     if plan := plan_reset(snapshot, Selection(hosts=(request.old_host,)), [node.address for node in running]):
         prepare(job, [plan])
     if not pairs:
-        # With a node to detach, the plan of the reset has refused any other Sentinel that is down.
+        # If there is a node to detach, plan_reset has already failed for any other Sentinel that is down.
         require_majority_despite_silent(snapshot, request.old_host)
     for node in running:
         require_commands(job, node, COMMANDS)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""The frame of the modules that change which servers belong to a master.
+"""Shared setup for the modules that add or remove a master's servers.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -28,20 +28,20 @@ from .stale_entries import Selection
 
 @contextmanager
 def job_of(module: AnsibleModule, pool: ConnectionPool) -> Iterator[Job]:
-    """A job with the module's options that passes its progress to the controller."""
+    """Yield a ``Job`` built from the module's options, which reports its progress to the Ansible controller."""
     params = module.params
     with EntriesFile(os.environ.get(ENTRIES_FILE), mask_of(params)) as entries:
         yield Job(pool, Clock(), module.check_mode, params["timeout"], params.get("rewrite_config", True), entries.put)
 
 
 def run_job(module: AnsibleModule, pool: ConnectionPool, work: Callable[[Job], str]) -> dict[str, Any]:
-    """Do the work, and return the result."""
+    """Call ``work`` with a new ``Job``, and return the module's result. ``work`` returns the text for ``msg``."""
     with job_of(module, pool) as job:
         return job.result_of(lambda: work(job))
 
 
 def selection_of(pool: ConnectionPool, entries: tuple[Entry, ...], dead_for_s: float | None = None) -> Selection:
-    """The servers that these entries stand for. One without a port stands for its whole host."""
+    """Convert the user's host and host:port entries to a ``Selection``. A bare host selects all its servers."""
     servers = [Address(entry.host, entry.port) for entry in entries if entry.port is not None]
     hosts = tuple(entry.host for entry in entries if entry.port is None)
     return Selection(frozenset([*servers, *map(pool.endpoint, servers)]), hosts, dead_for_s)

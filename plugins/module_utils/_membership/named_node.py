@@ -23,17 +23,17 @@ from .._state.node_state import is_loading
 
 
 def query_node(job: Job, address: Address) -> NodeView:
-    """What a node says of itself, with its settings.
+    """Query a node's role, replication state and settings.
 
     Raises:
-        ServerError: It cannot be asked.
+        ServerError: The node cannot be queried.
     """
     client = job.pool.node(address)
     return ask_settings(client, ask_node(client))
 
 
 def with_node(job: Job, snapshot: Snapshot, node: NodeView) -> Snapshot:
-    """The snapshot with a further node. If it has this server already, by its run id, both addresses lead to it."""
+    """Return the snapshot with ``node`` added. If its run id is already there, its address becomes an alias."""
     others = [
         it for it in snapshot.nodes if it.reachable or job.pool.endpoint(it.address) != job.pool.endpoint(node.address)
     ]
@@ -41,11 +41,11 @@ def with_node(job: Job, snapshot: Snapshot, node: NodeView) -> Snapshot:
 
 
 def require_commands(job: Job, node: NodeView, names: Sequence[str]) -> None:
-    """Try commands on a node without running them; also ``CONFIG REWRITE``, if the job will send it.
+    """Check that a node permits these commands, and ``CONFIG REWRITE`` if the job needs it, without running them.
 
     Raises:
         RefusedError: The node refuses one of them.
-        ServerError: It cannot be asked.
+        ServerError: The node cannot be queried.
     """
     if is_loading(node):
         # It refuses nearly everything until it has loaded its data.

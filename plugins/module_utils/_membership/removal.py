@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""Decides which running nodes leave a master, and whether it can do without them.
+"""Decides which running replicas to remove, and checks that the master keeps enough others.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -24,7 +24,7 @@ from .stale_entries import Selection, is_attached
 
 
 def leaving_nodes(snapshot: Snapshot, selection: Selection) -> list[NodeView]:
-    """The selected nodes of this deployment that run. A dead one is only forgotten.
+    """Return the selected nodes that are running, and so must be detached before the Sentinels can forget them.
 
     Raises:
         RefusedError: One of them is the master, has replicas, or is attached and cannot be asked.
@@ -38,7 +38,7 @@ def leaving_nodes(snapshot: Snapshot, selection: Selection) -> list[NodeView]:
             followers = joined(it.address for it in node.replication.attached)
             remedy = "Attach them to the master first, with the module replica."
             raise failure("server_in_use", f"{node.address} has replicas of its own: {followers}", remedy=remedy)
-        # A node that refuses our login runs, and would attach itself again.
+        # A node that rejects our login is still running, and would reconnect to the master.
         state = node_state(snapshot, node.address)
         if state.condition == Condition.NO_ACCESS or (
             state.condition in SILENT and is_attached(snapshot, node.address)
@@ -68,5 +68,8 @@ def require_enough_replicas(snapshot: Snapshot, leaving: Sequence[NodeView], min
         )
         raise failure("too_few_replicas", text)
     if len(staying) < wanted_replicas(master):
-        text = f"{without} {counted(len(staying), 'replica')} in sync, and min-replicas-to-write is {wanted_replicas(master)}{causes}"
+        text = (
+            f"{without} {counted(len(staying), 'replica')} in sync, and min-replicas-to-write is"
+            f" {wanted_replicas(master)}{causes}"
+        )
         raise failure("too_few_replicas", text, remedy="Attach another replica first, or lower min-replicas-to-write.")

@@ -23,7 +23,7 @@ from .._state.node_state import SILENT, node_state
 
 
 class ReplaceRequest(NamedTuple):
-    """The options of ``replace_host_info``. ``ports`` has the port on the new host, for each master whose old port it is not."""
+    """The options of ``replace_host_info``. ``ports`` maps a master name to its port on the new host, if different."""
 
     old_host: str
     new_host: str
@@ -41,13 +41,13 @@ class Pair(NamedTuple):
 
 
 def pairs_of(snapshot: Snapshot, request: ReplaceRequest) -> list[Pair]:
-    """The nodes of one master on the old host, alive or not, each with its successor."""
+    """Pair each of this master's nodes on the old host, running or not, with its replacement on the new host."""
     old = [node.address for node in snapshot.nodes if snapshot.on_host(node.address, [request.old_host])]
     return [Pair(it, Address(request.new_host, request.ports.get(snapshot.master_name, it.port))) for it in old]
 
 
 def sentinels_on(snapshot: Snapshot, host: str) -> list[SentinelView]:
-    """The Sentinels of a master on a host: those that monitor it, and those that the others still list."""
+    """Return this master's Sentinels on ``host``, including stopped ones that the other Sentinels still list."""
     known = [(view, snapshot.listed(view)) for view in snapshot.sentinels]
     return [
         view for view, listed in known if (listed or view.master) and snapshot.on_host(listed or view.address, [host])
@@ -55,7 +55,9 @@ def sentinels_on(snapshot: Snapshot, host: str) -> list[SentinelView]:
 
 
 def require_quorum_without(snapshot: Snapshot, host: str) -> None:
-    """Refuse if Sentinel could not fail over while the Sentinels of a host are stopped, and still count for the majority.
+    """Fail if stopping the Sentinels on ``host`` would leave too few for the quorum or the majority.
+
+    Stopped Sentinels count towards the size of the majority until they are forgotten.
 
     Raises:
         RefusedError: Too few Sentinels would be left.
@@ -63,7 +65,7 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
     leaving = sentinels_on(snapshot, host)
     staying = len([view for view in snapshot.monitoring_sentinels if view not in leaving])
     quorum = max(view.master.quorum for view in snapshot.sentinels if view.master)
-    # If they are dead already, it only helps to forget them.
+    # If they are already down, require no majority: forgetting them can only improve matters.
     majority = (staying + len(leaving)) // 2 + 1 if any(view.master for view in leaving) else 1
     if leaving and staying < max(quorum, majority):
         raise failure(
@@ -74,7 +76,7 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
 
 
 def require_majority_despite_silent(snapshot: Snapshot, host: str) -> None:
-    """Refuse if the Sentinels of a host must not stop, because others do not answer and still count for the majority.
+    """Fail if stopping the Sentinels on ``host`` would lose the majority, because others are already down.
 
     Raises:
         RefusedError: Too few Sentinels would be left.
@@ -87,13 +89,18 @@ def require_majority_despite_silent(snapshot: Snapshot, host: str) -> None:
         silent = [view.address for view in snapshot.sentinels if view not in running and snapshot.listed(view)]
         raise failure(
             "server_away",
-            f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {len(staying)} of the"
-            f" {majority} Sentinels that a majority needs, because {joined(silent) or 'a Sentinel'} is down and still counts",
+            f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {len(staying)} of"
+            " the"
+            f" {majority} Sentinels that a majority needs, because {joined(silent) or 'a Sentinel'} is down and still"
+            " counts",
         )
 
 
 def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
-    """Whether an earlier run has attached the new server, and was killed while it moved the master. A dead master does not count."""
+    """Return whether an earlier run attached the new server, and was then interrupted during the switchover.
+
+    False if the master is unreachable.
+    """
     deployment = deployment_state(snapshot)
     is_master_silent = any(node_state(snapshot, it).condition in SILENT for it in deployment.reported)
     if not pairs or not all(snapshot.node(it.new) for it in pairs) or is_master_silent:
@@ -107,6 +114,6 @@ def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
 
 
 def too_new_for_a_master(snapshot: Snapshot, old_host: str) -> list[str]:
-    """The hosts whose nodes run a newer version than a node that stays. That node could not copy from them."""
+    """Return the hosts that must not get the master, because a remaining node is too old to replicate from them."""
     staying = [it for it in own_nodes(snapshot) if it.reachable and not snapshot.on_host(it.address, [old_host])]
     return sorted({node.address.host for node in staying if any(other.older_than(node) for other in staying)})

@@ -4,8 +4,9 @@
 
 """Sends ``SENTINEL RESET`` to one Sentinel at a time, and waits until it knows every living server again.
 
-A Sentinel that was reset knows no replica until its next INFO of the master. If the master dies before that, this Sentinel cannot promote
-anything. So each master is reset just before that INFO is due, and all masters of one Sentinel share one wait.
+A Sentinel that was reset knows no replica until its next INFO of the master. If the master dies before that, this
+Sentinel cannot promote anything. So each master is reset just before that INFO is due, and all masters of one Sentinel
+share one wait.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -32,7 +33,10 @@ INFO_IS_DUE_MS = 9000
 """Sentinel asks a master for INFO every 10 s (``sentinel_info_period``), and a reset does not move that moment."""
 
 LONGEST_FIRST_WAIT_S = 25.0
-"""A Sentinel that an earlier run has reset needs one INFO. If two are not enough, something else is wrong."""
+"""How long to wait, before the first reset, for all Sentinels to know every running server.
+
+A Sentinel that an earlier run has reset needs one INFO period. If two are not enough, something else is wrong.
+"""
 
 Views = Mapping[Address, Mapping[str, SentinelView]]
 
@@ -62,7 +66,9 @@ def _record(job: Job, sentinel: Address, plan: ResetPlan) -> None:
 
 
 def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
-    """What the Sentinels say now. Keeps the leaving replicas detached: after ``failover-timeout`` Sentinel attaches them again.
+    """Query the Sentinels, and return each one's view of each master.
+
+    Also detach again any replica being removed that Sentinel has reattached, as it does after ``failover-timeout``.
 
     Raises:
         FailoverError: A master is down, is being moved, or has moved.
@@ -83,7 +89,7 @@ def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
 
 
 def _incomplete(views: Views, plans: Mapping[str, ResetPlan]) -> str:
-    """The first Sentinel that does not know all living servers, in words; empty if there is none."""
+    """Describe the first Sentinel that has not rediscovered all running servers; an empty string if all have."""
     found = (
         f"Sentinel {sentinel} is still waiting for {lacks} of {name}"
         for sentinel, of_sentinel in views.items()
@@ -122,14 +128,18 @@ def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Ma
         for name, before_ms in list(info_age_ms.items()):
             master = views[sentinel][name].master
             age_ms = info_age_ms[name] = master.info_age_ms if master else 0
-            # An age that has fallen shows a shorter period, or a moment that was missed.
+            # If the age has dropped, INFO is sent more often than expected or we missed the moment, so reset now.
             if (age_ms >= INFO_IS_DUE_MS or age_ms < before_ms) and _reset(job, sentinel, plans[name]):
                 del info_age_ms[name]
     raise failure("reset_timeout", f"timed out: {incomplete or f'Sentinel {sentinel} is not reset yet'}")
 
 
 def _reset(job: Job, sentinel: Address, plan: ResetPlan) -> bool:
-    """Reset one master, if it lists just what is to stay. Return ``False`` while it still lists a leaving replica."""
+    """Send one Sentinel ``SENTINEL RESET`` for the plan's master, and return whether it was sent.
+
+    Nothing is sent while the master still lists a replica being removed, which Sentinel would rediscover. Fail if the
+    master has lost a replica that should stay.
+    """
     name, replication = plan.snapshot.master_name, _replication_of_master(job, plan)
     shown = [it.address for it in replication.attached if it.address.port]
     if any(plan.snapshot.same(one, other) for one in shown for other in plan.leaving):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""What every change of membership requires: one master that answers, that all Sentinels report, and that no failover is moving.
+"""Checks that the master is reachable, agreed on and not failing over, before servers are added or removed.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -59,14 +59,14 @@ def require_stable_master(snapshot: Snapshot) -> Address:
 
 
 def unreachable_check(snapshot: Snapshot, state: NodeState) -> Check:
-    """The failed check for a node that could not be asked."""
+    """Return the failed check for a node that could not be asked."""
     node = snapshot.node(state.address) or NodeView(state.address, error=state.cause, error_code="unreachable")
     return node_check(snapshot, node)
 
 
 @contextmanager
 def diagnosing(snapshot: Snapshot) -> Iterator[None]:
-    """Let a refusal begin with the state of the deployment, if that is not one working master."""
+    """Prefix any ``RefusedError`` from the block with a diagnosis, unless the deployment has one working master."""
     try:
         yield
     except RefusedError as error:
@@ -74,12 +74,12 @@ def diagnosing(snapshot: Snapshot) -> Iterator[None]:
 
 
 def is_linked(snapshot: Snapshot, address: Address) -> bool:
-    """Whether a replica is in sync, if lag does not count: a busy one may be far behind for a moment."""
+    """Return whether a replica is in sync, ignoring lag, because a busy replica may briefly be far behind."""
     return node_state(snapshot, address, max_lag_bytes=_ANY_LAG_BYTES).in_sync
 
 
 def instability(views: Iterable[SentinelView]) -> str:
-    """Why the Sentinels may be about to move a master; empty if none of them shows a reason."""
+    """Return a message if a Sentinel sees the master down or is failing it over, or else an empty string."""
     for view in views:
         if view.master is not None and view.master.failover_in_progress:
             return f"Sentinel {view.address} has a failover in progress"
@@ -89,7 +89,7 @@ def instability(views: Iterable[SentinelView]) -> str:
 
 
 def shown_replicas(snapshot: Snapshot) -> list[Address]:
-    """The replicas in the master's INFO, from which alone a Sentinel learns of replicas."""
+    """Return the replicas in the master's ``INFO``, which is Sentinel's only way to discover replicas."""
     master = snapshot.node(snapshot.master_address)
     attached = master.replication.attached if master is not None and master.replication is not None else ()
     # A program that only reads the stream of changes attaches with port 0.

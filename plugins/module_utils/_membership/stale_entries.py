@@ -4,7 +4,8 @@
 
 """Decides which entries of the Sentinels' tables are to be forgotten, and refuses where a reset would do harm.
 
-``SENTINEL RESET`` drops all replicas and all other Sentinels of a master. Only those come back that the master lists, or that send hellos.
+``SENTINEL RESET`` drops all replicas and all other Sentinels of a master. Only those come back that the master lists,
+or that send hellos.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -28,7 +29,10 @@ from .._state.access import access_check
 from .stable_master import require_stable_master, shown_replicas
 
 FRESH_HELLO_MS = 4500
-"""A Sentinel that runs sends a hello every two seconds (``sentinel_publish_period``). This allows for one that is lost."""
+"""A Sentinel that runs sends a hello every two seconds (``sentinel_publish_period``).
+
+This allows for one that is lost.
+"""
 
 
 @dataclass(frozen=True)
@@ -38,7 +42,7 @@ class Selection:
     Attributes:
         servers: Addresses, as given and as resolved.
         hosts: Hosts; each stands for all its servers.
-        dead_for_s: Also selects what has been silent for so long.
+        dead_for_s: Also select every server that has been down for this long.
     """
 
     servers: frozenset[Address] = frozenset()
@@ -49,7 +53,7 @@ class Selection:
         return bool(self.servers & snapshot.aliases(address)) or snapshot.on_host(address, self.hosts)
 
     def is_silent(self, ages_ms: Iterable[int]) -> bool:
-        """Whether every Sentinel that lists a server has heard nothing of it for ``dead_for_s``."""
+        """Return whether a server has been down for ``dead_for_s``, given each Sentinel's time since last contact."""
         return self.dead_for_s is not None and min(ages_ms) >= 1000 * self.dead_for_s
 
 
@@ -65,7 +69,7 @@ class ResetPlan:
     """What the Sentinels are to forget of one master, and what each must know again afterwards.
 
     Attributes:
-        snapshot: What the plan is made of.
+        snapshot: The state on which the plan is based.
         master: The master, as the Sentinels report it.
         stale: For each Sentinel to reset, its stale entries.
         living_replicas: The replicas that stay.
@@ -87,7 +91,7 @@ class ResetPlan:
         return sorted({entry for entries in self.stale.values() for entry in entries})
 
     def lacks(self, view: SentinelView) -> str:
-        """What a Sentinel does not know yet of the living servers; empty if it knows them all."""
+        """Describe what a reset Sentinel has yet to rediscover, such as "the replica X"; an empty string if nothing."""
         # A reset clears the run id. The next INFO of the master brings it back, together with the replicas.
         if view.master is None or not view.master.run_id:
             return "the next INFO"
@@ -102,9 +106,10 @@ def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Addre
     """Plan the resets for one master. ``None`` means that no Sentinel lists anything stale.
 
     Args:
-        snapshot: What Sentinels and nodes say.
+        snapshot: The state of all Sentinels and nodes.
         selection: What to forget.
-        leaving: The running replicas that the caller will detach. If it is given, even empty, a selected server that runs is spared, not refused.
+        leaving: The running replicas that the caller will detach. If it is given, even empty, a selected server that
+            runs is spared, not refused.
 
     Raises:
         RefusedError: A selected server is in use, or a reset would do harm now.
@@ -118,7 +123,7 @@ def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Addre
     stale = {sentinel: entries for sentinel, entries in stale.items() if entries}
     if not stale and not detached:
         return None
-    # No master shows a held node, so after a reset nothing would report it.
+    # A held node does not replicate, so its master does not list it, and Sentinel would never rediscover it.
     require_no_hold(snapshot, snapshot.nodes)
     master = require_stable_master(snapshot)
     rows = {snapshot.identity(row.address): row.address for view in snapshot.sentinels for row in view.replicas}
@@ -130,7 +135,7 @@ def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Addre
 
 
 def is_attached(snapshot: Snapshot, address: Address) -> bool:
-    """Whether the master lists a replica, so that a Sentinel would learn of it again."""
+    """Return whether the master lists a replica, so that a Sentinel would learn of it again."""
     master = snapshot.master_address
     if any(snapshot.same(address, shown) for shown in shown_replicas(snapshot)):
         return True
@@ -142,7 +147,7 @@ def is_attached(snapshot: Snapshot, address: Address) -> bool:
 
 
 def _view_of(snapshot: Snapshot, row: PeerEntry) -> SentinelView | None:
-    """What the Sentinel of a row says itself."""
+    """Return the snapshot's view of the Sentinel in a ``SENTINEL SENTINELS`` row, or ``None`` if it has none."""
     by_run_id = (view for view in snapshot.sentinels if view.run_id and view.run_id == row.run_id)
     by_address = (view for view in snapshot.sentinels if snapshot.same(view.address, row.address))
     return next(by_run_id, None) or next(by_address, None)
@@ -153,7 +158,10 @@ def _peer_rows(snapshot: Snapshot, address: Address) -> list[PeerEntry]:
 
 
 def _still_runs(snapshot: Snapshot, row: PeerEntry) -> bool:
-    """Whether a Sentinel monitors the master. One that cannot be asked from here may still be heard by the others."""
+    """Return whether the Sentinel in ``row`` still monitors the master.
+
+    If the module cannot reach it, a recent hello message received by another Sentinel is enough.
+    """
     view = _view_of(snapshot, row)
     if view is not None and view.reachable:
         return view.master is not None
@@ -161,7 +169,7 @@ def _still_runs(snapshot: Snapshot, row: PeerEntry) -> bool:
 
 
 def _second_addresses(snapshot: Snapshot) -> set[Address]:
-    """The addresses of servers that a Sentinel lists twice, without the one that the master shows."""
+    """Return the redundant addresses of servers that Sentinel lists twice. The one that the master uses is kept."""
     current = {snapshot.master_address, *shown_replicas(snapshot)}
     found: set[Address] = set()
     for duplicate in duplicate_addresses(snapshot):
@@ -171,7 +179,7 @@ def _second_addresses(snapshot: Snapshot) -> set[Address]:
 
 
 def without_second_addresses(snapshots: Iterable[Snapshot], selection: Selection) -> Selection:
-    """Remove the servers that were selected by their stale second address.
+    """Return ``selection`` without the servers that the operator named by a stale duplicate address.
 
     That address is forgotten anyway. Once it is gone from the tables, it would select the healthy server itself.
     """
@@ -220,7 +228,10 @@ def _is_dead_peer(snapshot: Snapshot, row: PeerEntry, selection: Selection) -> b
 
 
 def too_recent(snapshot: Snapshot, selection: Selection) -> dict[Address, int]:
-    """The servers that are down, and that ``dead_for`` does not select yet, each with the shortest silence that a Sentinel has counted."""
+    """Return the servers that have been down for less than ``dead_for``, each with its downtime in ms.
+
+    The downtime is the shortest that any Sentinel reports.
+    """
     if selection.dead_for_s is None:
         return {}
     silent_ms = {}
@@ -236,7 +247,7 @@ def too_recent(snapshot: Snapshot, selection: Selection) -> dict[Address, int]:
 
 def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
     name, master = snapshot.master_name, snapshot.master_address
-    # Who names the stale one of two addresses does not mean the server.
+    # An operator who names a stale duplicate address wants to drop that address, not the server.
     spared = {snapshot.identity(it) for it in _second_addresses(snapshot) & selection.servers}
     peers = {row.address for view in snapshot.sentinels for row in view.peers if _still_runs(snapshot, row)}
     sentinels = peers or {view.address for view in snapshot.monitoring_sentinels}
@@ -254,7 +265,10 @@ def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
 
 
 def _replica_remedy(snapshot: Snapshot, replica: Address, selection: Selection) -> str:
-    """Advise on a selected replica that is still attached. The operator may only want to drop one of its addresses."""
+    """Return advice for an operator who asked to forget a replica that is still connected to the master.
+
+    The operator may want to remove the server, or only to drop one of its addresses.
+    """
     listed = {row.address for _view, row in snapshot.rows(replica)}
     others = sorted(listed - selection.servers)
     if not others or not selection.servers & snapshot.aliases(replica):
@@ -286,10 +300,14 @@ def _refuse_to_forget_more(plan: ResetPlan) -> None:
 
 
 def _refuse_loss_of_quorum(plan: ResetPlan) -> None:
-    """All Sentinels that stay do answer, so they are a majority. Only the quorum can be out of reach."""
+    """Fail if forgetting Sentinels would leave fewer than the quorum.
+
+    The majority needs no check, because all remaining Sentinels are reachable.
+    """
     quorum = max(view.master.quorum for view in plan.snapshot.sentinels if view.master)
     if len(plan.sentinels) < quorum and any(entry.kind == "sentinel" for entry in plan.entries):
         raise failure(
             "too_few_sentinels",
-            f"{plan.snapshot.master_name} has a quorum of {quorum}, and only {len(plan.sentinels)} of its Sentinels would be left",
+            f"{plan.snapshot.master_name} has a quorum of {quorum}, and only {len(plan.sentinels)} of its Sentinels"
+            " would be left",
         )

@@ -39,9 +39,9 @@ _TLS_OPTION_BY_REDIS_CLI_FLAG = {"--cacert": "ca_certs", "--cert": "client_cert_
 
 
 def hold_config_lines(sibling: NodeView) -> str:
-    """The redis.conf lines that make a stopped node start held, so that it cannot resync.
+    """Return the redis.conf lines that make a stopped node start held, that is, unable to resync from any master.
 
-    Its ``masteruser`` is assumed to be that of ``sibling``.
+    The stopped node cannot be queried, so it is assumed to have the same ``masteruser`` as ``sibling``.
     """
     user = f"`masteruser {Hold(current_or_new_hold(sibling).user).marker}`"
     return f"{user} and, without masterauth or primaryauth, `masterauth {PLACEHOLDER_AUTH}`"
@@ -62,7 +62,7 @@ class Advice:
     rewrite_config: bool
 
     def redis_cli(self, address: Address, *words: object) -> Shell:
-        """A ``redis-cli`` command for a node, with this run's user and TLS options.
+        """Return a ``redis-cli`` command for a node, with this run's user and TLS options.
 
         If a password is needed, the command reads it from ``REDIS_PASSWORD``, and fails if that is unset.
         """
@@ -75,7 +75,7 @@ class Advice:
         return Shell(login + Shell(["redis-cli", "-h", reached.host, "-p", reached.port, *options, *words]).line)
 
     def rerun_command(self, **more: object) -> str:
-        """The command that runs ``recover`` again on the same servers, with the options in ``more``.
+        """Return the command that runs ``recover`` again on the same servers, with the options in ``more``.
 
         This run's ``target``, ``accept_loss``, ``keep_diverged`` and ``min_sentinels`` are not carried over.
         """
@@ -93,9 +93,9 @@ class Advice:
         )
 
     def refusal(self, choice: Choice) -> FailoverError | None:
-        """One error with all reasons not to promote the chosen node, and the code of the first.
+        """Return one error that lists every reason not to promote the chosen node, or ``None`` if there is none.
 
-        ``None`` if there is none.
+        The error has the code of the first reason.
         """
         found = [*self._unrelated_master_errors(), *self._data_loss_errors(choice)]
         if not found and not is_recovery_needed(self.evidence.snapshot, choice, self.request):
@@ -104,15 +104,16 @@ class Advice:
         found += self._cut_off_master_errors(choice.master)
         if not found:
             return self._plan_changed_error(choice)
-        # To start a silent node comes before giving up the silent Sentinels, which may start with it.
+        # Advise starting the unreachable nodes before giving up on the unreachable Sentinels, which may be on the same
+        # hosts.
         remedies = [error.remedy for error in sorted(found, key=lambda error: error.code == "sentinels_missing")]
-        # After another reason, the commands to choose from say enough.
+        # Omit the generic reason if it follows a specific one. The suggested commands already show the choice.
         reasons = [found[0].message, *(error.message for error in found[1:] if error.message != _UNDECIDED)]
         text = "; ".join(filter(None, (self.restart_of_master(), *reasons)))
         return failure(found[0].code, text, remedy=Remedy(*remedies, *self._rerun_instructions(choice)))
 
     def restart_of_master(self) -> str:
-        """Say how long ago the Sentinels' master has restarted. Empty unless it has done so recently."""
+        """Return "ADDRESS restarted N s ago" if the current master restarted recently, or else an empty string."""
         master = self.evidence.agreed_master
         age_s = restart_age_s(self.evidence.snapshot, master) if master else None
         return "" if master is None or age_s is None else f"{master.address} restarted {age_s} s ago"
@@ -183,16 +184,16 @@ class Advice:
             )
 
     def _why_candidate_may_be_stale(self, master: NodeView) -> str:
-        """Why an unreachable node may have much newer data than this candidate.
+        """Explain why an unreachable node may have much newer data than the candidate ``master``.
 
-        Empty if it is the agreed master already.
+        Return an empty string if there is no such risk, or if all Sentinels already report this node as the master.
         """
         return "" if is_agreed_master(self.evidence.snapshot, master) else self.why_silent_may_be_newer(master)
 
     def safe_start_advice(self) -> str:
-        """Instructions for starting the unreachable nodes without a full sync overwriting them.
+        """Return instructions for starting the unreachable nodes so that no full resync overwrites their data.
 
-        Empty if all nodes answer, or if none does from which to take the ``masteruser``.
+        Return an empty string if all nodes are reachable, or if none is, because ``masteruser`` is then unknown.
         """
         if not (self.members.silent and self.evidence.nodes):
             return ""
@@ -200,9 +201,9 @@ class Advice:
         return f"Start {silent} with {hold_config_lines(self.evidence.nodes[0])} in the configuration, and rerun."
 
     def why_silent_may_be_newer(self, master: NodeView) -> str:
-        """Why an unreachable node may be ahead of ``master`` by more than ordinary replication lag.
+        """Explain why an unreachable node may be ahead of ``master`` by more than ordinary replication lag.
 
-        Empty if none may be.
+        Return a phrase about ``master``, such as "has no keys", or an empty string if there is no such risk.
         """
         evidence = self.evidence
         if not self.members.silent:
@@ -218,7 +219,7 @@ class Advice:
         return "has had no link since it started" if all(map(has_had_no_link, covered)) else ""
 
     def _unreachable_node_errors(self, choice: Choice) -> Iterator[FailoverError]:
-        # An accept_loss that has not let the run pass yet must not hide what else it will waive.
+        # If the run is refused despite accept_loss, list this risk too: the next run would accept it silently.
         is_waived = self.request.accept_loss and not [*self._data_loss_errors(choice), *self._missing_sentinel_errors()]
         stale = [
             f"{node.address} {why}"
@@ -229,7 +230,7 @@ class Advice:
             silent = joined(node.address for node in self.members.silent)
             text = f"{stale[0]}, so the silent {silent} may have more"
             text += ". Hurry, Sentinel may promote a replica" * self._may_sentinel_promote
-            # Beside other objections these lines go into the notes.
+            # If there are other errors, the long instructions go into the notes instead.
             is_alone = not [*self._data_loss_errors(choice), *self._missing_sentinel_errors()]
             yield FailoverError(
                 "loss_not_accepted",
@@ -259,7 +260,10 @@ class Advice:
         return [choice.master] if self.request.target else targets_to_offer(self.evidence, choice)
 
     def _rerun_instructions(self, choice: Choice) -> list[str]:
-        """The one command to go on with or, if nothing speaks for one node, a labelled command for each."""
+        """Return the ``recover`` commands that the operator can run after a refusal, each preceded by a label.
+
+        There is one command if one node is clearly the best, and otherwise one for each candidate.
+        """
         if self.request.target is None and any(map(is_loading, choice.contested)):
             return ["To wait for the nodes that load:", self.rerun_command()]
         offered = self._targets_to_offer(choice)
@@ -285,19 +289,19 @@ class Advice:
         return f"{label}{fate * bool(loss and 'overwrite' in fate)}:", self.rerun_command(**options)
 
     def _what_is_given_up(self, master: NodeView) -> str:
-        """What silent servers may have, and lose if this node is made the master. Empty if nothing."""
+        """Describe the data on unreachable servers that promoting ``master`` abandons; an empty string if none."""
         if self.members.silent and not is_agreed_master(self.evidence.snapshot, master):
             return f"writes only on {joined(node.address for node in self.members.silent)}"
         return "any master of the silent Sentinels" * self._lacks_sentinel_majority
 
     def _options_required_to_promote(self, master: NodeView) -> dict[str, object]:
-        """The values of ``accept_loss`` and ``min_sentinels`` that a rerun needs in order to promote this node."""
+        """Return the ``accept_loss`` and ``min_sentinels`` options that a rerun needs to promote this node."""
         if self._lacks_sentinel_majority:
             return {"min_sentinels": len(self.evidence.snapshot.monitoring_sentinels), "accept_loss": True}
         return {"accept_loss": True} if self._why_candidate_may_be_stale(master) else {}
 
     def diverged_nodes_remedy(self, master: NodeView, kept: Sequence[Address]) -> str:
-        """How to save the diverged nodes that stay held after a recovery, and how to make the deployment whole."""
+        """Return instructions to back up the diverged nodes in ``kept``, and then resync them from ``master``."""
         waivers = self._options_required_to_promote(master) if self._lacks_sentinel_majority else {}
         return Remedy(
             "Save them, and copy the dump files:",
@@ -307,14 +311,17 @@ class Advice:
         )
 
     def cost_of_holds(self, held: Collection[Address], master: NodeView | None = None) -> FailoverError | None:
-        """What these holds cost, if they stop writes or the next failover. ``master`` is the Sentinels' by default."""
+        """Return an error if keeping the ``held`` nodes from replicating blocks writes or the next failover.
+
+        Return ``None`` if enough replicas remain. ``master`` defaults to the master that all Sentinels report.
+        """
         master = master or self.evidence.agreed_master
         free = [node for node in self.evidence.nodes if node.address not in held and original_priority(node)]
         if not held:
             return None
         if master and (starved := self.too_few_replicas(master, held)):
             return starved
-        # Without a master, Sentinel promotes a free node, and the next failover needs another.
+        # If there is no master, Sentinel promotes one node that is not held. The next failover needs a second one.
         promotable = [node for node in self.evidence.nodes if not node.is_master and own_priority(node)]
         first = master or next(iter(free or promotable), None)
         if first is None:
@@ -329,7 +336,7 @@ class Advice:
         return FailoverError("node_held", text, "") if text else None
 
     def too_few_replicas(self, master: NodeView, held: Collection[Address]) -> FailoverError | None:
-        """The error if the nodes that are free to replicate are too few for the master's ``min-replicas-to-write``."""
+        """Return an error if ``master`` misses ``min-replicas-to-write`` without the ``held`` nodes, else ``None``."""
         free = [node for node in self.evidence.nodes if node.address != master.address and node.address not in held]
         count, needed = max(len(free), replication_of(master).good_replicas or 0), replicas_needed(master)
         if count >= needed:

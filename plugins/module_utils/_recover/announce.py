@@ -38,7 +38,10 @@ def require_sentinel_permissions(job: Job, snapshot: Snapshot, master: NodeView)
             raise failure(
                 "sentinel_not_permitted",
                 f"Sentinel {view.address} refuses PUBLISH: {view.hello_refused}",
-                remedy="Give the collection's user +publish and allchannels on the Sentinels (docs/reference/permissions.md).",
+                remedy=(
+                    "Give the collection's user +publish and allchannels on the Sentinels"
+                    " (docs/reference/permissions.md)."
+                ),
             )
         if hello_sender(snapshot, view) is None:
             try:
@@ -48,7 +51,7 @@ def require_sentinel_permissions(job: Job, snapshot: Snapshot, master: NodeView)
 
 
 def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str]:
-    """Make every reachable Sentinel report this master. Return an error message for each Sentinel that does not."""
+    """Make every reachable Sentinel report this master. Return an error message for each one that does not."""
     epoch, name, pool = next_epoch(snapshot, job.clock.wall_s()), snapshot.master_name, job.pool
     views = {view.address: view for view in snapshot.monitoring_sentinels}
     for view in views.values():
@@ -63,7 +66,10 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
         return Address(str(host), int(port))
 
     if scripted := _sentinels_with_reconfig_script(snapshot):
-        text = f"Sentinel {joined(scripted)} calls its client-reconfig-script only if the master's address changes, and here never as leader"
+        text = (
+            f"Sentinel {joined(scripted)} calls its client-reconfig-script only if the master's address changes, and"
+            " here never as leader"
+        )
         job.note(warning(f"{text}. Check that what the script moves, such as a virtual address, leads to {master}"))
     left = {}
     for address, answer in pool.gather(views, tell).items():
@@ -81,7 +87,7 @@ def _sentinels_with_reconfig_script(snapshot: Snapshot) -> list[Address]:
 
 
 def _sentinels_about_to_fail_over(job: Job, snapshot: Snapshot, master: Address) -> list[Address]:
-    """The Sentinels that are about to fail over the new master.
+    """Return the Sentinels that are about to fail over the new master.
 
     They are queried again, since that changes in seconds.
     """
@@ -128,6 +134,7 @@ def _wait_for_reconfig_scripts(job: Job, sentinels: list[Address]) -> None:
             return
     job.note(
         warning(
-            f"a script of Sentinel {joined(sentinels)} still ran after {SCRIPTS_WAIT_S:.0f} s, so its calls may end in the wrong order"
+            f"a script of Sentinel {joined(sentinels)} still ran after {SCRIPTS_WAIT_S:.0f} s, so its calls may end"
+            " in the wrong order"
         )
     )

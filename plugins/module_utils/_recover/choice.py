@@ -30,7 +30,10 @@ from .members import (
 from .settings import is_marked_for_overwrite, original_priority
 
 QUICK_RESTART_S = 10
-"""A replica that lost its link longer before its master started may have been cut off, and lack more than the snapshot."""
+"""The longest gap between a replica losing its link and its master starting that counts as a plain restart.
+
+After a longer gap the replica may have been partitioned, so its data may be older than the master's RDB file.
+"""
 
 
 @dataclass(frozen=True)
@@ -40,7 +43,7 @@ class RecoverRequest:
     Attributes:
         plan_only: Hold, wait and compare, but change no role.
         approved: The master of a plan that somebody has approved, followed by the nodes that it overwrites.
-            A node that was idle stands there again as ``ADDRESS=COUNT``, with the writes that it had run.
+            A node that was idle is listed again as ``ADDRESS=COUNT``, with the writes that it had run.
     """
 
     master_name: str
@@ -73,13 +76,14 @@ class Choice:
     """A candidate for master, with the nodes that could lose writes if it is promoted.
 
     Attributes:
-        master: The target, or else the best node. If nothing shows which that is, only the node that the others are compared with.
+        master: The target, or else the best node. If nothing shows which that is, only the node that the others are
+            compared with.
         nodes: All nodes that answer.
         lacking: The nodes that may have a write that ``master`` lacks, each with the reason.
         given_up: The nodes whose data are ignored in the choice: see :func:`given_up`.
         likely: Why ``master`` probably has the best data, if that cannot be proved. Empty otherwise.
-        unproved: The nodes that are overwritten only on the mark of an interrupted run, which does not say whether that run
-            had a proof or ``accept_loss``. They count for the result, and for no decision.
+        unproved: The nodes that are overwritten only on the mark of an interrupted run, which does not say whether that
+            run had a proof or ``accept_loss``. They count for the result, and for no decision.
     """
 
     master: NodeView
@@ -112,12 +116,12 @@ class Choice:
 
     @property
     def reported_certainty(self) -> str:
-        """The certainty for the result. It is no proof if nodes are ``unproved``, although they hold up no decision."""
+        """The ``certainty`` shown in the result: "proved" becomes "unknown" if any node is listed in ``unproved``."""
         return "unknown" if self.unproved and not self.contested else self.certainty
 
 
 def given_up(evidence: Evidence, has_target: bool = False) -> frozenset[Address]:
-    """The nodes whose data are ignored when the master is chosen.
+    """Return the nodes whose data are ignored when the master is chosen.
 
     These are nodes that an interrupted run has already marked for overwriting, and a restarted master that is loading
     an RDB file while one of its replicas kept running. That file is usually older than the replica's data, so the run
@@ -134,21 +138,26 @@ def given_up(evidence: Evidence, has_target: bool = False) -> frozenset[Address]
 
 
 def _may_replace_unseen(evidence: Evidence, replica: NodeView, master: NodeView) -> bool:
-    """Whether a replica may replace a master before that has loaded its snapshot.
+    """Return whether ``replica`` may be promoted without waiting for its restarted master to load its RDB file.
 
-    The master stays held if its snapshot turns out to be newer, and always before Redis 7.0, where nothing proves its age. So another replica must be left.
+    The replica must have been connected until shortly before the restart. Another replica must also remain, because the
+    old master may stay held (unable to resync): if its file turns out to be newer, and always before Redis 7.0, where
+    the file's age cannot be proved.
     """
     was_linked = replication_of(replica).link_down_s <= (master.uptime_s or 0) + QUICK_RESTART_S
     return was_linked and evidence.can_spare(replica, [master.address])
 
 
 def candidates(evidence: Evidence) -> list[NodeView]:
-    """The nodes that are eligible as the master when the user names no ``target``."""
+    """Return the nodes that are eligible as the master when the user names no ``target``."""
     return [node for node in evidence.loaded if not why_unfit(evidence, node) and not evidence.is_resyncing(node)]
 
 
 def why_unfit(evidence: Evidence, node: NodeView | None) -> str:
-    """Why a node cannot be the master, even when it has loaded. Empty if it can."""
+    """Explain why a node cannot become the master even after loading its data; an empty string if it can.
+
+    ``node`` is ``None`` for a node that was not found.
+    """
     if node is None:
         return "it does not answer, or is not a node of this deployment"
     master = evidence.master_of(node)
@@ -166,7 +175,7 @@ def choose(evidence: Evidence, request: RecoverRequest, ignored: Collection[Addr
     if request.target is not None:
         able = [node for node in evidence.loaded if node.address == request.target and not why_unfit(evidence, node)]
     if request.keep_diverged:
-        # A mark may come from an accept_loss that the operator has taken back.
+        # Disregard overwrite marks: they may come from an earlier accept_loss that the operator has withdrawn.
         ignored = [node.address for node in evidence.nodes if node.address in ignored and is_loading(node)]
     choices = (evaluate_candidate(evidence, node, ignored) for node in able)
     return min(
@@ -198,9 +207,9 @@ def evaluate_candidate(evidence: Evidence, master: NodeView, ignored: Collection
 
 
 def _why_ignored_node_is_ahead(evidence: Evidence, master: NodeView, ignored: NodeView) -> str:
-    """A message if the node ``ignored``, which was left out of the choice, has a higher offset than ``master``; else empty.
+    """Return a message if ``ignored``, a node left out of the choice, has a higher offset than ``master``.
 
-    Empty if it is not. Writes that it accepted alone after a restart are not counted.
+    Return an empty string otherwise. Writes that the node accepted on its own after a restart are not counted.
     """
     if is_loading(ignored) or not evidence.histories.are_related(master, ignored) or evidence.covers(master, ignored):
         return ""
@@ -213,9 +222,10 @@ def _why_ignored_node_is_ahead(evidence: Evidence, master: NodeView, ignored: No
 
 
 def is_barred_from_promotion(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node is promoted only as an explicit target: it has priority 0, or ``keep_diverged`` set it aside.
+    """Return whether a node may be promoted only if the operator names it as ``target``.
 
-    Never true of the master that the Sentinels report.
+    That applies if it has priority 0, or if ``keep_diverged`` set it aside. It never applies to the master that the
+    Sentinels report.
     """
     return (original_priority(node) == 0 or is_held_as_diverged(node)) and not (
         node.is_master and is_reported(snapshot, node)
@@ -225,7 +235,7 @@ def is_barred_from_promotion(snapshot: Snapshot, node: NodeView) -> bool:
 def _candidate_sort_key(
     snapshot: Snapshot, choice: Choice, request: RecoverRequest, ignored: Collection[Address]
 ) -> tuple[object, ...]:
-    """Sort key for candidates, best first: proved to have every write, then likely to.
+    """Rank a candidate for master: first those proved to have every write, then those likely to.
 
     Ties go to the current master, then to the oldest server version, which all others can replicate from, then to the
     lowest ``replica-priority``.
@@ -250,9 +260,10 @@ def _candidate_sort_key(
 
 
 def endangered(evidence: Evidence) -> list[NodeView]:
-    """The nodes that could lose writes in a full sync from their own master or from the one that Sentinel reports.
+    """Return the nodes that could lose writes in a full resync from their own master or from Sentinel's.
 
-    If no reported master answers, one node for each most recent dataset is returned.
+    If no master reported by Sentinel is reachable, it may come back empty. The result then includes one node for each
+    of the newest datasets.
     """
     snapshot = evidence.snapshot
     exposed = [node for node in evidence.nodes if _has_data_and_no_live_master(snapshot, node)]
@@ -269,7 +280,7 @@ def endangered(evidence: Evidence) -> list[NodeView]:
 
 
 def _has_data_and_no_live_master(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node has data and is not replicating from a live master.
+    """Return whether a node has data and is not replicating from a live master.
 
     ``master_link_status`` alone does not tell: it stays up for a minute after the master's host has died.
     """
@@ -282,9 +293,10 @@ def _has_data_and_no_live_master(snapshot: Snapshot, node: NodeView) -> bool:
 def fewest_nodes_with_all_writes(
     evidence: Evidence, nodes: Sequence[NodeView], preferred: NodeView | None = None
 ) -> list[NodeView]:
-    """A minimal subset of ``nodes`` that together has every write.
+    """Return a minimal subset of ``nodes`` that together has every write.
 
-    Among equal nodes it takes ``preferred``, or else the one that Sentinel would promote (``compareSlavesForPromotion``).
+    Among equal nodes it takes ``preferred``, or else the one that Sentinel would promote
+    (``compareSlavesForPromotion``).
     """
 
     def order(node: NodeView) -> tuple[object, ...]:

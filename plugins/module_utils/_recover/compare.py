@@ -33,8 +33,10 @@ BUDGET_S = 10.0
 OVERRUN_S = 0.5
 """How long past the time limit the comparison waits for an outstanding reply."""
 EXPIRY_SLACK_MS = 1000
-"""A key that expires within this time counts as gone, since the nodes are not read at one instant. Before Redis 7.0 a lifetime is replicated
-as a duration, so expiries may also differ by this much."""
+"""Keys that expire within this time count as absent, because the nodes are not read at the same instant.
+
+Before Redis 7.0 a TTL is replicated as a duration, so expiry times may also differ by this much.
+"""
 
 Info = Mapping[str, str]
 _RDB_SAVE_INFO_FIELDS = ("rdb_last_save_time", "rdb_saves")
@@ -59,7 +61,10 @@ class _KeysUnreadableError(Exception):
 
 
 def compare(pool: ConnectionPool, clock: Clock, addresses: Sequence[Address], budget_s: float = BUDGET_S) -> Comparison:
-    """Compare all keys of these nodes, or as many as the budget permits. A node that cannot be read is named in the result, and left out."""
+    """Compare the keys of these nodes, for at most ``budget_s`` seconds.
+
+    A node that cannot be read is left out, and is listed in the result's ``unread``.
+    """
     began_s = clock.now_s()
     unread: dict[Address, str] = {}
     may_repeat = True
@@ -91,7 +96,8 @@ class _ComparisonPass:
         """Compare keys until all are done or the deadline passes.
 
         Raises:
-            _KeysUnreadableError: A node has failed. The counts are then incomplete, so the pass must be repeated without it.
+            _KeysUnreadableError: A node has failed. The counts are then incomplete, so the pass must be repeated
+                without it.
         """
         after: dict[Address, Info] = {}
         with suppress(_OutOfTimeError):
@@ -131,7 +137,7 @@ class _ComparisonPass:
         )
 
     def _compare_keys(self) -> None:
-        """Scan all nodes and databases in turns, so that a pass that ends early has seen some of each."""
+        """Scan all nodes and databases round-robin, so that a comparison that times out has sampled each of them."""
         scans = deque(
             (node, database, "0") for node in self._nodes for database in keys_by_database(self._before[node])
         )
@@ -167,7 +173,7 @@ class _ComparisonPass:
         self._count_differences(found, len(names))
 
     def _pexpiretime_and_hash_ttl_flags(self, node: Address, database: int) -> tuple[int, int]:
-        """Two flags for the fingerprint script: the node has ``PEXPIRETIME``; the database has hash fields with a TTL."""
+        """Return two 0/1 flags: whether the node has ``PEXPIRETIME``, and the database has hash fields with a TTL."""
         info = self._before[node]
         has_field_expiry = re.search(r"(subexpiry|keys_with_volatile_items)=[1-9]", info[f"db{database}"])
         return int(_is_redis_7_or_later(info)), int(bool(has_field_expiry))
@@ -213,7 +219,7 @@ def _fields_differ(before: Info, after: Info, names: Sequence[str]) -> bool:
 
 
 def _has_saved_rdb(before: Info, after: Info) -> bool:
-    """Whether a node saved an RDB file between two ``INFO`` replies.
+    """Return whether a node saved an RDB file between two ``INFO`` replies.
 
     Before Redis 7.0 there is no ``rdb_saves``, and a second save within one second shows only as a reset of the change
     counter.
@@ -223,7 +229,7 @@ def _has_saved_rdb(before: Info, after: Info) -> bool:
 
 
 def _data_may_have_changed(before: Info, after: Info) -> bool:
-    """Whether a node's data may have changed between two ``INFO`` replies, by writes or by a full sync.
+    """Return whether a node's data may have changed between two ``INFO`` replies, by writes or by a full sync.
 
     Replication offsets cannot tell, because pings and Sentinel's hello messages advance them too.
     """
@@ -234,7 +240,7 @@ def _data_may_have_changed(before: Info, after: Info) -> bool:
 
 
 def _why_keys_unreadable(error: ServerError) -> str:
-    """Why a node's keys cannot be read. The server's error text is left out, because it may contain a key name."""
+    """Explain why a node's keys cannot be read, without quoting its error reply, which may contain a key name."""
     if not isinstance(error, ReplyError):
         return error.message
     known = (

@@ -3,11 +3,11 @@
 
 """The read-only scripts that make a fingerprint of each key on the server, and how two fingerprints are compared.
 
-``DUMP`` is not canonical, and ``DEBUG DIGEST`` blocks and is usually off. With scripts no value leaves its server, and the network does not
-limit the speed. Each call does a few milliseconds of work, so a large key takes many calls.
+``DUMP`` is not canonical, and ``DEBUG DIGEST`` blocks and is usually off. With scripts no value leaves its server, and
+the network does not limit the speed. Each call does a few milliseconds of work, so a large key takes many calls.
 
-The first argument of each script is the database. Names of keys travel as one text: separated by blanks, each behind a ``k`` because it may be
-empty, and with other bytes than printable ASCII as ``%xx``.
+The first argument of each script is the database. Names of keys travel as one text: separated by blanks, each behind a
+``k`` because it may be empty, and with other bytes than printable ASCII as ``%xx``.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -129,7 +129,8 @@ function read.string(key, state)
 end
 
 function read.list(key, state)
-  for _, element in ipairs(call('LRANGE', key, state.position, state.position + state.count - 1)) do append(state, element) end
+  for _, element in ipairs(call('LRANGE', key, state.position, state.position + state.count - 1)) do \
+append(state, element) end
   return advance(state)
 end
 
@@ -223,7 +224,8 @@ end
 
 local function decode(text)
   local state = {}
-  for name, sign, value in text:gmatch('(%w+)([#=])(%S+)') do state[tonumber(name) or name] = sign == '#' and tonumber(value) or value end
+  for name, sign, value in text:gmatch('(%w+)([#=])(%S+)') do \
+state[tonumber(name) or name] = sign == '#' and tonumber(value) or value end
   return state
 end
 
@@ -244,9 +246,9 @@ for each finished key, and the state from which to resume the next.
 
 
 def verdict(here: str, there: str, tolerance_ms: int) -> str:
-    """Classify a key by its fingerprints on two nodes, as the name of a counter of ``Difference``.
+    """Compare a key's fingerprints from two nodes, and return the name of the ``Difference`` counter to increase.
 
-    Empty if neither node has the key.
+    Expiry times may differ by ``tolerance_ms``. Return an empty string if neither node has the key.
     """
     if ABSENT in (here, there):
         return "" if here == there else "only_there" if here == ABSENT else "only_here"

@@ -26,7 +26,8 @@ class Difference:
         only_there: Keys that only the second node has.
         different: Keys of both with another type, value or expiry.
         same: Keys of both that are equal.
-        unknown: Keys of both that cannot be judged: their elements are too large to read, or a module stores them differently.
+        unknown: Keys of both that cannot be judged: their elements are too large to read, or a module stores them
+            differently.
     """
 
     only_here: int = 0
@@ -57,13 +58,13 @@ class Comparison:
     changed: frozenset[Address] = frozenset()
 
     def between(self, here: Address, there: Address) -> Difference | None:
-        """How two nodes differ. ``None`` if one of them was not read."""
+        """Return the counts of equal and differing keys for two nodes, or ``None`` if either was not read."""
         if mirrored := self.differences.get((there, here)):
             return replace(mirrored, only_here=mirrored.only_there, only_there=mirrored.only_here)
         return self.differences.get((here, there))
 
     def proves_equal(self, here: Address, there: Address) -> bool:
-        """Whether all keys of two nodes were read and are equal, and neither node changed meanwhile."""
+        """Return whether all keys of two nodes were read and are equal, and neither node changed meanwhile."""
         found = self.between(here, there)
         is_alike = found is not None and found == Difference(same=found.same)
         return is_alike and self.is_complete and self.changed.isdisjoint((here, there))
@@ -96,4 +97,7 @@ def _format_node_pair_differences(pair: Mapping[str, Any]) -> str:
     if pair["equal"]:
         return f"{here} and {there} have equal data"
     unknown = f", {pair['unknown']} not comparable" if pair["unknown"] else ""
-    return f"keys: {pair['only_here']} only on {here}, {pair['only_there']} only on {there}, {pair['different']} different, {pair['same']} equal{unknown}"
+    return (
+        f"keys: {pair['only_here']} only on {here}, {pair['only_there']} only on {there}, {pair['different']}"
+        f" different, {pair['same']} equal{unknown}"
+    )

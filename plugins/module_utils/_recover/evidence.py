@@ -46,7 +46,7 @@ class Compared:
     before: Mapping[Address, NodeView] = field(default_factory=dict)
 
     def proves_covered(self, holder: NodeView, other: NodeView) -> bool:
-        """Whether the comparison proves that ``holder`` has every write of ``other``.
+        """Return whether the comparison proves that ``holder`` has every write of ``other``.
 
         Their data must have been equal, and unchanged since. Only a ``holder`` that is a master may have accepted
         further writes.
@@ -87,7 +87,7 @@ class Evidence:
 
     @cached_property
     def agreed_master(self) -> NodeView | None:
-        """The answering master that all Sentinels report, even if its failover still waits for replicas."""
+        """The reachable master that all Sentinels report, or ``None``. Its failover may still be finishing."""
         views = self.snapshot.monitoring_sentinels
         masters = (node for node in self.nodes if node.is_master and views)
         return next(
@@ -106,13 +106,13 @@ class Evidence:
         return Histories(self.loaded, self.earlier)
 
     def master_of(self, replica: NodeView) -> NodeView | None:
-        """The node that a replica follows, if that answers as a master."""
+        """Return the master that ``replica`` points to, or ``None`` if that node is unreachable or not a master."""
         return next((node for node in self.nodes if node.is_master and follows(self.snapshot, replica, node)), None)
 
     def why_lacking(self, holder: NodeView, other: NodeView) -> str:
-        """Why ``holder`` may lack a write of ``other``; empty if it has them all.
+        """Explain why ``other`` may have writes that ``holder`` lacks; an empty string if ``holder`` has them all.
 
-        The text continues a sentence that begins with the address of ``other``.
+        The text is a phrase about ``other``, such as "is still loading its data".
         """
         if holder is other or (self.master_of(other) is holder and self.is_resyncing(other)):
             return ""
@@ -123,13 +123,13 @@ class Evidence:
         return "" if self.compared.proves_covered(holder, other) else self.histories.why_lacking(holder, other)
 
     def covers(self, holder: NodeView, other: NodeView) -> bool:
-        """Whether ``holder`` is proved to have every write of ``other``."""
+        """Return whether ``holder`` is proved to have every write of ``other``."""
         return not self.why_lacking(holder, other)
 
     def is_resyncing(self, replica: NodeView) -> bool:
-        """Whether a disconnected replica is merely resyncing with its running master, and so has no writes to lose.
+        """Return whether a disconnected replica is in an ordinary resync with its running master.
 
-        It has either flushed its data for the transfer, or got them from that same master.
+        Such a replica has no writes to lose: it has either flushed its data already, or got them from that same master.
         """
         master = self.master_of(replica)
         if master is None or is_loading(master) or is_linked(replica):
@@ -141,9 +141,10 @@ class Evidence:
         return (master.uptime_s or 0) >= link_down_s(replica) and self._has_lost_a_replica(master)
 
     def _has_lost_a_replica(self, master: NodeView) -> bool:
-        """Whether a replica has synced from this master since its start, and has disconnected.
+        """Return whether some replica synced from this master after its start, and has since disconnected.
 
-        That is so if it has served more syncs than it has connected or held replicas. Fewer show ``CONFIG RESETSTAT``.
+        The sign is that the master has served more syncs than it has connected or held replicas. A count below the
+        number of connected replicas means that ``CONFIG RESETSTAT`` was run, and also returns true.
         """
         held = [
             node
@@ -153,19 +154,19 @@ class Evidence:
         return not 0 <= sum(master.sync_counters) - len(replication_of(master).attached) <= len(held)
 
     def can_spare(self, master: NodeView, held: Collection[Address]) -> bool:
-        """Whether ``master`` takes writes and has a replica to fail over to, while these nodes are held."""
+        """Return whether ``master`` has enough replicas to accept writes and to fail over without those in ``held``."""
         free = [node for node in self.nodes if node.address != master.address and node.address not in held]
         return any(map(original_priority, free)) and len(free) >= replicas_needed(master)
 
     def is_ahead(self, node: NodeView, master: NodeView) -> bool:
-        """Whether both have a common history, of which ``node`` has more."""
+        """Return whether ``node`` and ``master`` share a replication history, and ``node`` has more of it."""
         is_related = not is_loading(node) and not is_loading(master) and self.histories.are_related(master, node)
         return is_related and self.histories.bytes_beyond(master, replication_of(node).position) > 0
 
     def has_outlived_snapshot(self, replica: NodeView, master: NodeView) -> bool:
-        """Whether a replica kept running while its master restarted from a snapshot. It may have been promoted since.
+        """Return whether a replica kept running, with its data, while its master restarted from an RDB file.
 
-        An active replication backlog shows that it has not restarted too.
+        An active replication backlog shows that the replica did not restart too. It may have been promoted since.
         """
         # While it loads, INFO shows aof_enabled:0 in any case.
         has_restarted = master.is_master and not was_promoted(master) and master.config.get("appendonly") == "no"
@@ -175,9 +176,10 @@ class Evidence:
         return has_restarted and waits and has_data
 
     def has_unsaved_deletions(self, replica: NodeView, master: NodeView) -> bool:
-        """Whether a replica has deleted keys that its master has loaded again from an older snapshot.
+        """Return whether the master's restart from an old RDB file brought back keys that the replica has deleted.
 
-        Pings put a replica ahead, too, and the master may have new keys. So the keys that it loaded are counted, as from Redis 7.0 on.
+        Offsets cannot tell, since pings advance them too. Nor can the current key count, since the master may have new
+        keys. So this uses the number of keys that the master loaded, which Redis reports from 7.0 on.
         """
         found = self.compared.comparison.between(master.address, replica.address)
         has_loaded_more = int(master.info.get("rdb_last_load_keys_loaded", 0)) > key_count(replica)
@@ -185,7 +187,7 @@ class Evidence:
         return is_newer and has_loaded_more and bool(found and found.only_here)
 
     def why_likely(self, holder: NodeView, others: Sequence[NodeView]) -> str:
-        """Why ``holder`` probably has newer data than all of ``others``.
+        """Explain why ``holder`` probably has newer data than all of ``others``.
 
         Empty if the comparison does not suggest that.
         """
@@ -224,10 +226,13 @@ class Evidence:
         against = found.only_there + found.different + found.unknown
         if may_have_deleted or found.only_here < max(1, LIKELY_KEY_RATIO * against):
             return ""
-        return f"it has {counted(found.only_here, 'key')} that {other.address} lacks or has deleted, against {against} that only that node has or that differ"
+        return (
+            f"it has {counted(found.only_here, 'key')} that {other.address} lacks or has deleted, against {against}"
+            " that only that node has or that differ"
+        )
 
     def _has_client_writes(self, node: NodeView) -> bool:
-        """Whether clients have written to this node as the master that all Sentinels report.
+        """Return whether clients have written to this node as the master that all Sentinels report.
 
         False for a promoted node, because its command statistics include the writes that it replicated.
         """

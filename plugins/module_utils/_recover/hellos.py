@@ -27,9 +27,9 @@ LATE_INFO_MS = 3_000
 
 
 def next_epoch(snapshot: Snapshot, wall_s: float) -> int:
-    """The config epoch for the new master: the Unix time in milliseconds, or more if a Sentinel is already near that.
+    """Return the new master's config epoch: the Unix time in ms, but at least ``EPOCH_LEAD`` above any known epoch.
 
-    The clock also beats the unknown epochs of Sentinels that are down. Seconds would not do: each failover of any
+    A timestamp also exceeds the unknown epochs of Sentinels that are down. Seconds would not do: each failover of any
     master adds one to the epoch, and a drain makes many in a second.
     """
     seen = max(view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master)
@@ -37,7 +37,7 @@ def next_epoch(snapshot: Snapshot, wall_s: float) -> int:
 
 
 def needs_detour(entry: MasterEntry) -> bool:
-    """Whether a Sentinel that already monitors the new master's address is about to fail it over.
+    """Return whether a Sentinel that already monitors the new master's address is about to fail it over.
 
     Only a change of address resets that state, so the Sentinel needs a detour: a switch to another node and back.
     Sentinel marks a master down that has reported itself a replica for ``down-after-milliseconds`` plus two ``INFO``
@@ -49,7 +49,7 @@ def needs_detour(entry: MasterEntry) -> bool:
 
 
 def detour_address(snapshot: Snapshot, master: Address) -> Address | None:
-    """The replica to announce briefly as the master, to reset the Sentinels' down state of the real one.
+    """Return the replica to announce briefly as the master, to reset the Sentinels' down state of the real one.
 
     All Sentinels get the same address, since they gossip. ``None`` if they list no other node.
     """
@@ -60,7 +60,7 @@ def detour_address(snapshot: Snapshot, master: Address) -> Address | None:
 
 
 def hello_sender(snapshot: Snapshot, view: SentinelView) -> PeerEntry | None:
-    """The peer to name as the sender of a hello message to this Sentinel.
+    """Return the peer to name as the sender of a hello message to this Sentinel.
 
     It is a Sentinel that this one lists, or else another that answers. ``None`` if there is neither.
     """
@@ -74,12 +74,15 @@ def hello_sender(snapshot: Snapshot, view: SentinelView) -> PeerEntry | None:
 
 
 def resets_lone_sentinel(snapshot: Snapshot) -> bool:
-    """Whether announcing a master resets a Sentinel that has no peers, which makes it forget the nodes that it lists."""
+    """Return whether some Sentinel has no peers, so that announcing a master to it requires ``SENTINEL RESET``.
+
+    The reset makes that Sentinel forget the replicas that it lists.
+    """
     return any(hello_sender(snapshot, view) is None for view in snapshot.monitoring_sentinels)
 
 
 def hello_commands(snapshot: Snapshot, view: SentinelView, master: Address, epoch: int) -> list[tuple[object, ...]]:
-    """The ``PUBLISH`` commands that announce ``master`` to one Sentinel.
+    """Return the ``PUBLISH`` commands that announce ``master`` to one Sentinel.
 
     If it has no peer to name as the sender, one is made up, and ``SENTINEL RESET`` must follow to remove that entry.
     """

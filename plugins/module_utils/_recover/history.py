@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether one node has every write of another, by replication ids and offsets. What cannot be proved counts as a no.
+"""Uses replication ids and offsets to prove that one node has every write of another. Without proof, it says no.
 
-An id names a stream of writes, and an offset a place in it. ``master_replid2`` and ``second_repl_offset`` say up to which place two streams are one.
-A node that restarts keeps its place only if it loads a snapshot as a replica or, from Redis 7.0 on, as a master. Otherwise it gets an unrelated id.
+An id names a stream of writes, and an offset a place in it. ``master_replid2`` and ``second_repl_offset`` say up to
+which place two streams are one. A node that restarts keeps its place only if it loads a snapshot as a replica or, from
+Redis 7.0 on, as a master. Otherwise it gets an unrelated id.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -29,9 +30,9 @@ class Histories:
     """
 
     def __init__(self, nodes: Iterable[NodeView], earlier: Iterable[NodeView] = ()) -> None:
-        """Index the forks of replication ids.
+        """Record at which offset each replication id branched off from its predecessor.
 
-        ``earlier`` has the nodes' states before a promotion, with the ``master_replid2`` that it has overwritten.
+        ``earlier`` has the nodes' states from before a promotion, because a promotion overwrites ``master_replid2``.
         """
         nodes = list(nodes)
         self._forks: dict[str, list[Position]] = {}
@@ -43,7 +44,7 @@ class Histories:
         self._shared: dict[str, dict[str, int]] = {}
 
     def shared_offset(self, one: str, other: str) -> int:
-        """The offset up to which two replication ids have the same stream; ``UNRELATED`` if no fork connects them."""
+        """Return the offset up to which two replication ids share the same writes, or ``UNRELATED``."""
         if one not in self._shared:
             shared, pending = {one: MAX_OFFSET}, [one]
             while pending:
@@ -59,16 +60,16 @@ class Histories:
         return self.shared_offset(replication_of(one).replid, replication_of(other).replid) != UNRELATED
 
     def bytes_beyond(self, holder: NodeView, position: Position) -> int:
-        """How many bytes of the replication stream ``holder`` lacks to reach ``position``."""
+        """Return how many bytes of the replication stream ``holder`` lacks to reach ``position``."""
         own = replication_of(holder)
-        # A master has all of its own stream, also what a replica shows that was asked a moment later.
+        # A master has its whole stream, even if a replica that was queried a moment later shows a higher offset.
         reach = MAX_OFFSET if own.is_master and own.replid == position.replid else own.offset
         return max(0, position.offset - min(reach, self.shared_offset(own.replid, position.replid)))
 
     def why_lacking(self, holder: NodeView, other: NodeView) -> str:
-        """Why, by replication ids and offsets, ``holder`` may lack a write of ``other``; empty if it has them all.
+        """Explain why, judging by replication ids and offsets, ``other`` may have writes that ``holder`` lacks.
 
-        The text continues a sentence that begins with the address of ``other``.
+        Return a phrase about ``other``, or an empty string if ``holder`` has all its writes.
         """
         own, theirs = replication_of(holder), replication_of(other)
         if holder is other or (own.is_master and theirs.link_up and theirs.replid == own.replid):
@@ -76,7 +77,8 @@ class Histories:
         related = self.are_related(holder, other)
         if not holds_data(other) and (not holds_data(holder) or (not related and _restarted_empty(other))):
             return ""
-        # A replica may have dropped its keys for a transfer. A master with a backlog has deleted them, and its history shows that.
+        # A replica may have dropped its keys for a transfer. A master with a backlog has deleted them, and its history
+        # shows that.
         if not holds_data(holder) and not (related and own.is_master and own.backlog_active):
             return f"has keys, and {holder.address} has none"
         if not related:
@@ -86,7 +88,7 @@ class Histories:
         return _why_offset_misses_writes(other)
 
     def _last_write_position(self, theirs: Replication) -> Position:
-        """A node's replication position, less any tail of the stream that is known to have only pings and hello messages."""
+        """Return a node's replication position, excluding a tail known to contain only pings and Sentinel hellos."""
         for witness in self._unwritten:
             if witness.replid == theirs.replid and (witness.is_master or theirs.offset <= witness.offset):
                 return Position(theirs.replid, min(theirs.offset, witness.second_offset - 1))
@@ -94,7 +96,7 @@ class Histories:
 
 
 def _restarted_empty(node: NodeView) -> bool:
-    """Whether an empty node started empty, or synced from one that did.
+    """Return whether an empty node started empty, or synced from one that did.
 
     Otherwise clients have deleted its keys, and those deletions are writes to preserve.
     """
@@ -103,7 +105,7 @@ def _restarted_empty(node: NodeView) -> bool:
 
 
 def _why_offset_misses_writes(node: NodeView) -> str:
-    """Why a node may have writes that its offset does not count."""
+    """Explain why a node may have writes that its replication offset does not count; an empty string if it cannot."""
     theirs = replication_of(node)
     if is_unwritten(node):
         return ""

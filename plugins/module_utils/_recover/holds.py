@@ -34,7 +34,7 @@ from .settings import (
 
 
 def accepts_config_set(node: NodeView) -> bool:
-    """Whether a node accepts ``CONFIG SET`` now. Before Redis 7.0 a loading node does not."""
+    """Return whether a node accepts ``CONFIG SET`` now. Before Redis 7.0 a loading node does not."""
     return not is_loading(node) or node.compatible_version >= (7, 0, 0)
 
 
@@ -48,7 +48,7 @@ def lock(job: Job, nodes: Iterable[NodeView]) -> None:
     """
     addresses = [node.address for node in nodes if not is_loading(node)]
     for address in addresses:
-        # A node that takes no lock is no reason to leave the others unprotected. A recovery fails at its next command.
+        # If one node cannot be locked, still protect the others. A recovery will fail at its next command to that node.
         with suppress(ServerError):
             if other := take_lock(job.pool.lock(address)):
                 text = (
@@ -74,18 +74,20 @@ class Holds:
         self._applied: set[tuple[str, bool]] = set()
 
     def track_held_nodes(self, nodes: Iterable[NodeView]) -> None:
-        """Add each of these nodes to the set ``held`` if its settings show a hold, and remove it otherwise. Sends no command."""
+        """Update the set ``held`` from the settings already read from these nodes. No command is sent."""
         for node in nodes:
             (self.held.add if is_held(node) else self.held.discard)(node.address)
 
     def hold(
         self, evidence: Evidence, nodes: Sequence[NodeView], is_promotable: bool = False, is_saved: bool = True
     ) -> bool:
-        """Keep these nodes from syncing with any master.
+        """Keep these nodes from syncing with any master. Return whether any command was sent.
 
-        Return whether any command was sent. If a node rejects ``CONFIG SET`` because it is loading, its master is made
-        to postpone full syncs instead. An existing hold is set again once, because a killed run may have left it
-        incomplete.
+        Each node also gets ``replica-priority 0`` unless ``is_promotable``. With ``is_saved``, the hold is written to
+        the configuration file.
+
+        If a node rejects ``CONFIG SET`` because it is loading, its master is made to postpone full syncs instead. An
+        existing hold is set again once, because a killed run may have left it incomplete.
         """
         sources = {master.address: master for master in self.masters_to_hold_instead(evidence, nodes)}
         wanted = {**{node.address: node for node in nodes}, **sources}
@@ -108,9 +110,9 @@ class Holds:
 
     @staticmethod
     def masters_to_hold_instead(evidence: Evidence, nodes: Iterable[NodeView]) -> list[NodeView]:
-        """The masters of those nodes that reject ``CONFIG SET`` while loading.
+        """Return the masters of those ``nodes`` that reject ``CONFIG SET`` because they are loading.
 
-        They must postpone full syncs instead.
+        Such a replica cannot be told to stop syncing, so its master has to postpone full syncs to protect its data.
         """
         return [master for node in nodes if not accepts_config_set(node) and (master := evidence.master_of(node))]
 
@@ -129,7 +131,7 @@ class Holds:
             self.made.add(address)
             self._job.record(f"{address} hold", "none", "held")
         if role.master is not None and role.link in ("handshake", "sync"):
-            # It may have logged in already. Only a change of its master ends that attempt.
+            # The replica may have authenticated already. Only pointing it at another master aborts that sync.
             away, back = ("REPLICAOF", address.host, CLOSED_PORT), ("REPLICAOF", role.master.host, role.master.port)
             client.query_many([away, back])
         is_barred_now = is_held(node) and own_priority(node) and not is_promotable
@@ -141,7 +143,9 @@ class Holds:
             self.save(address, "its hold")
 
     def release_commands(self, node: NodeView) -> list[RedisCommand]:
-        """The commands that end the hold of a node, if it has one. Call :meth:`record_release` when they have run.
+        """Return the commands that let a held node replicate again; an empty list if it is not held.
+
+        Call :meth:`record_release` after sending them.
 
         Raises:
             ServerError: The node cannot be asked.
@@ -164,7 +168,7 @@ class Holds:
                 )
 
     def release(self, node: NodeView) -> None:
-        """End the hold of a node, if it has one.
+        """Let a held node replicate again, and save its configuration. Do nothing if it is not held.
 
         Raises:
             ServerError: The node cannot be asked.

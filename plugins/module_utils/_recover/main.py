@@ -57,7 +57,10 @@ from .turn import silent_master
 
 
 def recover(job: Job, request: RecoverRequest, should_stop: Callable[[], bool] = lambda: False) -> dict[str, Any]:
-    """Recover one master, or only plan it. Return the result of the module. ``should_stop`` says whether the run was cancelled."""
+    """Recover one master, or only plan the recovery, and return the module's result.
+
+    ``should_stop`` returns true once the user has cancelled the run.
+    """
     details = empty_result()
     result = {**job.result_of(lambda: _RecoverRun(Triage(job, request, should_stop), details).run()), **details}
     del result["forgotten"]
@@ -100,7 +103,8 @@ class _RecoverRun:
                 self._job.note(warning(f"{address} does not answer, and may still be held: rerun when it is back"))
             if triage.holds.held:
                 self._job.note(
-                    "Sentinels whose files are replaced forget a held node. If you replace them, give recover its address in nodes"
+                    "Sentinels whose files are replaced forget a held node. If you replace them, give recover its"
+                    " address in nodes"
                 )
 
     def _record_old_master(self) -> None:
@@ -108,7 +112,7 @@ class _RecoverRun:
         self._result["old_master"] = reported.as_result() if reported else None
 
     def _recover_or_let_sentinel_finish(self) -> str:
-        """Recover. If Sentinel begins a failover before the promotion, wait for its end, and look again."""
+        """Run the recovery and return ``msg``. If Sentinel starts a failover first, wait for it and retry once."""
         try:
             return self._recover_in_turn()
         except FailoverError as error:
@@ -127,7 +131,11 @@ class _RecoverRun:
         return message
 
     def _recover(self) -> str:
-        """Return ``msg``, or an empty string if Sentinel has had its turn meanwhile, and all must be judged again."""
+        """Make one attempt to choose and promote a master, and return the module's ``msg``.
+
+        Return an empty string if the attempt waited for Sentinel or the old master instead. The caller must then try
+        again, because roles may have changed.
+        """
         triage, job = self._triage, self._job
         triage.wait()
         self._record_old_master()
@@ -155,7 +163,11 @@ class _RecoverRun:
         return self._execute_recovery(Recovery(job, triage.holds, triage.advice, choice, triage.should_stop))
 
     def _report_healing(self) -> str:
-        """If Redis and Sentinel need no help, end this run's holds and fences, and return ``msg``. Otherwise empty."""
+        """Finish the run and return ``msg`` if Redis and Sentinel are already repairing the deployment themselves.
+
+        This undoes the run's holds (blocked resyncs) and fences (blocked writes). In any other state, change nothing
+        and return an empty string.
+        """
         triage, master = self._triage, self._triage.evidence.agreed_master
         if master is None or not (heals := triage.healing()):
             return ""
@@ -210,9 +222,10 @@ class _RecoverRun:
         return choice
 
     def _needs_comparison(self, choice: Choice) -> bool:
-        """Whether the nodes' keys must be compared, because some node may have writes that the chosen master lacks.
+        """Return whether keys must be compared, because some node may have writes that the chosen master lacks.
 
-        A node that ``accept_loss`` overwrites anyway is compared only for a plan and after its approval, to show the loss.
+        A node that ``accept_loss`` overwrites anyway is compared only to show the loss: when a plan is made, and when
+        an approved plan is executed.
         """
         request = self._triage.request
         is_plan = self._job.check_mode or request.plan_only or bool(request.approved)
@@ -250,10 +263,13 @@ class _RecoverRun:
         self._result["table"][: len(rows)] = map(node_line, rows)
 
     def _hold_nodes_and_unfence_before_exit(self, is_master_alive: bool = False) -> str:
-        """Leave only the holds that have evidence, and lift this run's write fences, when the run ends without a recovery.
+        """Leave the nodes in a safe state when the run ends without a recovery.
 
-        Replicas of a master that may be alive go on replicating. Return the sentences for ``msg`` that list the held
-        nodes, and those still at risk.
+        Nodes that show signs of writes which the master lacks stay held, so they cannot resync. This run's other holds
+        are released, and the masters that it fenced accept writes again. With ``is_master_alive``, connected replicas
+        go on replicating.
+
+        Return the sentences for ``msg`` that list the held nodes and those still at risk.
         """
         triage = self._triage
 
@@ -275,13 +291,19 @@ class _RecoverRun:
         return held_and_exposed(held, exposed)
 
     def _check_mode_remedy(self) -> str:
-        """In check mode, advice to run for real, so that nodes at risk of being overwritten get held. Empty if none would be."""
+        """Return advice to rerun without check mode if a real run would protect nodes from being overwritten.
+
+        Return an empty string outside check mode, or if no node needs that protection.
+        """
         if not (self._job.check_mode and self._would_hold):
             return ""
         return Remedy("Check mode holds nothing. This holds them, or recovers:", self._triage.advice.rerun_command())
 
     def _hold_nodes_and_list_them_in_error(self, error: FailoverError) -> FailoverError:
-        """Hold the nodes whose data are at risk, and return ``error`` extended by the list of those nodes, and what that costs."""
+        """Keep the nodes whose data are at risk from resyncing, and return ``error`` with a list of those nodes.
+
+        The new message also says if their absence blocks writes or the next failover.
+        """
         triage = self._triage
         if error.code == "another_run" or (error.code in ("option_invalid", "other_names") and not triage.holds.made):
             with suppress(FailoverError):
@@ -307,7 +329,7 @@ class _RecoverRun:
         )
 
     def _report_held_diverged_nodes(self, master: NodeView, kept: list[Address]) -> str:
-        """Warn of the diverged nodes that keep their own data, and return the commands that promote or overwrite them."""
+        """Warn that the diverged nodes in ``kept`` do not replicate. Return the commands to back up and resync them."""
         for note in notes_on_kept(self._triage.evidence.nodes, kept):
             self._job.note(note)
         advice, snapshot = self._triage.advice, self._triage.evidence.snapshot
@@ -375,7 +397,7 @@ class _RecoverRun:
                 loss = why_not_lossless(evidence.snapshot, members, choice) or loss
             self._triage.detect_overwrites(evidence)
             self._triage.stop_detecting_overwrites()
-            # One that has restarted since the promotion was judged again.
+            # A node that restarted after the promotion was checked again, and may now be in one of the other lists.
             unproved = [node for node in choice.unproved if node not in {*recovery.overwritten, *recovery.kept}]
             losses = (
                 why_diverged(recovery.overwritten, unproved, recovery.kept),

@@ -37,7 +37,8 @@ class Members:
         answering: The nodes of this deployment that answer.
         silent: Those that do not.
         strangers: The nodes that were removed or belong to another deployment, each with the reason.
-        doubtful: Masters with an unrelated history beside a working master. Only the caller knows whether they are ours, and says so by naming them.
+        doubtful: Masters with an unrelated history beside a working master. Only the caller knows whether they are
+            ours, and says so by naming them.
     """
 
     answering: tuple[NodeView, ...]
@@ -47,7 +48,7 @@ class Members:
 
 
 def master_address_of(node: NodeView) -> Address | None:
-    """The address of a replica's master; ``None`` for a master, and for a node that does not answer."""
+    """Return the address of a replica's master; ``None`` for a master, and for a node that does not answer."""
     return node.replication.master if node.replication else None
 
 
@@ -56,7 +57,7 @@ def is_linked(node: NodeView) -> bool:
 
 
 def follows_itself(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node is detached: a replica of its own address, or of a closed port."""
+    """Return whether a node is detached: a replica of its own address, or of a closed port."""
     master = master_address_of(node)
     return master is not None and (snapshot.same(master, node.address) or master.port == CLOSED_PORT)
 
@@ -66,18 +67,18 @@ def follows(snapshot: Snapshot, node: NodeView, master: NodeView) -> bool:
 
 
 def is_downstream_of(snapshot: Snapshot, master: NodeView, node: NodeView) -> bool:
-    """Whether ``node`` is a replica of the running ``master``, directly or through another replica."""
+    """Return whether ``node`` is a replica of the running ``master``, directly or through another replica."""
     is_chained = is_linked(node) and replication_of(node).replid == replication_of(master).replid
     return master.is_master and (follows(snapshot, node, master) or is_chained)
 
 
 def is_loading_full_sync(node: NodeView) -> bool:
-    """Whether a replica is loading the RDB of a full sync. Its previous data can no longer be saved."""
+    """Return whether a replica is loading the RDB of a full sync. Its previous data can no longer be saved."""
     return node.info.get("async_loading") == "1" or (is_loading(node) and replication_of(node).sync_in_progress)
 
 
 def has_fully_resynced(before: NodeView, now: NodeView) -> bool:
-    """Whether a replica has done a full sync between two polls.
+    """Return whether a replica has done a full sync between two polls.
 
     That gives it a new replication id, and clears ``master_replid2``.
     """
@@ -87,7 +88,7 @@ def has_fully_resynced(before: NodeView, now: NodeView) -> bool:
 
 
 def is_agreed_master(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a node is a master that all reachable Sentinels report, with no failover in progress."""
+    """Return whether a node is a master that all reachable Sentinels report, with no failover in progress."""
     views = snapshot.monitoring_sentinels
     return bool(node.is_master and views) and all(
         snapshot.same(view.current, node.address) and view.master and not view.master.failover_in_progress
@@ -96,7 +97,7 @@ def is_agreed_master(snapshot: Snapshot, node: NodeView) -> bool:
 
 
 def is_reported(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether some Sentinel reports this node as the master."""
+    """Return whether at least one Sentinel reports this node as the master."""
     return any(snapshot.same(view.current, node.address) for view in snapshot.monitoring_sentinels)
 
 

@@ -46,7 +46,7 @@ COMMANDS = (
 
 
 def is_recovery_needed(snapshot: Snapshot, choice: Choice, request: RecoverRequest) -> bool:
-    """Whether any node or Sentinel must be changed to make the chosen node the only master.
+    """Return whether any node or Sentinel must be changed to make the chosen node the only master.
 
     A diverged node that an earlier run set aside with ``keep_diverged`` needs no change.
     """
@@ -62,16 +62,19 @@ def is_recovery_needed(snapshot: Snapshot, choice: Choice, request: RecoverReque
 
 
 def no_sentinel(snapshot: Snapshot) -> FailoverError:
-    """The error for when no reachable Sentinel monitors the master."""
+    """Return the error for when no reachable Sentinel monitors the master."""
     error = refuse(critical([*check_sentinels_reachable(snapshot, 1), *check_master_known(snapshot)]))
     if error.code != "sentinel_unreachable":
         return error
-    first = "No node is protected yet. If the Sentinels are down, rerun with nodes=HOST:PORT,... of every data node before you start any server."
+    first = (
+        "No node is protected yet. If the Sentinels are down, rerun with nodes=HOST:PORT,... of every data node"
+        " before you start any server."
+    )
     return FailoverError(error.code, error.message, Remedy(first, "Then, for each Sentinel:", error.remedy))
 
 
 def why_failing_over(snapshot: Snapshot) -> str:
-    """A message that names the Sentinel whose failover is in progress; empty if there is none.
+    """Return a message that names the Sentinel whose failover is in progress; empty if there is none.
 
     A stuck failover does not count: one whose promoted node is gone, or that waits for a held replica to sync.
     """
@@ -88,7 +91,7 @@ def why_failing_over(snapshot: Snapshot) -> str:
 
 
 def why_still_alive(snapshot: Snapshot, members: Members) -> str:
-    """A message that names each master which the module cannot reach but other servers can. Empty if there is none."""
+    """Describe each master that the module cannot reach but other servers can; an empty string if there is none."""
     found = []
     for node in members.silent:
         is_master = (
@@ -106,9 +109,10 @@ def why_still_alive(snapshot: Snapshot, members: Members) -> str:
 
 
 def why_stalled(snapshot: Snapshot, members: Members, request: RecoverRequest) -> str:
-    """A message if the master is stalled or cut off, and no Sentinel sees it down. Otherwise empty.
+    """Return a message if the master is unreachable but no Sentinel sees it down, or else an empty string.
 
-    After a power cut no node has had a link. Then ``accept_loss`` gives the silent master up, whatever the Sentinels see.
+    Such a master may be stalled or partitioned, and still accept writes. The check is skipped if ``accept_loss`` is set
+    and no node has had a replication link since it started, as after a power cut.
     """
     if request.accept_loss and all(map(has_had_no_link, members.answering)):
         return ""
@@ -147,7 +151,10 @@ def require_own_nodes(snapshot: Snapshot, members: Members) -> None:
 
 
 def require_no_rival(members: Members, snapshot: Snapshot) -> None:
-    """Fail if the master is alone, and a named one has Sentinels of its own. Each host may have been set up by itself."""
+    """Fail if the master has no replicas, and ``nodes`` names another master that different Sentinels monitor.
+
+    That happens when each host was set up separately, as a master with its own Sentinel.
+    """
     rivals = [
         node.address
         for node in snapshot.nodes
@@ -183,7 +190,11 @@ def require_commands(choice: Choice, rewrite_config: bool) -> None:
 
 
 def why_diverged(overwritten: Collection[Address], unproved: Collection[Address], kept: Collection[Address]) -> str:
-    """A message that says which nodes that may have diverged are overwritten, and which keep their data. Empty if there are none."""
+    """Describe what happens to the data of nodes that may have diverged; an empty string if there are none.
+
+    The ``overwritten`` nodes lose their data because of ``accept_loss``, and the ``unproved`` ones because an
+    interrupted run decided so. The ``kept`` nodes keep theirs.
+    """
     fates = [f"the data of {joined(overwritten)} are overwritten, as accept_loss permits"] if overwritten else []
     if unproved:
         fates.append(
@@ -194,7 +205,7 @@ def why_diverged(overwritten: Collection[Address], unproved: Collection[Address]
 
 
 def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> str:
-    """Why the recovery may lose acknowledged writes even if no node has diverged.
+    """Explain why the recovery may lose acknowledged writes even if no node has diverged.
 
     Empty only if it merely announces a switchover that the nodes have completed. In every other case a master has died,
     restarted or been overwritten, and no server shows what it acknowledged last.
@@ -218,7 +229,10 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> st
 
 
 def _was_clean_switchover(snapshot: Snapshot, choice: Choice) -> bool:
-    """Whether the old master and all other nodes replicate from the chosen master, and needed no restart or full sync for that."""
+    """Return whether all other nodes, including the old master, already replicate from the chosen master.
+
+    They must have switched to it without a restart or a full resync.
+    """
     master = replication_of(choice.master)
     have_continued = all(
         own.link_up

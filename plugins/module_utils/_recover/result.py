@@ -33,14 +33,14 @@ _CHOSEN_MASTER_TEXT_BY_CERTAINTY = {
 
 
 def empty_result() -> dict[str, Any]:
-    """The result keys that are specific to ``recover``, with their initial values."""
+    """Return the result keys that are specific to ``recover``, with their initial values."""
     unknown = ("old_master", "new_master", "lossless", "lossless_reason", "certainty", "suggested_target", "comparison")
     lists = ("nodes", "table", "discarded", "silent", "held", "kept", "endangered", "growing")
     return {"outcome": str(Outcome.REFUSED), **{key: [] for key in lists}, **dict.fromkeys(unknown)}
 
 
 def node_rows(advice: Advice, choice: Choice | None) -> list[dict[str, Any]]:
-    """The result key ``nodes``: a row for each node of the deployment."""
+    """Return the result key ``nodes``: a row for each node of the deployment."""
     silent = [
         {
             "address": str(node.address),
@@ -77,7 +77,7 @@ def _node_row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str
 
 
 def _check_master_has_writes_of(evidence: Evidence, choice: Choice, node: NodeView) -> tuple[bool, str]:
-    """Whether the chosen master has every write of ``node``, and the explanation for the table of nodes."""
+    """Return whether the chosen master has every write of ``node``, and the explanation for the table of nodes."""
     if node is choice.master:
         return True, _CHOSEN_MASTER_TEXT_BY_CERTAINTY[choice.reported_certainty] + (
             choice.likely and f": {choice.likely}"
@@ -105,12 +105,13 @@ def node_line(row: Mapping[str, Any]) -> str:
 
 
 def silent_rows(members: Members, master: NodeView) -> list[dict[str, str]]:
-    """The result key ``silent``: for each unreachable node, how to keep it from restarting as a second master.
+    """Build the result key ``silent``: how to keep each unreachable node from restarting as a second master.
 
     All are listed, because the role in their configuration files is not known.
     """
     advice = (
-        f"Before it starts, put `replicaof {master.address.host} {master.address.port}` into its configuration file, or it may return as a second master."
+        f"Before it starts, put `replicaof {master.address.host} {master.address.port}` into its configuration file,"
+        " or it may return as a second master."
         f" To keep writes that only it has, also append {hold_config_lines(master)}."
     )
     return [{"address": str(node.address), "advice": advice} for node in members.silent]

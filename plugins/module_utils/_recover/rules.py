@@ -1,12 +1,24 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The rules of ``recover``: what it leaves alone, which nodes it holds, and which node it recommends.
+"""The data-safety rules of ``recover``: when to do nothing, which nodes to hold, and which node to recommend.
 
-1. What heals by itself is left alone: :func:`healing`.
-2. A hold that outlasts the run needs evidence: :func:`has_evidence`.
-3. A hold never costs the next failover unseen: :func:`lasting_holds` and :func:`has_direct_sign`.
-4. A refusal has one way on: :func:`targets_to_offer`.
+A held node cannot resync, so it keeps its data. But it gets no new writes, and normally cannot be promoted.
+
+Rule 1: do not interfere when Redis and Sentinel will repair the deployment (:func:`healing`). An old master returns
+after a failover, and no client writes to it. Sentinel will make it a replica, so the run changes nothing.
+
+Rule 2: leave a node held after the run only if there is evidence that it has writes which the master lacks
+(:func:`has_evidence`). The master restarts empty. Without a hold, both replicas resync from it, and the data is gone. A
+different replication id alone is no evidence, because an ordinary restart also causes that.
+
+Rule 3: do not silently take away the last replica that Sentinel could promote (:func:`lasting_holds` and
+:func:`has_direct_sign`). If the only replica is held and the master dies a week later, there is no failover. So that
+replica stays held only on strong evidence or with ``keep_diverged``, and the message states the consequence.
+
+Rule 4: when refusing, recommend one next command if possible (:func:`targets_to_offer`). The master has 3 keys after a
+restart, and a replica has a million. The operator gets the command that promotes that replica. Several commands are
+offered only if nothing favours one node.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -39,9 +51,12 @@ from .plan import why_failing_over
 
 
 def healing(evidence: Evidence, keeps_all: bool = False) -> dict[Address, str]:
-    """What will happen to each node that is out of step, if Redis and Sentinel need no help. Otherwise empty.
+    """Return the out-of-sync nodes that Redis and Sentinel will repair unaided, each with an explanation.
 
-    With ``keeps_all``, the operator wants every node held for which there is evidence, whatever that costs.
+    The result is empty if all nodes are in sync, or if any node needs a recovery.
+
+    ``keeps_all`` is the option ``keep_diverged``. With it, a node that shows signs of writes which the master lacks is
+    never left to resync, even if the master needs it as a replica.
     """
     master, found = evidence.agreed_master, {}
     # A failover that only waits for a node which this run holds goes on when the hold ends.
@@ -61,7 +76,11 @@ def healing(evidence: Evidence, keeps_all: bool = False) -> dict[Address, str]:
 
 
 def _why_it_heals(evidence: Evidence, master: NodeView, node: NodeView) -> str:
-    """The ordinary event after which ``node`` is to copy ``master``, whatever their data are. Empty if there was none."""
+    """Describe the routine event that makes it safe for ``node`` to resync from ``master`` without comparing keys.
+
+    The events are a resync in progress, a master's restart from its append-only file, and an old master's return after
+    a failover. Return an empty string if none applies.
+    """
     follows = evidence.master_of(node) is master
     if follows and evidence.is_resyncing(node):
         return "is resynchronizing"
@@ -81,19 +100,23 @@ def _why_it_heals(evidence: Evidence, master: NodeView, node: NodeView) -> str:
 def _has_restarted_from_its_append_only_file(evidence: Evidence, master: NodeView, replica: NodeView) -> bool:
     if master.config.get("appendonly") != "yes" or was_promoted(master):
         return False
-    # A replica that has had a link since the master's start may have had it to a second master.
+    # If the replica was connected after this master started, it may have replicated from a second master.
     may_have_strayed = has_run(replica, ROLE_COMMANDS) or evidence.histories.are_related(master, replica)
     return not may_have_strayed or (master.uptime_s or 0) <= link_down_s(replica) + CLOCK_SLACK_S
 
 
 def _has_failed_over_from(evidence: Evidence, node: NodeView) -> bool:
-    """Whether the Sentinels have changed the master at some time, and list this node, so that they will demote it."""
+    """Return whether a Sentinel has seen a failover and lists this node as a replica, and so will demote it."""
     rows = evidence.snapshot.rows(node.address)
     return any(view.master is not None and view.master.config_epoch > 0 for view, _row in rows)
 
 
 def _why_it_is_harmless(evidence: Evidence, master: NodeView, node: NodeView, keeps_all: bool) -> str:
-    """Say that a node is to copy the master, if the comparison has found nothing against that."""
+    """Explain why ``node`` may resync from ``master`` although comparing their keys did not prove them equal.
+
+    Either nothing suggests that the node has extra writes, or the evidence is weak and the master needs the replica.
+    ``keeps_all`` (the option ``keep_diverged``) rules out the second reason. Return an empty string if neither applies.
+    """
     is_led = evidence.master_of(node) is master or (node.is_master and _has_failed_over_from(evidence, node))
     is_unproved = {master.address, node.address} <= evidence.compared.before.keys() and not evidence.covers(
         master, node
@@ -104,11 +127,18 @@ def _why_it_is_harmless(evidence: Evidence, master: NodeView, node: NodeView, ke
         return "will copy the master; nothing shows that it has other writes"
     if keeps_all or _may_stay_held(evidence, master, node, ()):
         return ""
-    return "will copy the master, which needs it as a replica; their data may differ, but nothing shows that it has newer ones"
+    return (
+        "will copy the master, which needs it as a replica; their data may differ, but nothing shows that it has"
+        " newer ones"
+    )
 
 
 def has_evidence(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
-    """Whether something shows that ``node`` has writes which ``master`` lacks. That they cannot be compared shows nothing."""
+    """Return whether there is positive evidence that ``node`` has writes which ``master`` lacks.
+
+    For example, the master restarted empty while the node still has keys. Being unable to compare the two does not
+    count as evidence.
+    """
     if evidence.covers(master, node) or _why_it_heals(evidence, master, node):
         return False
     if is_emptied(master, node) or evidence.has_unsaved_deletions(node, master):
@@ -126,12 +156,16 @@ def has_evidence(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
 
 
 def has_direct_sign(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
-    """Whether ``node`` took writes as a second master, or ``master`` has come back emptied or with old data."""
+    """Return whether there is strong evidence that resyncing ``node`` from ``master`` would lose writes.
+
+    Either the node accepted writes as a second master, or the master came back empty or with old data. This justifies
+    holding even the last replica.
+    """
     if has_taken_writes(node) or is_emptied(master, node) or evidence.is_ahead(node, master):
         return True
     has_outlived = evidence.has_outlived_snapshot(node, master)
     if is_loading(master):
-        # The next run decides. If this one let go now, nothing would be left to decide.
+        # Keep the hold until a later run can inspect the loaded master. Otherwise the replica is overwritten first.
         return has_outlived
     if _has_restarted_without_files(evidence, master, node):
         return True
@@ -143,20 +177,27 @@ def has_direct_sign(evidence: Evidence, master: NodeView, node: NodeView) -> boo
 
 
 def _may_stay_held(evidence: Evidence, master: NodeView, node: NodeView, also: Sequence[NodeView]) -> bool:
-    """Whether a hold on ``node``, beside those on ``also`` and of earlier runs, is harmless or has a direct sign."""
+    """Return whether ``node`` may be kept from replicating after the run ends.
+
+    It may if ``master`` has enough replicas without it, the nodes in ``also``, and those held by earlier runs. It also
+    may if there is strong evidence that a resync would lose writes.
+    """
     held = [it.address for it in evidence.nodes if it is node or it in also or evidence.was_held_before(it)]
     return evidence.can_spare(master, held) or has_direct_sign(evidence, master, node)
 
 
 def _has_restarted_without_files(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
-    """Whether a master has started empty since ``node`` got its data. Clients may have written the same keys anew."""
+    """Return whether ``master`` started empty after ``node`` received its data.
+
+    Key names cannot show this, because clients may have written the same keys again.
+    """
     has_started_empty = has_loaded_nothing(master) and not was_promoted(master)
     has_earlier_history = replication_of(node).offset > 1 and not evidence.histories.are_related(master, node)
     return has_started_empty and (has_earlier_history or (master.uptime_s or 0) <= link_down_s(node) + CLOCK_SLACK_S)
 
 
 def _masters_to_copy(evidence: Evidence, node: NodeView) -> list[NodeView]:
-    """The answering masters whose data may replace those of ``node``, by its own link or by Sentinel's order."""
+    """Return the reachable masters that ``node`` might resync from: its own, and any that Sentinel may assign."""
     snapshot = evidence.snapshot
     return [
         master
@@ -175,7 +216,11 @@ def _may_be_sentinels_choice(evidence: Evidence, node: NodeView) -> bool:
 
 
 def momentary_holds(evidence: Evidence, choice: Choice | None) -> list[NodeView]:
-    """The nodes to hold while the run waits or compares. Without a master, the fullest node is left for Sentinel to promote."""
+    """Return the nodes to keep from resyncing while the run waits or compares keys.
+
+    If no master is up, the best replica is left out so that Sentinel can promote it. Without a clear ``choice``, that
+    is the one with the most keys.
+    """
     best = _best(choice) or max(evidence.loaded, key=key_count, default=None)
     return _endangered_beside(evidence, best)
 
@@ -185,7 +230,10 @@ def _best(choice: Choice | None) -> NodeView | None:
 
 
 def _endangered_beside(evidence: Evidence, best: NodeView | None) -> list[NodeView]:
-    """The nodes that a full sync could overwrite, except those that are safe if Sentinel promotes the replica ``best``."""
+    """Return the nodes that could lose writes in a full resync, even if Sentinel promotes the replica ``best``.
+
+    If ``best`` is ``None`` or a master, return all nodes at risk.
+    """
     return [
         node
         for node in endangered(evidence)
@@ -197,7 +245,11 @@ def _endangered_beside(evidence: Evidence, best: NodeView | None) -> list[NodeVi
 
 
 def left_for_sentinel(evidence: Evidence, choice: Choice | None) -> list[NodeView]:
-    """The best replica of a silent master. It is safe if Sentinel promotes it, but not if that master returns empty first."""
+    """Return the best replica of an unreachable master, which is normally not held so that Sentinel can promote it.
+
+    Its data is still at risk: if the master restarts empty before the failover, the replica resyncs and loses
+    everything. The list is empty if there is no such replica.
+    """
     others = _endangered_beside(evidence, _best(choice))
     return [
         node
@@ -207,10 +259,11 @@ def left_for_sentinel(evidence: Evidence, choice: Choice | None) -> list[NodeVie
 
 
 def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) -> list[NodeView]:
-    """The nodes that stay held when the run ends without a recovery.
+    """Return the nodes to keep from resyncing after a run that ends without a recovery.
 
-    Unless the operator ``keeps_all``, Sentinel must still be able to fail over. So of several equal nodes one is enough,
-    and a replica stays only beside a master that it could be made to copy.
+    Sentinel should still be able to fail over. So if the master restarts empty and two replicas have the same data,
+    only one is held. And a replica is held only if a master is up that could overwrite it. ``keeps_all`` (the option
+    ``keep_diverged``) lifts these limits.
     """
 
     def is_worth_holding(node: NodeView) -> bool:
@@ -237,9 +290,11 @@ def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) ->
 
 
 def master_to_return_to(evidence: Evidence, former: Address) -> Address | None:
-    """Whom a detached replica follows after a rollback: the Sentinels' master, or else its ``former`` one if that is silent.
+    """Return the master to which a rollback reattaches a detached replica, or ``None`` to leave it detached.
 
-    A silent master may return and take writes. ``None`` while Sentinel may be promoting that replica.
+    This is the master that all Sentinels report. Failing that, it is the replica's ``former`` master if that is
+    unreachable, since it may return and accept writes. The fallback does not apply during a failover, because Sentinel
+    may be promoting the replica.
     """
     if evidence.agreed_master is not None:
         return evidence.agreed_master.address
@@ -248,7 +303,11 @@ def master_to_return_to(evidence: Evidence, former: Address) -> Address | None:
 
 
 def targets_to_offer(evidence: Evidence, choice: Choice) -> list[NodeView]:
-    """The nodes to offer as ``target``: the one that something speaks for, or else every different one, the working master first."""
+    """Return the nodes to suggest to the operator as ``target`` after a refusal.
+
+    This is a single node if the evidence favours one. Otherwise it is every master and one node for each distinct
+    dataset, with the current master first.
+    """
     if choice.certainty != "unknown":
         return [choice.master]
     if (master := evidence.agreed_master) and not is_loading(master) and not is_contested_by_evidence(evidence, master):
@@ -260,7 +319,11 @@ def targets_to_offer(evidence: Evidence, choice: Choice) -> list[NodeView]:
 
 
 def is_contested_by_evidence(evidence: Evidence, master: NodeView) -> bool:
-    """Whether to offer ``keep_diverged`` with this target. Only the working master goes without, if nothing speaks against it."""
+    """Return whether the command suggested for promoting ``master`` should preserve the other nodes' data.
+
+    If so, it gets ``keep_diverged`` instead of ``accept_loss``. False only for the current master, when no other node
+    is loading, was held by an earlier run, or shows signs of extra writes.
+    """
     return master is not evidence.agreed_master or any(
         has_evidence(evidence, master, node) or is_loading(node) or evidence.was_held_before(node)
         for node in evidence.nodes

@@ -43,7 +43,7 @@ def _config_set(name: str, value: object) -> RedisCommand:
 
 
 def _original_min_replicas_settings(node: NodeView) -> tuple[tuple[str, int], ...]:
-    """A node's original ``min-replicas-*`` settings, without what a fence has added. Empty if they were not read."""
+    """Return a node's ``min-replicas-*`` settings from before they were raised to block writes; empty if unknown."""
     count, lag = node.number(MIN_REPLICAS), node.number(MAX_LAG)
     if count is None or lag is None:
         return ()
@@ -51,13 +51,13 @@ def _original_min_replicas_settings(node: NodeView) -> tuple[tuple[str, int], ..
 
 
 def replicas_needed(node: NodeView) -> int:
-    """A node's original ``min-replicas-to-write``; 0 if ``min-replicas-max-lag`` turns that check off."""
+    """Return a node's original ``min-replicas-to-write``; 0 if ``min-replicas-max-lag`` turns that check off."""
     usual = dict(_original_min_replicas_settings(node))
     return usual[MIN_REPLICAS] if usual.get(MAX_LAG) else 0
 
 
 def original_priority(node: NodeView) -> int | None:
-    """A node's ``replica-priority`` before any run of the collection changed it; ``None`` if it is not known."""
+    """Return a node's ``replica-priority`` from before a run temporarily changed it; ``None`` if unknown."""
     hold, priority = hold_of(node), own_priority(node)
     if hold is not None and hold.priority is not None:
         return hold.priority
@@ -74,7 +74,7 @@ def _has_replica_priority_override(node: NodeView) -> bool:
 
 
 def is_marked_for_overwrite(node: NodeView) -> bool:
-    """Whether a recovery has marked this node as safe to overwrite.
+    """Return whether a recovery has marked this node as safe to overwrite.
 
     The mark is a fence together with a raised ``replica-priority``, which a switchover never puts on the same node.
     """
@@ -86,12 +86,12 @@ def postpones_syncs(node: NodeView) -> bool:
 
 
 def has_leftovers(node: NodeView) -> bool:
-    """Whether an interrupted run has left a fence or a raised priority on a node."""
+    """Return whether a node still has blocked writes or a raised ``replica-priority`` from an unfinished run."""
     return is_fenced(node) or _has_replica_priority_override(node)
 
 
 def fence_commands(node: NodeView) -> list[RedisCommand]:
-    """The commands that make a master refuse writes, by raising ``min-replicas-to-write``.
+    """Return the commands that make a master refuse writes, by raising ``min-replicas-to-write``.
 
     ``CLIENT PAUSE`` would expire if the run is killed, and let the nodes diverge further.
     """
@@ -104,7 +104,10 @@ def unfence_commands(node: NodeView) -> list[RedisCommand]:
 
 
 def mark_commands(node: NodeView) -> list[RedisCommand]:
-    """The commands that mark a node as safe to overwrite. Empty for a node that has priority 0 or is cordoned."""
+    """Return the commands that record in a node's settings that a later run may overwrite its data.
+
+    The list is empty for a node that has priority 0 or is cordoned.
+    """
     priority = original_priority(node) or 0
     return (
         [*fence_commands(node), _config_set(PRIORITY, priority + OVERRIDE_PRIORITY)]
@@ -114,20 +117,21 @@ def mark_commands(node: NodeView) -> list[RedisCommand]:
 
 
 def restore_commands(node: NodeView) -> list[RedisCommand]:
-    """The commands that restore a node's original ``min-replicas-*`` settings and ``replica-priority``."""
+    """Return the commands that restore a node's original ``min-replicas-*`` settings and ``replica-priority``."""
     priority = own_priority(node)
     return [*unfence_commands(node), *([_config_set(PRIORITY, without_override(priority))] if priority else [])]
 
 
 def current_or_new_hold(node: NodeView) -> Hold:
-    """The node's current hold, or else a new one that remembers its ``masteruser``."""
+    """Return the ``Hold`` encoded in a held node's ``masteruser``, or else a new one with its real ``masteruser``."""
     return hold_of(node) or Hold(node.config.get("masteruser", ""))
 
 
 def hold_commands(node: NodeView, is_promotable: bool = False) -> list[RedisCommand]:
-    """The commands that keep a node from authenticating to any master. An existing ``masterauth`` is never changed.
+    """Return the commands that keep a node from authenticating to any master, so that it cannot resync.
 
-    They also keep Sentinel from promoting it, since its data grow old. Only the node that the run promotes ``is_promotable``.
+    An existing ``masterauth`` is never changed. The node's data will go stale, so it also gets ``replica-priority 0``,
+    unless ``is_promotable`` says that it is meant to become the master.
     """
     hold = current_or_new_hold(node)
     barring = [] if is_promotable else prevent_promotion_commands(node, not hold.is_held_as_diverged)
@@ -136,7 +140,10 @@ def hold_commands(node: NodeView, is_promotable: bool = False) -> list[RedisComm
 
 
 def prevent_promotion_commands(node: NodeView, is_undecided: bool = False) -> list[RedisCommand]:
-    """The commands that give a held node ``replica-priority 0``, and store its original priority in ``masteruser``."""
+    """Return the commands that set a held node's priority to 0, and store the original in ``masteruser``.
+
+    ``is_undecided`` records that no master has been chosen yet, so the node's data still count in a later choice.
+    """
     return [
         _config_set("masteruser", Hold(current_or_new_hold(node).user, original_priority(node), is_undecided).marker),
         _config_set(PRIORITY, 0),
@@ -144,7 +151,7 @@ def prevent_promotion_commands(node: NodeView, is_undecided: bool = False) -> li
 
 
 def release_commands(node: NodeView, has_placeholder: bool) -> list[RedisCommand]:
-    """The commands that let a held node replicate again.
+    """Return the commands that let a held node replicate again.
 
     ``masteruser`` is restored last, so that the next run still recognises a half-released node.
     """
@@ -158,7 +165,7 @@ def release_commands(node: NodeView, has_placeholder: bool) -> list[RedisCommand
 
 
 def postpone_sync_commands(master: NodeView) -> list[RedisCommand]:
-    """The commands that make a master postpone full syncs until it is released.
+    """Return the commands that make a master postpone full syncs until it is released.
 
     Writes and connected replicas are not affected.
     """

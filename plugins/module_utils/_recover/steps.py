@@ -66,7 +66,10 @@ MAX_DEMOTION_ROUNDS = 3
 The choice changes only if a write gets past a fence.
 """
 LOOK_FOR_RETURNED_S = 1.0
-"""How often the wait for the replicas looks for an old master that has returned. After 8 s Sentinel would make it copy the new one."""
+"""How often to check for a returned old master while waiting for the replicas.
+
+After 8 s, Sentinel would make it resync from the new master.
+"""
 
 
 @dataclass
@@ -120,7 +123,7 @@ class Recovery:
         lock(self.job, self.choice.nodes)
         try:
             if any(node.is_master for node in self.choice.others):
-                # If the run is killed, Sentinel may lead the chosen node to that master.
+                # Hold the chosen node too. If the run is killed, Sentinel may make it a replica of the other master.
                 chosen = [node for node in endangered(self._evidence) if node is self.choice.master]
                 self.holds.hold(self._evidence, chosen, is_promotable=True)
             self._hold_or_fail(self._nodes_not_to_overwrite(self.choice))
@@ -144,9 +147,10 @@ class Recovery:
             self._repoint_and_wait()
 
     def _repoint_before_reset(self) -> None:
-        """Repoint the nodes that may sync, before the announcement resets a lone Sentinel.
+        """Point the replicas that may sync at the new master, before a Sentinel without peers is reset.
 
-        From then on only the master leads to them, so after a kill the next run would not find one that follows itself.
+        After ``SENTINEL RESET``, replicas can be discovered only through the master. If the run were killed then, the
+        next run would not find a replica that is still detached.
         """
         self._refresh_and_list_unreachable_nodes()
         nodes, reported = self._evidence.nodes, set(self._reported_as_master)
@@ -161,7 +165,10 @@ class Recovery:
         self._reported_as_master = reported
 
     def _take_in_returned_masters(self) -> bool:
-        """Add to the choice the nodes that were silent before the promotion, and now answer as masters. Return whether there are any."""
+        """Add previously unreachable nodes that have come back as masters to ``choice``, so that they get demoted.
+
+        Return whether there are any.
+        """
         pool, silent = self.job.pool, self.advice.members.silent
         if not silent:
             return False
@@ -177,7 +184,7 @@ class Recovery:
         return bool(returned)
 
     def _nodes_not_to_overwrite(self, choice: Choice) -> list[NodeView]:
-        """The nodes that may have writes which the chosen master lacks, and that the user has not agreed to overwrite."""
+        """Return the nodes that may have writes which the chosen master lacks, and whose loss was not accepted."""
         return [
             node
             for node in choice.others
@@ -193,7 +200,7 @@ class Recovery:
             raise failure("recovery_unfinished" if self.is_committed else "contact_lost", text)
 
     def _detach_replicas(self) -> None:
-        """Detach the replicas whose master is down or loading, so that they cannot resync from a node with older data."""
+        """Detach the replicas whose master is down or loading, so that they cannot resync from older data."""
 
         def has_live_master(node: NodeView) -> bool:
             master = self._evidence.master_of(node)
@@ -260,7 +267,7 @@ class Recovery:
             raise refusal
 
     def _mark_nodes_safe_to_overwrite(self) -> None:
-        """Record which nodes may sync from the new master. Those with another replication id also get a marker in their config.
+        """Record which nodes may sync from the new master, and mark those with another replication id in their config.
 
         The promotion overwrites the new master's ``master_replid2``. If this run is then killed, the next could not
         relate those nodes to the master, and would take them for diverged.
@@ -278,7 +285,7 @@ class Recovery:
         for node in nodes:
             self._undo.setdefault(node.address, []).extend(restore_commands(node))
         for node in nodes:
-            # The mark is a priority, which a held node does not have.
+            # The mark is stored in replica-priority, which a hold sets to 0, so release the hold first.
             self.holds.release(node)
         self._send({node.address: mark_commands(node) for node in nodes})
 
@@ -315,7 +322,7 @@ class Recovery:
 
     def _order_for(self, node: NodeView) -> PromotionOrder:
         client = self.job.pool.node(node.address)
-        # Sentinel may have closed the connection. A question reconnects, the listing does not.
+        # Sentinel may have closed the connection. query() reconnects, but the client listing that follows does not.
         client.query("ROLE")
         return prepare_promotion(client, node)
 
@@ -342,7 +349,10 @@ class Recovery:
         self.job.say("promote", f"{master.address} is the only master")
 
     def _repoint_and_wait(self) -> None:
-        """Repoint all other nodes to the new master, a loading one once it has loaded, and wait until they are in sync."""
+        """Point all other nodes at the new master, and wait until they are in sync.
+
+        A node that is loading its data is repointed when it has finished.
+        """
         pending: list[NodeView] = []
         next_look_s = self.job.clock.now_s() + LOOK_FOR_RETURNED_S
         for _waited_s in polling_loop(self.job.clock, _poll_interval_s, deadline_s=self.job.deadline_s):
@@ -392,7 +402,7 @@ class Recovery:
         return evaluate_candidate(self._evidence, master, ())
 
     def _decide_which_replicas_may_sync(self, choice: Choice, to_preserve: Sequence[NodeView]) -> None:
-        """Decide for each replica that is not yet allowed to sync whether it stays held, or may now sync from the new master."""
+        """Let each undecided replica sync from the new master, except those in ``to_preserve``, which stay held."""
         for node in choice.others:
             if node in to_preserve:
                 self.kept[node.address] = choice.lacking[node.address]
@@ -403,7 +413,7 @@ class Recovery:
                     self.overwritten[node.address] = choice.lacking[node.address]
 
     def _is_fully_reconfigured(self, master: NodeView, node: NodeView) -> bool:
-        """Whether a node is in sync with the master or, if it keeps its diverged data, points to it with priority 0."""
+        """Return whether a node replicates from ``master`` or, if it has diverged, points to it at priority 0."""
         if node.address in self.kept:
             return _is_held_as_diverged_and_unpromotable(node) and is_downstream_of(self._snapshot, master, node)
         return not is_loading(node) and is_linked(node) and is_downstream_of(self._snapshot, master, node)
@@ -431,7 +441,7 @@ class Recovery:
 
     def _repoint_commands(self, master: NodeView, node: NodeView) -> list[RedisCommand]:
         if node.address not in self._repointed:
-            # It may have been silent for a moment.
+            # Clear the error from an earlier poll, in which the node may have been briefly unreachable.
             self.unfinished.pop(node.address, None)
         # Clients that wait at a former master look for the new one only when they are disconnected.
         if is_downstream_of(self._snapshot, master, node):
@@ -451,7 +461,7 @@ class Recovery:
         return restore_commands(node)
 
     def _nodes_to_detach(self) -> list[NodeView]:
-        """The masters other than the chosen one, and the replicas that could sync from a wrong node.
+        """Return the masters other than the chosen one, and the replicas that could sync from a wrong node.
 
         Loading nodes are left out, because they reject ``REPLICAOF``.
         """
@@ -465,7 +475,7 @@ class Recovery:
         ]
 
     def _can_stay_with_unreachable_master(self, node: NodeView) -> bool:
-        """Whether a replica follows an unreachable master whose return would not put its data at risk.
+        """Return whether a replica follows an unreachable master whose return would not put its data at risk.
 
         Detaching has its own risk: if the run is killed before the promotion and the master returns, that master has no
         replicas, and the next failover loses all its new writes.
@@ -520,7 +530,7 @@ class Recovery:
 
 
 def _poll_interval_s(waited_s: float) -> float:
-    """The poll interval while the nodes are repointed, at most 0.1 s.
+    """Return the poll interval while the nodes are repointed, at most 0.1 s.
 
     It is short because an old master that could not be fenced accepts writes from the end of its loading until the next
     poll.

@@ -25,7 +25,10 @@ from .settings import has_leftovers
 
 
 def fate_of_silent_master(snapshot: Snapshot, silent: NodeView | None, master: NodeView) -> str:
-    """What became of the master that was ``silent`` when the run began. Empty if there was none."""
+    """Return a sentence saying whether the initially unreachable master, ``silent``, came back or was replaced.
+
+    Return an empty string if ``silent`` is ``None``.
+    """
     if silent is None:
         return ""
     if snapshot.same(silent.address, master.address):
@@ -34,7 +37,7 @@ def fate_of_silent_master(snapshot: Snapshot, silent: NodeView | None, master: N
 
 
 def held_too_late(overwritten: Sequence[Address]) -> str:
-    """Name the replicas that resynced before the run could hold them. Empty if none did."""
+    """Return a message naming the replicas that resynced before the run could stop them; empty if there are none."""
     text = f"the hold came too late for {joined(overwritten)}, and writes that no other node had are lost"
     return text if overwritten else ""
 
@@ -42,7 +45,11 @@ def held_too_late(overwritten: Sequence[Address]) -> str:
 def needs_no_recovery(
     advice: Advice, master: NodeView, overwritten: Sequence[Address], outlook: Sequence[str]
 ) -> Iterator[str]:
-    """Say that ``master`` stays, with what the run has not seen or saved, the ``outlook`` for other nodes, and a recent restart."""
+    """Yield the sentences of ``msg`` for a run that found no recovery necessary.
+
+    They name the master, any ignored, unreachable or ``overwritten`` nodes, and a recent restart of the master.
+    ``outlook`` has extra sentences about nodes that will catch up by themselves.
+    """
     snapshot, members = advice.evidence.snapshot, advice.members
     parts = (
         "the rest heals by itself" if outlook else "it is the only one",
@@ -58,7 +65,11 @@ def needs_no_recovery(
 
 
 def would_be_master(master_name: str, master: NodeView, loss: str, holds: str, why_wait: str) -> str:
-    """The plan. ``holds`` is the text of ``held_and_exposed``."""
+    """Return ``msg`` for a recovery that was only planned: the new master, and whether writes would be lost.
+
+    ``loss`` describes the loss, ``holds`` lists the nodes kept from resyncing, and ``why_wait`` says why a real run
+    would wait first. Each may be empty.
+    """
     text = f"{master.address} would be the only master of {master_name}; {loss or 'no write would be lost'}{holds}."
     return f"{text} The run would wait first: {why_wait}." if why_wait else text
 
@@ -66,7 +77,11 @@ def would_be_master(master_name: str, master: NodeView, loss: str, holds: str, w
 def is_master_now(
     advice: Advice, master: NodeView, kept: Collection[Address], loss: str, silent: Sequence[Mapping[str, str]]
 ) -> str:
-    """The end of a finished recovery. It begins with what the holds cost, and ends with the advice for the ``silent`` nodes."""
+    """Return ``msg`` for a successful recovery: the new master, and which writes were lost, if any.
+
+    It starts with a warning if the diverged nodes in ``kept`` leave too few replicas. It ends with advice on restarting
+    the unreachable nodes in ``silent``.
+    """
     cost, name = advice.cost_of_holds(kept, master), advice.request.master_name
     return Remedy(
         cost.message + "." if cost else "",
@@ -78,9 +93,10 @@ def is_master_now(
 def not_finished(
     advice: Advice, choice: Choice, kept: Mapping[Address, str], unfinished: Mapping[Address, str], choices: str
 ) -> FailoverError | None:
-    """The error if the new master refuses writes, a server is not yet reconfigured, or a node has diverged unexpectedly.
+    """Return an error if problems remain after the promotion, or ``None`` if the recovery is complete.
 
-    Its remedy ends with the ``choices`` for the ``kept`` nodes.
+    The new master may refuse writes, a server may not be reconfigured yet, or a node may have diverged unexpectedly.
+    ``choices``, the instructions for the diverged nodes in ``kept``, is appended to the remedy.
     """
     expected = kept if advice.request.keep_diverged else choice.lacking
     left = {**{address: f"{address} {why}" for address, why in kept.items() if address not in expected}, **unfinished}
@@ -95,7 +111,7 @@ def not_finished(
 
 
 def notes_on_kept(nodes: Sequence[NodeView], kept: Collection[Address]) -> Iterator[str]:
-    """What clients get from the diverged nodes that keep their own data."""
+    """Yield notes warning that reads from the diverged nodes in ``kept`` fail or differ from the master's data."""
     if kept:
         yield warning(
             f"these held nodes do not copy the master, so clients that read there get other data: {joined(kept)}"
@@ -106,18 +122,25 @@ def notes_on_kept(nodes: Sequence[NodeView], kept: Collection[Address]) -> Itera
 
 
 def choices_for_kept(advice: Advice, master: NodeView, kept: Sequence[Address]) -> str:
-    """The commands that promote or overwrite the diverged nodes. Empty if there are none."""
+    """Return instructions to back up and resync the diverged nodes in ``kept``; an empty string if there are none."""
     return Remedy(f"{KEPT} {joined(kept)}.", advice.diverged_nodes_remedy(master, kept)) if kept else ""
 
 
 def held_and_exposed(held: Sequence[Address], exposed: Sequence[Address]) -> str:
-    """The sentences that follow another one, and list the held nodes and those still at risk."""
+    """Return a suffix for ``msg`` that lists the nodes protected from a resync, and those still at risk.
+
+    It starts with ". ", or is empty if both lists are.
+    """
     text = f". Held, to keep their data: {joined(held)}" if held else ""
     return text + (f". In danger, and not held: {joined(exposed)}" if exposed else "")
 
 
 def with_holds(error: FailoverError, holds: str, cost: FailoverError | None, real_run: str) -> FailoverError:
-    """``error`` after the ``cost`` of the holds, and before their list. ``real_run`` is the advice of a run in check mode."""
+    """Return a copy of ``error`` that also tells the operator which nodes the run keeps from resyncing.
+
+    ``holds`` lists those nodes, and is appended to the message. ``cost`` says that their absence blocks writes or a
+    failover, and is put first. ``real_run`` is the advice to rerun without check mode, or empty.
+    """
     if cost is None or error.message.startswith(cost.message):
         cost = FailoverError(error.code, "", "")
     message = error.message.rstrip(".") + holds
@@ -128,7 +151,10 @@ def with_holds(error: FailoverError, holds: str, cost: FailoverError | None, rea
 
 
 def unfit_target(advice: Advice, why: str) -> FailoverError:
-    """The error if ``target`` cannot be chosen. If an earlier run is unfinished, it has the command that goes on without one."""
+    """Return the error for a ``target`` that cannot be promoted.
+
+    If an earlier run is unfinished, the remedy includes the command that finishes it without a target.
+    """
     request, nodes = advice.request, advice.evidence.nodes
     error = failure("target_unfit", f"the target {request.target} cannot be made the master: {why}")
     if not any(has_leftovers(node) or (is_held(node) and not is_held_as_diverged(node)) for node in nodes):
@@ -139,7 +165,11 @@ def unfit_target(advice: Advice, why: str) -> FailoverError:
 
 
 def no_sentinel_answers(advice: Advice, unrelated: Sequence[Address]) -> FailoverError:
-    """The error if only nodes answer. Without a Sentinel, nothing shows that the ``unrelated`` ones belong to the deployment."""
+    """Return the error for when data nodes are reachable but no Sentinel is.
+
+    ``unrelated`` lists nodes with no replication tie to the rest. If there are any, the error is about them, since only
+    a Sentinel could confirm that they belong to this deployment.
+    """
     if unrelated:
         text = f"no Sentinel answers, and neither history nor replicaof links {joined(unrelated)} to all other nodes"
         return failure("foreign_node", text, remedy="In nodes, name only nodes that are linked, one group in each run.")

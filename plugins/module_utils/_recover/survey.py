@@ -75,7 +75,7 @@ def survey(pool: ConnectionPool, request: RecoverRequest) -> tuple[Snapshot, lis
 
 
 def _reference_address(listed: Snapshot, request: RecoverRequest) -> Address:
-    """The address that supplies the default port, and decides between host names and IP addresses.
+    """Return the address that other node addresses are modelled on: its port, and its use of a host name or an IP.
 
     It is the master that a Sentinel reports or, if all Sentinels are down, the first of ``nodes`` with a port.
     """
@@ -88,7 +88,7 @@ def _reference_address(listed: Snapshot, request: RecoverRequest) -> Address:
 
 
 def _with_all_masters(pool: ConnectionPool, listed: Snapshot) -> tuple[SentinelView, ...]:
-    """The Sentinels' views, extended by ``SENTINEL MASTERS``.
+    """Return the Sentinels' views, extended by ``SENTINEL MASTERS``.
 
     The full list shows whether a newly discovered node belongs to another master name.
 
@@ -112,7 +112,7 @@ def _normalize_address(pool: ConnectionPool, reported: Address, address: Address
 
 
 def _replication_peers(nodes: Iterable[NodeView]) -> list[Address]:
-    """The addresses of the masters and replicas in these nodes' ``INFO replication``."""
+    """Return the addresses of the masters and replicas in these nodes' ``INFO replication``."""
     found = [master_address_of(node) for node in nodes]
     found += [place.address for node in nodes if node.replication for place in node.replication.attached]
     return [address for address in found if address is not None and address.port > CLOSED_PORT]
@@ -123,14 +123,18 @@ def _node_view(address: Address, answer: NodeView | ServerError) -> NodeView:
 
 
 def _with_details(pool: ConnectionPool, node: NodeView) -> NodeView:
-    """Add to a node's view what an ordinary snapshot omits for nodes that are loading or seem to belong to another deployment."""
+    """Return ``node`` with its settings and command statistics filled in.
+
+    An ordinary snapshot omits them for nodes that are loading or seem to belong to another deployment.
+    """
     return _with_settings(pool, node if node.profile else ask_settings(pool.node(node.address), node, PROBED_COMMANDS))
 
 
 def _with_settings(pool: ConnectionPool, node: NodeView) -> NodeView:
-    """Add to a node's view its settings, and the commands that it has run.
+    """Return ``node`` with the settings that a recovery needs, and the commands from ``INFO commandstats``.
 
-    Of a replica that has had a link since it last was a master, only ``REPLICAOF`` counts: its writes are replicated ones.
+    For a replica that has been connected since it last was a master, only role changes such as ``REPLICAOF`` are
+    listed, because its write commands came from replication and not from clients.
     """
     client, own = pool.node(node.address), replication_of(node)
     statistics = client.query("INFO", "commandstats")
@@ -148,7 +152,7 @@ def _with_settings(pool: ConnectionPool, node: NodeView) -> NodeView:
 
 
 def any_finished_loading(pool: ConnectionPool, nodes: Iterable[NodeView]) -> bool:
-    """Whether any of these nodes has finished loading its dataset, or has stopped answering."""
+    """Return whether any of these nodes has finished loading its dataset, or has stopped answering."""
     answers = pool.gather([node.address for node in nodes], lambda address: ask_node(pool.node(address)))
     return any(isinstance(answer, ServerError) or not is_loading(answer) for answer in answers.values())
 

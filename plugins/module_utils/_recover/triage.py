@@ -113,12 +113,15 @@ class Triage:
         self.detect_overwrites(self.evidence)
 
     def detect_overwrites(self, evidence: Evidence) -> None:
-        """Warn of each replica that has done a full sync since the last poll, and so lost writes that its master lacked."""
+        """Warn about each replica that has lost writes in a full resync since the last poll."""
         for node in evidence.nodes:
             before = self._at_risk_of_resync.get(node.address)
             if before is not None and has_fully_resynced(before, node) and node.address not in self.overwritten:
                 self.overwritten.append(node.address)
-                text = f"{node.address} copied {master_address_of(before)} before it could be held: writes that only it had are lost"
+                text = (
+                    f"{node.address} copied {master_address_of(before)} before it could be held: writes that only it"
+                    " had are lost"
+                )
                 self.job.note(warning(text))
         heals = healing(evidence)
         self._at_risk_of_resync = {
@@ -155,7 +158,7 @@ class Triage:
             for node in (*nodes, *self.members.silent)
             if (snapshot.same(node.address, target) if target.port else snapshot.on_host(node.address, (target.host,)))
         ]
-        # A node of the deployment that is silent is no mistake in the options, and may answer after a wait.
+        # An unreachable target that the Sentinels list is not a wrong option. It may answer after the wait.
         listed = [node for node in there if is_reported(snapshot, node) or snapshot.rows(node.address)]
         there = [node for node in there if node.reachable] or listed
         if len(there) != 1 and not target.port:
@@ -170,7 +173,7 @@ class Triage:
         self.request = replace(self.request, target=there[0].address)
 
     def unrelated_nodes(self) -> list[Address]:
-        """The nodes that may belong to another deployment, when no Sentinel answers to settle that.
+        """Return the nodes that may belong to another deployment, when no Sentinel answers to settle that.
 
         Nodes are grouped by replication id and ``replicaof``. A group is trusted if it is the only one, or the only one
         with several nodes. All other nodes are returned.
@@ -181,19 +184,25 @@ class Triage:
         return [node.address for group in groups if [group] != linked for node in group]
 
     def healing(self) -> dict[Address, str]:
-        """What will happen to the nodes that are out of step, if the run is to leave them alone. Otherwise empty."""
+        """Return the out-of-sync nodes that Redis and Sentinel will repair unaided, each with an explanation.
+
+        The result is empty if there are none, or if the run has to act anyway, for example because ``target`` is set.
+        """
         is_unfinished = any(has_leftovers(node) and node.address not in self._fenced for node in self.evidence.nodes)
         if self.request.target or self.members.doubtful or is_unfinished:
             return {}
         return healing(self.evidence, self.request.keep_diverged)
 
     def endangered(self, is_lasting: bool = False) -> list[NodeView]:
-        """The nodes of this deployment to hold for now or, with ``is_lasting``, beyond the end of the run."""
+        """Return the nodes that must be kept from resyncing during the run or, with ``is_lasting``, after it."""
         own, choice = self._own_nodes_and_choice()
         return lasting_holds(own, choice, self.request.keep_diverged) if is_lasting else momentary_holds(own, choice)
 
     def best_to_keep(self) -> list[NodeView]:
-        """With ``keep_diverged``, the best replica of a silent master, which :meth:`endangered` leaves for Sentinel."""
+        """Return the best replica of an unreachable master if ``keep_diverged`` is set, or else an empty list.
+
+        :meth:`endangered` omits that replica so that Sentinel can promote it, but its data is at risk too.
+        """
         return left_for_sentinel(*self._own_nodes_and_choice()) if self.request.keep_diverged else []
 
     def _own_nodes_and_choice(self) -> tuple[Evidence, Choice | None]:
@@ -202,9 +211,11 @@ class Triage:
         return own, choose(own, self.request, given_up(own, bool(self.request.target)))
 
     def leave_holds(self, nodes: Sequence[NodeView]) -> None:
-        """Hold these nodes beyond the end of the run, and beside them :meth:`best_to_keep`, which keeps its priority.
+        """Keep ``nodes`` from resyncing after the run ends, and release this run's other holds.
 
-        That one is never held alone: its data could grow old and be promoted, in a deployment that would have healed by itself.
+        With ``keep_diverged``, the best replica of an unreachable master is held too, but stays promotable. That is
+        skipped if ``nodes`` is empty: the master might return intact, the held replica would go stale, and a later
+        failover could promote it.
         """
         best = [node.address for node in self.best_to_keep() if nodes]
         self.update_holds(nodes, is_lasting=True, keep_priority=best)
@@ -220,13 +231,13 @@ class Triage:
     def update_holds(
         self, nodes: Sequence[NodeView], is_lasting: bool = False, keep_priority: Collection[Address] = ()
     ) -> None:
-        """Hold these nodes so that they cannot resync, and release held replicas whose writes the current master has.
+        """Keep these nodes from resyncing, and release the held replicas whose writes the current master has.
 
         With ``is_lasting``, this run's other holds end, too, and earlier ones that stay get priority 0, unless they are
         in ``keep_priority``.
 
         Raises:
-            RefusedError: Another run is at work.
+            RefusedError: Another run holds the lock.
         """
         evidence = self.evidence
         needed = [*nodes, *self.holds.masters_to_hold_instead(evidence, nodes)]
@@ -250,16 +261,20 @@ class Triage:
             self.refresh()
 
     def end_needless_holds(self, choice: Choice) -> Choice:
-        """After Sentinel's turn, end this run's holds if the master has every write. They are no work for a recovery."""
+        """Let the nodes that this run held replicate again, if waiting for Sentinel produced a master with all writes.
+
+        Otherwise those holds alone would make a recovery look necessary. Return the updated choice.
+        """
         if not self._has_given_a_turn or choice.master is not self.evidence.agreed_master or choice.contested:
             return choice
         self.update_holds([], is_lasting=True)
         return self.choice() or choice
 
     def reattach(self, detached: Mapping[Address, Address]) -> None:
-        """Lead the free ones of these replicas back to a master, which could not fail over without them.
+        """Point the replicas that an aborted recovery detached back at a master, so that it can fail over again.
 
-        ``detached`` has the master that each followed before.
+        ``detached`` maps each replica to its previous master. Replicas that are held to protect their data stay
+        detached, and all do if a hold has failed.
         """
         evidence = self.evidence
         if self.holds.failed:
@@ -320,7 +335,10 @@ class Triage:
         require_inspectable_nodes(self.evidence.snapshot, self.members)
 
     def why_sentinel_goes_first(self, chosen: NodeView) -> str:
-        """Why the chosen node must not replace the silent master yet. Empty if it may."""
+        """Explain why to wait for Sentinel's failover, or the master's return, before promoting ``chosen``.
+
+        Return an empty string if ``chosen`` may be promoted now.
+        """
         snapshot, request = self.evidence.snapshot, self.request
         master = silent_master(snapshot, self.members)
         if master is None or chosen.is_master or request.target or request.accept_loss:
@@ -362,13 +380,19 @@ class Triage:
         return {(node.run_id, node.is_master) for node in self.evidence.nodes}
 
     def _why_sentinels_differ(self, waited_s: float) -> str:
-        """The reason to wait until all Sentinels have heard of the failover for which this run has waited."""
+        """Return a reason to keep waiting while the Sentinels still disagree after a failover; otherwise empty.
+
+        This applies only to a failover that this run waited for, and only for a few seconds.
+        """
         is_spreading = self._has_given_a_turn and self.evidence.snapshot.master_address is None
         is_due = is_spreading and waited_s < UNREACHABLE_MASTER_WAIT_S
         return "the Sentinels tell each other of the new master" if is_due else ""
 
     def _why_sentinels_vote(self, down_s: float) -> str:
-        """The reason to wait for the Sentinels' vote, if the run has seen them lose the master ``down_s`` ago."""
+        """Return a reason to keep waiting if Sentinel is about to start a failover, or else an empty string.
+
+        ``down_s`` is the time since the run saw Sentinel mark the master down.
+        """
         is_silent = silent_master(self.evidence.snapshot, self.members) is not None
         is_due = is_silent and down_s < UNREACHABLE_MASTER_WAIT_S and not self.job.check_mode
         return "Sentinel sees the master down, and is about to replace it" if is_due else ""
@@ -376,13 +400,13 @@ class Triage:
     def raise_if_cancelled(self) -> None:
         """Fail with ``interrupted`` if the run was cancelled.
 
-        As after any refusal, only holds with evidence stay, and fences are lifted.
+        The usual cleanup after a refusal follows: writes are unblocked, and only nodes with data at risk stay held.
         """
         if self.should_stop():
             raise failure("interrupted", "the run was cancelled")
 
     def _next_poll_delay_s(self, _waited_s: float) -> float:
-        """The time to sleep before the next poll.
+        """Return the time to sleep before the next poll.
 
         While nodes are loading, this method does the waiting itself and returns 0, so that the poll comes as soon as
         one has loaded.
@@ -394,7 +418,7 @@ class Triage:
         return 0.0 if loading else POLL_S
 
     def _nodes_at_risk_in_failover(self) -> list[NodeView]:
-        """The nodes that could lose writes in Sentinel's failover, because it may promote a node that is behind them."""
+        """Return the nodes that would lose writes if Sentinel's failover promoted a node that is behind them."""
         evidence = self.evidence
         nodes = [
             node for node in self.endangered() if not all(evidence.covers(other, node) for other in evidence.nodes)
@@ -402,18 +426,25 @@ class Triage:
         return fewest_nodes_with_all_writes(evidence, nodes)
 
     def _hold_nodes_if_failover_running(self) -> str:
-        """While Sentinel fails over, hold the nodes that could lose writes. Return the reason to go on waiting, or an empty string."""
+        """During a Sentinel failover, keep the nodes that could lose writes from resyncing.
+
+        Return the reason to keep waiting, or an empty string if there is none.
+        """
         if not any(view.master and view.master.failover_in_progress for view in self.evidence.snapshot.sentinels):
             return ""
         nodes = self._nodes_at_risk_in_failover()
         if self.job.check_mode and not all(map(is_held, nodes)):
-            # To wait would be to watch them being overwritten.
+            # Check mode cannot protect these nodes, so report at once instead of waiting until they are overwritten.
             return ""
         self.update_holds(nodes)
         return why_failing_over(self.evidence.snapshot)
 
     def _hold_nodes_if_master_may_be_alive(self, stalled: str, waited_s: float) -> str:
-        """While an unreachable master may be alive, hold the disconnected nodes at risk. Return the reason to go on waiting, or an empty string."""
+        """While an unreachable master may be alive, keep the disconnected nodes at risk from resyncing.
+
+        ``stalled`` is the result of ``why_stalled``. Return the reason to keep waiting, or an empty string if there is
+        none.
+        """
         why = stalled or why_still_alive(self.evidence.snapshot, self.members)
         if not why or (waited_s >= UNREACHABLE_MASTER_WAIT_S and (self.job.check_mode or not stalled)):
             return ""
@@ -421,7 +452,7 @@ class Triage:
         return why
 
     def _hold_and_fence_if_nodes_loading(self) -> str:
-        """While a candidate loads its data, hold the nodes at risk and fence restarted masters.
+        """While a candidate loads its data, block resyncs of the nodes at risk, and writes on restarted masters.
 
         Return the loading progress, or an empty string if there is nothing to wait for.
         """
@@ -462,7 +493,7 @@ class Triage:
         A fence left by a killed run is lifted too, if that node is the only master.
 
         Raises:
-            RefusedError: Another run is at work.
+            RefusedError: Another run holds the lock.
         """
         masters = [node for node in self.evidence.nodes if node.is_master]
         is_sole = len(masters) == 1 and not why_still_alive(self.evidence.snapshot, self.members)
@@ -482,7 +513,7 @@ class Triage:
         self._fenced.clear()
 
     def still_written_to(self, nodes: Sequence[NodeView]) -> list[Address]:
-        """Those of these nodes that have run a write since they were seen so, or run one within a moment."""
+        """Wait ``IDLE_S`` seconds, and return the addresses of those ``nodes`` whose count of writes has grown."""
         before = {node.address: write_count(node) for node in nodes}
         if before:
             self.job.clock.sleep(IDLE_S)

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a replica may replace a silent master yet, or Sentinel has the first turn.
+"""Decides whether to replace an unreachable master now, or to wait for Sentinel or for the master's return.
 
-A host that boots refuses connections, and so does a service that restarts. Such a master returns with every write.
+A master refuses connections while its host boots or its service restarts. It may then return with every write,
+including those that promoting a replica would have lost.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -26,21 +27,21 @@ from .settings import DISKLESS, SYNC_DELAY
 LONGEST_RESTART_S = 30
 """How long a master that refuses connections gets to restart, if Sentinel will not replace it within ``timeout``."""
 REACTION_S = 3
-"""Within this time the run sees that the master is back, and holds the replicas."""
+"""The time that a run needs to notice that the master is back, and to keep the replicas from resyncing."""
 
 
 def silent_master(snapshot: Snapshot, members: Members) -> NodeView | None:
-    """The node that a Sentinel reports as the master, and that does not answer."""
+    """Return the master reported by a Sentinel if it is unreachable, or else ``None``."""
     return next((node for node in members.silent if is_reported(snapshot, node)), None)
 
 
 def refuses_connections(node: NodeView) -> bool:
-    """Whether the host of a silent node answers in its place."""
+    """Return whether connecting to an unreachable node fails outright, as on a closed port, instead of timing out."""
     return node.error_kind not in (ErrorKind.NO_REPLY, ErrorKind.NO_CONTACT)
 
 
 def can_elect_leader(snapshot: Snapshot) -> bool:
-    """Whether enough Sentinels answer, and vote for each other, to authorize a failover."""
+    """Return whether enough Sentinels answer, and vote for each other, to authorize a failover."""
     return can_sentinels_elect(snapshot) and not prevents_failover(snapshot)
 
 
@@ -55,7 +56,7 @@ def cut_off_master(snapshot: Snapshot, members: Members) -> NodeView | None:
 
 
 def is_sentinels_turn(snapshot: Snapshot, replica: NodeView, refused_s: float, time_left_s: float) -> bool:
-    """Whether to wait before ``replica`` replaces the unreachable master.
+    """Return whether to wait before ``replica`` replaces the unreachable master.
 
     Args:
         snapshot: The current state.
@@ -75,7 +76,7 @@ def is_sentinels_turn(snapshot: Snapshot, replica: NodeView, refused_s: float, t
 
 
 def may_copy_old_data_at_once(replica: NodeView) -> bool:
-    """Whether the master may return without its latest data, and be copied before the run can react.
+    """Return whether the master could restart with old data and overwrite ``replica`` before the run can react.
 
     An append-only file rules out the former, and a delayed full resync the latter. The master is unreachable, so the
     replica's settings stand for its own.
@@ -85,7 +86,11 @@ def may_copy_old_data_at_once(replica: NodeView) -> bool:
 
 
 def needs_hold_meanwhile(replica: NodeView) -> bool:
-    """Whether to hold a replica during the wait. A killed run leaves this hold behind, so it is not made without need."""
+    """Return whether ``replica`` must be kept from resyncing while the run waits for its unreachable master.
+
+    That is needed only if the master could restart with old data and overwrite the replica at once. It is avoided
+    otherwise, because a killed run would leave the replica unable to sync.
+    """
     return may_copy_old_data_at_once(replica) and not (is_held(replica) or is_linked(replica))
 
 
@@ -96,7 +101,7 @@ def _can_sentinel_act(snapshot: Snapshot) -> bool:
 
 
 def _will_act_in_time(entry: MasterEntry, time_left_s: float) -> bool:
-    """Whether a Sentinel is about to fail over, or will begin early enough to finish before the run times out."""
+    """Return whether a Sentinel is about to fail over, or will start early enough to finish within ``time_left_s``."""
     if "s_down" in entry.flags:
         return entry.down_for_ms < OVERDUE_MS
     until_down_ms = entry.down_after_ms - entry.last_ok_ping_ms

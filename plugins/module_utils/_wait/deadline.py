@@ -27,11 +27,11 @@ _WHY: dict[str, str] = {Verdict.STALLED: "no progress within stall_timeout", Ver
 
 
 class Deadline:
-    """Decides after each poll whether to wait on.
+    """Decides after each poll whether to keep waiting.
 
     Args:
-        timeout_s: The longest time to wait in all.
-        stall_timeout_s: The longest time to wait while nothing moves.
+        timeout_s: The longest time to wait in total.
+        stall_timeout_s: The longest time to wait without any progress.
     """
 
     def __init__(self, timeout_s: float, stall_timeout_s: float) -> None:
@@ -42,7 +42,10 @@ class Deadline:
         self._progress_token = ""
 
     def verdict(self, now_s: float, result: Mapping[str, Any]) -> Verdict:
-        """Take the result of one poll, with ``mark`` and ``settled``, and return ``settled``, ``wait``, ``stalled`` or ``timed_out``."""
+        """Record one poll, and return whether the wait has succeeded, should continue, has stalled or has timed out.
+
+        ``result["settled"]`` means success. ``result["mark"]`` is a string that changes whenever there is progress.
+        """
         if self._began_s is None:
             self._began_s = self._moved_s = now_s
         if result["mark"] != self._progress_token:
@@ -54,22 +57,22 @@ class Deadline:
         return Verdict.STALLED if now_s - self._moved_s >= self._stall_timeout_s else Verdict.WAIT
 
     def waited_s(self, now_s: float) -> float:
-        """Seconds since the first poll."""
+        """Return the seconds since the first poll."""
         return 0.0 if self._began_s is None else now_s - self._began_s
 
 
 def in_vain(
     verdict: str, errors: Mapping[str, str], left: str, remedies: Iterable[str | None], waited_s: float, state: str = ""
 ) -> dict[str, Any]:
-    """The further fields of a result if the wait was given up.
+    """Return the result keys ``failed``, ``msg``, ``error`` and ``remedy`` for a wait that stalled or timed out.
 
     Args:
         verdict: ``stalled`` or ``timed_out``.
         errors: The error code for each of these two verdicts.
-        left: What is still missing.
-        remedies: What helps, for each thing that is missing.
+        left: A description of the conditions that are still unmet.
+        remedies: The advice for each unmet condition.
         waited_s: How long the wait lasted.
-        state: The state of the deployment, if it is not one working master. It stands for all that is missing.
+        state: The state of the deployment, if it is not one working master. It is shown instead of ``left``.
     """
     remedy = " ".join(dict.fromkeys(filter(None, remedies)))
     gave_up = f"Gave up after {waited_s:.0f} s: {_WHY[verdict]}"

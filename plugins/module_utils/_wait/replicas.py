@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How far each replica has come in following the master, from one snapshot, and how long to wait for it.
+"""Reports each replica's sync progress from a snapshot, and decides how long to wait for it.
 
 Pure: no sockets, no clock. This module is private to the collection redis_ha.sentinel.
 """
@@ -49,7 +49,7 @@ ERRORS: dict[str, str] = {Verdict.STALLED: "replicas_stalled", Verdict.TIMED_OUT
 
 @dataclass(frozen=True)
 class Follower:
-    """One replica: its state, what helps if that stays so, and whether it is only reported and not waited for."""
+    """A replica's sync state, with advice in case it is stuck. An ``excused`` replica is reported but not awaited."""
 
     node: NodeState
     remedy: str = ""
@@ -60,7 +60,7 @@ class Follower:
         return IN_SYNC if self.node.in_sync else _STATES.get(self.node.condition, str(self.node.condition))
 
     def as_result(self) -> dict[str, Any]:
-        """The form that results carry."""
+        """Return this replica's entry for the result key ``replicas``."""
         received, total = self.node.received_bytes, self.node.total_bytes
         return {
             **self.node.address.as_result(),
@@ -78,7 +78,7 @@ class Follower:
 
 @dataclass(frozen=True)
 class Progress:
-    """How far a deployment has come on its way to one master that every replica follows."""
+    """The sync state of all replicas and Sentinels of one master. ``unsettled`` lists the checks that still fail."""
 
     master: Address | None
     followers: tuple[Follower, ...]
@@ -90,7 +90,7 @@ class Progress:
         return not self.unsettled
 
     def as_result(self) -> dict[str, Any]:
-        """The form that results carry."""
+        """Return the result of one poll. Its ``mark`` is a string that changes whenever there is progress."""
         return {
             "settled": self.settled,
             "master": self.master.as_result() if self.master else None,
@@ -108,10 +108,10 @@ class Progress:
 
 
 def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collection[Address] = ()) -> Progress:
-    """Return how far the replicas and the Sentinels have come.
+    """Return each replica's sync progress, and whether each Sentinel agrees on the master.
 
     Args:
-        snapshot: What Sentinels and nodes say.
+        snapshot: The state of all Sentinels and nodes.
         max_lag_bytes: How far behind the master a replica may be and still count as in sync.
         excused: Replicas that are reported and not waited for.
     """
@@ -140,7 +140,10 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collec
 
 
 def unsettled_master(snapshot: Snapshot, excused: Collection[Address] = ()) -> list[Check]:
-    """The state of the deployment, unless every Sentinel reports one master, which answers and is the only one beside those that are excused."""
+    """Return a failed check unless the Sentinels agree on one reachable master, and no other node is a master.
+
+    The list is empty if all is well. A second master that is in ``excused`` is ignored.
+    """
     state, named = deployment_state(snapshot), snapshot.master_address
     masters = [
         it for it in state.masters if snapshot.same(it, named) or not any(snapshot.same(it, one) for one in excused)
@@ -176,11 +179,11 @@ def _sentinel(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
 
 
 class ReplicasWait(Deadline):
-    """Decides after each poll whether to wait on, and what to tell a person.
+    """Decides after each poll whether to keep waiting for the replicas, and which progress lines to show.
 
     Args:
-        timeout_s: The longest time to wait in all.
-        stall_timeout_s: The longest time to wait while nothing moves.
+        timeout_s: The longest time to wait in total.
+        stall_timeout_s: The longest time to wait without any progress.
         report_interval_s: How often a line is shown for a replica that stays in the same state.
     """
 
@@ -190,7 +193,7 @@ class ReplicasWait(Deadline):
         self._shown: dict[str, tuple[str, float]] = {}
 
     def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
-        """Take the result of one poll, as ``wait_for_replicas`` returns it.
+        """Evaluate one poll result of ``wait_for_replicas``, and decide whether to keep waiting.
 
         Returns:
             ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the lines to show.
@@ -215,7 +218,7 @@ class ReplicasWait(Deadline):
 
 
 def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[str, Any]:
-    """The further fields of a result if the wait was given up."""
+    """Return the failure keys of the result after a stall or timeout, listing what is still out of sync."""
     rows = result["unsettled"]
     if rows and rows[0]["name"] == MASTER_SETTLED:
         return in_vain(verdict, ERRORS, "", [rows[0]["remedy"]], waited_s, state=rows[0]["detail"])
@@ -223,7 +226,7 @@ def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[st
 
 
 def nobody_knows(result: Mapping[str, Any]) -> dict[str, Any]:
-    """The further fields of a result if no Sentinel that answers knows the master."""
+    """Return the failure keys of the result for when no reachable Sentinel monitors the master."""
     row = result["unsettled"][0]
     asked = "; ".join(
         f"Sentinel {Address(sentinel['host'], sentinel['port'])}: {sentinel['detail']}"

@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Nodes that came back from a restart as masters, and may be demoted at once. Their files were reset, or never got the new role.
+"""Finds nodes that restarted as second masters, and are safe to demote at once.
 
-Sentinel would do the same, but only after 8 s or more. Until then clients behind a proxy write there, and those writes are lost. Pure. This module
-is private to the collection redis_ha.sentinel.
+Their configuration files were reset, or never got the new role. Sentinel would demote them too, but only after 8 s or
+more. Until then clients behind a proxy write there, and those writes are lost.
+
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -20,7 +22,7 @@ CHANGES_OF_ROLE = frozenset({"slaveof", "replicaof", "failover"})
 
 
 def second_masters(snapshot: Snapshot, expected: Iterable[Address]) -> dict[Address, Address]:
-    """Each of the expected nodes that has started as a second master, with the master that it should follow."""
+    """Map each ``expected`` node that restarted as a second master to the master that it should replicate from."""
     named = _master_of_the_majority(snapshot)
     master = snapshot.node(named)
     if named is None or master is None or not master.is_master:
@@ -30,7 +32,11 @@ def second_masters(snapshot: Snapshot, expected: Iterable[Address]) -> dict[Addr
 
 
 def _master_of_the_majority(snapshot: Snapshot) -> Address | None:
-    """The master of the highest epoch, if most Sentinels report it and none fails over. A Sentinel whose file was reset still reports the first master."""
+    """Return the master that a majority of Sentinels report with the highest config epoch.
+
+    Return ``None`` if there is none, or during a failover. Unanimity is not required, because a Sentinel whose file was
+    reset still reports the original master.
+    """
     entries = [(view.master, view.current) for view in snapshot.monitoring_sentinels if view.master is not None]
     if not entries or any(entry.failover_in_progress for entry, _named in entries):
         return None
@@ -41,7 +47,10 @@ def _master_of_the_majority(snapshot: Snapshot) -> Address | None:
 
 
 def _came_back_as_second_master(node: NodeView, master: NodeView) -> bool:
-    """Whether a node is a master that nobody follows, and the real one has run since before its start. Otherwise it may have the last copy."""
+    """Return whether ``node`` is a second master that never had a replica, and started later than ``master``.
+
+    If the real master restarted more recently, it may be empty, and demoting ``node`` could destroy the last copy.
+    """
     if node is master or not node.is_master or not node.was_never_followed or is_held(node):
         return False
     return node.uptime_s is not None and master.uptime_s is not None and node.uptime_s < master.uptime_s

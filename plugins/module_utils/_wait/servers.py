@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is still missing after servers were away: nodes and Sentinels that are not back, not in sync, or not seen by every Sentinel.
+"""Finds the nodes and Sentinels that are not yet up, in sync, and seen by every Sentinel after maintenance.
 
 Pure: no sockets, no clock. This module is private to the collection redis_ha.sentinel.
 """
@@ -30,7 +30,7 @@ from .replicas import unsettled_master
 ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT: "servers_timeout"}
 
 SHOWN = 3
-"""How many of the missing things one line shows."""
+"""The maximum number of unmet conditions shown in one progress line."""
 
 SILENT = "Start it, or make it reachable. Check first what the maintenance tasks did to it."
 TIME = "Wait. If that does not help, read its log and the master's."
@@ -47,9 +47,9 @@ class Expected:
 
 @dataclass(frozen=True)
 class Missing:
-    """One thing that is waited for: the master, the server, what is missing there, and what helps if it stays so.
+    """One unmet condition of the wait, such as a replica that is not in sync, with advice in case it persists.
 
-    The master or the server is empty if there is none to name.
+    ``master_name`` or ``server`` is empty if it does not apply. ``is_silent`` means that the server is unreachable.
     """
 
     master_name: str
@@ -74,14 +74,14 @@ class Missing:
 
 
 def everything(snapshot: Snapshot) -> Expected:
-    """All servers that are known now."""
+    """Return all nodes and Sentinels in the snapshot as the servers to wait for."""
     return Expected(
         tuple(node.address for node in snapshot.nodes), tuple(view.address for view in snapshot.present_sentinels)
     )
 
 
 def no_sentinel(error: LinkError) -> Missing:
-    """What is missing as long as none of the named Sentinels can be asked. The error is that of one of them."""
+    """Return the unmet condition to report when no Sentinel is reachable. ``error`` comes from one of them."""
     detail = f"is a Sentinel that does not answer ({error.message})"
     return Missing("", error.address, detail, _silent_sentinel_remedy(error.kind), True)
 
@@ -91,10 +91,10 @@ def _silent_sentinel_remedy(kind: ErrorKind) -> str:
 
 
 def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[Missing]:
-    """Return what is still missing for one master.
+    """Return the reasons why one master's expected servers are not ready yet; an empty list if all are.
 
     Args:
-        snapshot: What all Sentinels and nodes say.
+        snapshot: The state of all Sentinels and nodes.
         expected: The servers that have to be back.
         max_lag_bytes: How far behind the master a replica may be.
     """
@@ -115,7 +115,7 @@ def _unexpected(snapshot: Snapshot, expected: Expected) -> list[Address]:
 
 
 def _of_node(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> list[Missing]:
-    """What is missing at a node."""
+    """Return the reason why a node is not ready, or an empty list if it is the master or a replica in sync."""
     name = snapshot.master_name
     if snapshot.node(address) is None:
         return [Missing(name, str(address), "is listed by no Sentinel", TIME)]
@@ -126,7 +126,7 @@ def _of_node(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> list[M
 
 
 def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tuple[str, str]:
-    """What is missing at a Sentinel, and what helps; two empty texts if all is well."""
+    """Return the reason why a Sentinel is not ready, and a remedy; two empty strings if it is ready."""
     asked = [view for view in snapshot.sentinels if snapshot.same(view.address, address)]
     announcing = [view for view in snapshot.sentinels if snapshot.same(_announced(snapshot)[view.address], address)]
     view = next(iter(asked or announcing), None)
@@ -155,7 +155,7 @@ def _of_links(snapshot: Snapshot, expected: Expected, view: SentinelView, master
 
 
 def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> list[Address]:
-    """The expected servers that a Sentinel does not list, or does not see up."""
+    """Return the expected servers that a Sentinel does not list, or does not see up."""
     up = [entry.address for entry in view.replicas if entry.is_linked]
     others = [entry.address for entry in view.peers if not entry.down]
     others += [asked for asked, announced in _announced(snapshot).items() if _among(snapshot, announced, others)]
@@ -170,7 +170,10 @@ def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> li
 
 @once_per_snapshot
 def _announced(snapshot: Snapshot) -> dict[Address, Address]:
-    """The address at which each Sentinel was asked, such as its loopback -> the one that it announces, or the same if that is not known."""
+    """Map the address at which each Sentinel was queried, such as a loopback address, to the one that it announces.
+
+    An address maps to itself if the announced one is unknown.
+    """
     return {
         view.address: snapshot.listed(view) or _listed_without_run_id(snapshot, view) or view.address
         for view in snapshot.sentinels
@@ -178,10 +181,11 @@ def _announced(snapshot: Snapshot) -> dict[Address, Address]:
 
 
 def _listed_without_run_id(snapshot: Snapshot, view: SentinelView) -> Address | None:
-    """The address at which the others list a Sentinel that does not tell its run id, as on Redis 6.0; ``None`` unless exactly one fits.
+    """Find, by elimination, the announced address of a Sentinel that does not report its run id (Redis 6.0).
 
-    Every listed address was asked, so one without a view of its own has led to a process that had answered already. No Sentinel lists
-    itself, which rules out the addresses that this one lists.
+    Every listed address was queried, so one that has no view in the snapshot is an alias of a Sentinel that had already
+    answered. No Sentinel lists itself, which rules out the peers of this one. Return ``None`` unless exactly one
+    address remains.
     """
     if view.run_id or view.master is None:
         return None
@@ -201,8 +205,8 @@ def _among(snapshot: Snapshot, address: Address, others: Iterable[Address]) -> b
 
 
 def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -> str:
-    """A text that changes whenever something moves, and not with time alone."""
-    # Only nodes that are missing count, so any lag counts.
+    """Return a string that changes only when an awaited server makes progress. It is used to detect a stall."""
+    # Only nodes that are still awaited enter the token, so no lag is tolerated here.
     nodes = {
         (name, str(node.address)): node_state(snapshot, node.address, 0).progress
         for name, snapshot in snapshots.items()
@@ -214,15 +218,15 @@ def progress_token(snapshots: Mapping[str, Snapshot], rows: Iterable[Missing]) -
     )
 
 
-# ---- how long it is worth waiting, and what is told meanwhile ------------------------------------------------------------
+# ---- deadline and progress lines ----
 
 
 class ServersWait(Deadline):
-    """Decides after each poll whether to wait on, and what to tell a person.
+    """Decides after each poll whether to keep waiting for the servers, and which progress line to show.
 
     Args:
-        timeout_s: The longest time to wait in all.
-        stall_timeout_s: The longest time to wait while nothing moves.
+        timeout_s: The longest time to wait in total.
+        stall_timeout_s: The longest time to wait without any progress.
         report_interval_s: How often a line is shown while nothing changes.
     """
 
@@ -232,7 +236,7 @@ class ServersWait(Deadline):
         self._shown: tuple[str, float] = ("", 0.0)
 
     def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[Verdict, list[str]]:
-        """Take the result of one poll, as ``wait_for_servers`` returns it.
+        """Evaluate one poll result of ``wait_for_servers``, and decide whether to keep waiting.
 
         Returns:
             ``settled``, ``wait``, ``stalled`` or ``timed_out``; and the line to show, if there is one.
@@ -249,7 +253,7 @@ class ServersWait(Deadline):
 
 
 def short(rows: Iterable[Mapping[str, Any]]) -> str:
-    """The first few missing things in one line."""
+    """Summarize the most important rows of the result key ``missing`` in one line."""
     texts = [
         Missing(row["master_name"] or "", row["server"] or "", row["detail"], "").sentence for row in causes_first(rows)
     ]
@@ -257,7 +261,10 @@ def short(rows: Iterable[Mapping[str, Any]]) -> str:
 
 
 def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Sort what is missing: the state of a deployment, then servers that do not answer. Each comes once before any comes again for another master."""
+    """Sort the rows of ``missing`` by likely root cause: deployment-wide problems, unreachable servers, the rest.
+
+    Within each group, every server appears once before any is repeated for another master.
+    """
     named: Counter[str] = Counter()
     ranked = []
     for row in rows:
@@ -267,7 +274,7 @@ def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
 
 
 def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[str, Any]:
-    """The further fields of a result if the wait was given up."""
+    """Return the failure keys of the result after a stall or timeout, listing the servers that are not ready."""
     missing_rows = causes_first(result["missing"])
     if missing_rows and not missing_rows[0]["server"]:
         first = missing_rows[0]

@@ -23,11 +23,11 @@ from .timing import SILENT_S, LastAnswer, NodeSample, Watched, replicas_to_wait_
 
 POLL_EVERY_S = 0.02
 ANSWER_WITHIN_S = 0.5
-"""How long an answer may take. A master whose process is stopped accepts a question and never answers it."""
+"""The timeout of one poll. A frozen master accepts a command and never replies."""
 
 
 class Poller:
-    """Watches while the ``with`` block runs. Each server has its own thread that asks it.
+    """Polls every node and Sentinel, each in its own thread, while the ``with`` block runs.
 
     Args:
         pool: The clients.
@@ -74,7 +74,7 @@ class Poller:
             thread.join()
 
     def watched(self) -> Watched:
-        """Everything that was seen so far."""
+        """Return a copy of the node states, Sentinel replies and events recorded so far."""
         with self._lock:
             current = {address: rows[-1] for address, rows in self._states.items()}
             masters = [address for address, state in current.items() if state.is_master and address != self._old]
@@ -95,7 +95,10 @@ class Poller:
             )
 
     def has_old_master_restarted(self) -> bool:
-        """Whether the old master is known to be another process by now. A restart within ``SILENT_S`` shows in no sample."""
+        """Return whether the old master's run id has changed; false if it cannot be read.
+
+        This detects a restart faster than ``SILENT_S``, which polling does not record as an outage.
+        """
         before = self._snapshot.node(self._old)
         if before is None or not before.run_id:
             return False
@@ -137,16 +140,17 @@ class Poller:
         if not found.is_master or found.good_replicas is None:
             return False
         node = self._snapshot.node(address)
-        # A node counts good replicas only if it demands some. So it demands at least one, even if its settings could not be read.
+        # INFO reports good replicas only if min-replicas-to-write is set, so it is at least 1 even if we could not read
+        # it.
         return found.good_replicas < max(1, wanted_replicas(node) if node else 0)
 
     def _silent_since_s(self, address: Address) -> float | None:
-        """When a server answered last, in monotonic seconds. ``None`` if that is less than ``SILENT_S`` ago."""
+        """Return the monotonic time of a server's last reply, or ``None`` if that was less than ``SILENT_S`` ago."""
         heard_s = self._heard_s.get(address, self._began_s)
         return heard_s if time.monotonic() - heard_s >= SILENT_S else None
 
     def _known(self, master: Address | None) -> Address | None:
-        """The address as the snapshot spells it. A node may know its master by another name."""
+        """Translate a master's address to the form used in the snapshot, since a server may know it by another name."""
         return None if master is None else self._spelled.get(self._pool.endpoint(master), master)
 
     def _note_node(self, address: Address, state: NodeSample) -> None:

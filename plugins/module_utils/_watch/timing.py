@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measures a failover that Sentinel makes by itself because a master has fallen silent: when each stage was reached.
+"""Measures when each stage of Sentinel's automatic failover was reached, after a master stopped responding.
 
 Pure: what was seen goes in, figures come out. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,7 +20,10 @@ SILENT_S = 1.0
 """How long a master must be silent before it counts as stopped, in seconds. A machine under load pauses for less."""
 
 RETURN_WITHIN_S = 20.0
-"""How long to wait for the old master if the new one refuses writes without it, in seconds. The caller may not mean to start it yet."""
+"""How long to wait for the old master if the new one refuses writes without it, in seconds.
+
+The caller may not mean to start it yet.
+"""
 
 STAGES: dict[str, str] = {
     "detected": "the first Sentinel marks it as down (+sdown)",
@@ -56,7 +59,9 @@ class WatchState(TextEnum):
 
 @dataclass(frozen=True)
 class NodeSample:
-    """What a node said at ``at_s``, in monotonic seconds. If ``answers`` is false, the node was silent from then on, for at least ``SILENT_S``.
+    """What a node said at ``at_s``, in monotonic seconds.
+
+    If ``answers`` is false, the node was silent from then on, for at least ``SILENT_S``.
 
     ``lacks_replicas`` is true for a master that refuses writes because its ``min-replicas-to-write`` is not met.
     """
@@ -89,7 +94,8 @@ class Watched:
         last_answers: The last answer of each node before it fell silent for the first time.
         named: The master that each Sentinel named: one entry for each change, in the order of time.
         events: What the Sentinels published, with the time of arrival in monotonic seconds.
-        replid_ended_at: The offset at which the replid of the old master ends on the new one; ``None`` if it is not known.
+        replid_ended_at: The offset at which the replid of the old master ends on the new one; ``None`` if it is not
+            known.
         waited_for: The nodes that are to follow the new master.
         asked: The Sentinels that are to report the new master.
     """
@@ -107,25 +113,25 @@ class Watched:
 
 
 def stopped_s(watched: Watched) -> float | None:
-    """When the old master gave its last answer before it fell silent, in monotonic seconds; ``None`` if it has not fallen silent.
+    """Return the monotonic time of the old master's last reply before it went down; ``None`` if it has not.
 
-    It may come back as a replica, and fall silent once more. Only the first silence is that of a master.
+    Only the first outage counts, because the node may come back as a replica and go down again.
     """
     return next((state.at_s for state in watched.states.get(watched.old_master, ()) if not state.answers), None)
 
 
 def new_master(watched: Watched) -> Address | None:
-    """The new master that all answering Sentinels report now; ``None`` if they disagree or still report the old one."""
+    """Return the new master that all reachable Sentinels report; ``None`` if they disagree or report the old one."""
     names = {rows[-1][1] for address, rows in watched.named.items() if address in watched.asked and rows}
     names.discard(None)
     return names.pop() if len(names) == 1 and watched.old_master not in names else None
 
 
 def verdict(watched: Watched, now_s: float, stop_timeout_s: float, timeout_s: float) -> WatchState:
-    """Decide whether the watch is over, and how it ended.
+    """Decide whether to keep watching the failover and, if not, how it ended.
 
     Args:
-        watched: What was seen.
+        watched: The recorded states and events.
         now_s: The present time, in monotonic seconds.
         stop_timeout_s: How long it may take until the master falls silent.
         timeout_s: How long it may take from then until every replica follows.
@@ -141,10 +147,10 @@ def verdict(watched: Watched, now_s: float, stop_timeout_s: float, timeout_s: fl
 
 
 def figures_ms(watched: Watched, since_s: float) -> dict[str, float]:
-    """Milliseconds from the old master's last answer to each of ``STAGES`` that has come about.
+    """Return the milliseconds from the old master's last reply to each failover stage reached so far.
 
     Args:
-        watched: What was seen.
+        watched: The recorded states and events.
         since_s: When the old master gave its last answer, in monotonic seconds.
     """
     at_s: dict[str, float] = {}
@@ -178,7 +184,10 @@ def _aftermath_s(watched: Watched) -> dict[str, float]:
 
 
 def _since_s(rows: tuple[Any, ...], holds: Any) -> float | None:
-    """Since when a condition has held without a break; ``None`` if it does not hold now."""
+    """Return the time since which the predicate ``holds`` has been true for all ``(time, value)`` rows.
+
+    Return ``None`` if it is false for the latest row.
+    """
     since = None
     for row in rows:
         since = (row[0] if since is None else since) if holds(row) else None
@@ -191,26 +200,35 @@ def _follows_since_s(watched: Watched, node: Address, new: Address) -> float | N
 
 
 def _is_ours(watched: Watched, event: Event) -> bool:
-    """Whether an event is about this master itself. +sdown also comes for a replica or a Sentinel, but then its text begins with another word."""
+    """Return whether a Sentinel event is about the watched master itself.
+
+    Events such as ``+sdown`` are also published for its replicas and Sentinels, but their payload starts differently.
+    """
     return event.master_name == watched.master_name and (
         event.payload.startswith("master ") or event.channel == "+switch-master"
     )
 
 
 def writable_s(watched: Watched, new: Address | None) -> float | None:
-    """When the new master first accepted writes, in monotonic seconds; ``None`` if it has not."""
+    """Return when the new master first accepted writes, in monotonic seconds; ``None`` if it has not."""
     states = watched.states.get(new, ()) if new else ()
     return next((state.at_s for state in states if state.is_master and not state.lacks_replicas), None)
 
 
 def is_write_pause_worth_watching(watched: Watched, new: Address | None, waited_s: float) -> bool:
-    """Whether the new master still refuses writes ``waited_s`` after the failover, and the old one may yet become the replica that it lacks."""
+    """Return whether to keep waiting for the new master to accept writes, ``waited_s`` after the failover.
+
+    It may need the old master as a replica to satisfy ``min-replicas-to-write``. So the wait continues if the old
+    master is back, and otherwise for up to ``RETURN_WITHIN_S``.
+    """
     has_returned = any(state.answers for state in watched.states[watched.old_master][1:])
     return writable_s(watched, new) is None and (has_returned or waited_s < RETURN_WITHIN_S)
 
 
 def write_gap_ms(figures: Mapping[str, float], since_s: float, accepted_s: float | None) -> float | None:
-    """The write pause, as clients feel it: until every Sentinel reports the new master, and it accepts writes.
+    """Return how long clients could not write, or ``None`` if they still cannot.
+
+    The pause ends when every Sentinel reports the new master, and that master accepts writes.
 
     Args:
         figures: The result of :func:`figures_ms`.
@@ -223,7 +241,7 @@ def write_gap_ms(figures: Mapping[str, float], since_s: float, accepted_s: float
 
 
 def missing_bytes(watched: Watched) -> int | None:
-    """How many bytes of the old master's writes the new one never got, at least; ``None`` if that is not known.
+    """Return a lower bound on the bytes of replication stream lost in the failover; ``None`` if unknown.
 
     The last offset that was seen is some milliseconds old when the master stops, so more may be missing.
     """
@@ -234,7 +252,10 @@ def missing_bytes(watched: Watched) -> int | None:
 
 
 def timeline_of(watched: Watched, since_s: float) -> list[dict[str, Any]]:
-    """What happened, in the order of time: ``at_ms`` since the last answer, ``who``, ``what``."""
+    """Return the Sentinel events and node state changes since ``since_s``, in chronological order.
+
+    Each row has ``at_ms`` (relative to ``since_s``, the old master's last reply), ``who`` and ``what``.
+    """
     rows = [
         (at_s, f"sentinel {who}", f"{event.channel} {event.payload}".strip())
         for who, at_s, event in watched.events
@@ -261,5 +282,8 @@ def _state_text(state: NodeSample) -> str:
 
 
 def replicas_to_wait_for(nodes: Iterable[tuple[Address, bool]], old_master: Address) -> frozenset[Address]:
-    """The nodes that are to follow the new master: all that answered before, except the old master."""
+    """Return the nodes expected to replicate after the failover: all reachable ones except the old master.
+
+    ``nodes`` pairs each address with whether it was reachable before the failover.
+    """
     return frozenset(address for address, answered in nodes if answered and address != old_master)
