@@ -198,7 +198,7 @@ from ..module_utils._ansible.module import run_module
 from ..module_utils._ansible.read_options import addresses, master_name
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshots import take_snapshot
-from ..module_utils._wait.replicas import nobody_knows, replication_progress
+from ..module_utils._wait.replicas import replication_progress, unknown_master_result
 
 
 def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
@@ -207,7 +207,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     snapshot = take_snapshot(pool, master_name(module.params), also=excused)
     progress = replication_progress(snapshot, module.params["max_lag_bytes"], excused)
     result = {"changed": False, **progress.as_result(), "waited_ms": 0.0, "progress": [], "error": None, "remedy": None}
-    return result if snapshot.monitoring_sentinels else {**result, **nobody_knows(result)}
+    return result if snapshot.monitoring_sentinels else {**result, **unknown_master_result(result)}
 
 
 def main() -> None:

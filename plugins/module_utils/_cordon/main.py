@@ -49,7 +49,7 @@ def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mod
         by_master.setdefault(change.master_name, []).append(change)
     if check_mode:
         by_master = {
-            name: [_planned_saving(pool.node(it.address), it, request) for it in them]
+            name: [_plan_pending_rewrite(pool.node(it.address), it, request) for it in them]
             for name, them in by_master.items()
         }
     else:
@@ -115,7 +115,7 @@ def _change_node(client: Client, planned: NodeChange, request: CordonRequest) ->
     try:
         # Another run may have changed it between the snapshot and the lock.
         priority = int(client.query("CONFIG", "GET", "replica-priority")[1])
-        barrier = _barrier(client)
+        barrier = _read_migration_barrier(client)
     except ServerError as error:
         return planned.skipped(error.message)
     change = change_from(planned.master_name, planned.address, priority, request).saving(barrier, request)
@@ -145,15 +145,15 @@ def _mark_as_unsaved(client: Client, change: NodeChange, barrier: int | None, re
     return replace(change, not_saved=f"CONFIG REWRITE failed ({refusal.message}). {remedy}", is_saved_late=False)
 
 
-def _barrier(client: Client) -> int | None:
+def _read_migration_barrier(client: Client) -> int | None:
     """Read ``cluster-migration-barrier``, in which an unsaved priority is flagged; ``None`` if the node lacks it."""
     reply = client.query("CONFIG", "GET", UNSAVED_SETTING)
     return int(reply[1]) if reply else None
 
 
-def _planned_saving(client: Client, planned: NodeChange, request: CordonRequest) -> NodeChange:
+def _plan_pending_rewrite(client: Client, planned: NodeChange, request: CordonRequest) -> NodeChange:
     try:
-        return planned if planned.is_skipped else planned.saving(_barrier(client), request)
+        return planned if planned.is_skipped else planned.saving(_read_migration_barrier(client), request)
     except ServerError:
         return planned
 
@@ -169,7 +169,9 @@ def _wait_for_sentinels(
     for _waited_s in polling_loop(clock, POLL_S, timeout_s):
         views = ask_sentinels(pool, {it.master_name for it in behind})
         behind = {
-            it: found for it in behind if (found := _unaware(snapshots[it.master_name], views[it.master_name], it))
+            it: found
+            for it in behind
+            if (found := _sentinels_with_old_priority(snapshots[it.master_name], views[it.master_name], it))
         }
         if not behind:
             break
@@ -181,7 +183,9 @@ def _wait_for_sentinels(
     ]
 
 
-def _unaware(snapshot: Snapshot, views: Sequence[SentinelView], change: NodeChange) -> list[Address]:
+def _sentinels_with_old_priority(
+    snapshot: Snapshot, views: Sequence[SentinelView], change: NodeChange
+) -> list[Address]:
     """Return the Sentinels that have not yet noticed that a node was cordoned or uncordoned.
 
     A Sentinel that sees the node down is left out: it will not promote the node, and rereads the priority on its

@@ -16,7 +16,7 @@ from .._model.errors import failure
 from .._state.markers import is_cordon, plain_priority
 from .plan import CordonPlan, CordonRequest, NodeChange
 
-MOST_NAMED = 5
+MAX_NAMED = 5
 """The maximum number of failed nodes named in the message. The result key ``nodes`` lists all."""
 
 
@@ -47,7 +47,7 @@ def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str]
     left = [f"{it.address}: {it.problem}" for it in done.changes if it.problem]
     if not left:
         return result
-    error = failure("cordon_incomplete", f"{result['msg']} Not done: {abridged(left, MOST_NAMED, '; ')}")
+    error = failure("cordon_incomplete", f"{result['msg']} Not done: {abridged(left, MAX_NAMED, '; ')}")
     return {**result, "failed": True, "msg": error.sentence, "error": error.code, "remedy": error.remedy}
 
 

@@ -40,10 +40,10 @@ from .._state.hosts import servers_on
 from .placement import DrainPlan, DrainRequest, Row, pace, plan_drain
 from .result import Ended
 
-SNAPSHOT_IS_GOOD_S = 20.0
+MAX_SNAPSHOT_AGE_S = 20.0
 """The maximum age of a snapshot when a switchover begins. Vital checks are repeated just before writes pause."""
 
-CHANGED_SINCE = ("master_changed", "failover_started", "target_cordoned")
+STALE_SNAPSHOT_ERRORS = ("master_changed", "failover_started", "target_cordoned")
 """Errors that show that the shared snapshot is out of date: the master was moved, or a replica cordoned.
 
 The move is tried again with a new one.
@@ -124,13 +124,13 @@ def _with_unsaved_roles(pool: ConnectionPool, plan: DrainPlan, snapshots: Mappin
 def _snapshots_when_reconnected(pool: ConnectionPool, request: DrainRequest, clock: Clock) -> dict[str, Snapshot]:
     snapshots: dict[str, Snapshot] = {}
     for _waited_s in polling_loop(clock, RECONNECT_POLL_S, RECONNECT_WAIT_S):
-        snapshots = ask_everybody(pool, request)
+        snapshots = take_drain_snapshots(pool, request)
         if not any(awaits_reconnection(snapshot, request.of(name)) for name, snapshot in snapshots.items()):
             break
     return snapshots
 
 
-def ask_everybody(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snapshot]:
+def take_drain_snapshots(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snapshot]:
     """Take a snapshot of each master, by name.
 
     For masters with a server on a drained host, also read the settings and permissions that a switchover needs.
@@ -163,15 +163,15 @@ class Events:
         """
         with self._lock:
             if sentinel not in self._heard:
-                self._heard[sentinel] = self._begin(sentinel)
+                self._heard[sentinel] = self._open_subscription(sentinel)
             if self._heard[sentinel]:
                 raise LinkError(str(sentinel), self._heard[sentinel])
             self._runs = {**self._runs, master_name: {**self._runs.get(master_name, {}), sentinel: on_event}}
 
-    def _begin(self, sentinel: Address) -> str:
+    def _open_subscription(self, sentinel: Address) -> str:
         """Open the shared subscription to a Sentinel's events. Return the error message, or empty on success."""
         try:
-            self._pool.listen(sentinel, self._pass_on)
+            self._pool.listen(sentinel, self._dispatch_event)
         except LinkError as error:
             return error.message
         return ""
@@ -181,7 +181,7 @@ class Events:
         with self._lock:
             self._runs = {name: them for name, them in self._runs.items() if name != master_name}
 
-    def _pass_on(self, sentinel: Address, at_s: float, event: Event) -> None:
+    def _dispatch_event(self, sentinel: Address, at_s: float, event: Event) -> None:
         if event.channel == EVENTS_LOST_CHANNEL:
             with self._lock:
                 self._heard.pop(sentinel, None)
@@ -239,11 +239,11 @@ class Moves:
             self.results[name]["notes"] += filter(None, [sending.result()])
         return self.results
 
-    def _take_over(self, name: str, stranded: Stranded) -> None:
+    def _disconnect_clients_in_background(self, name: str, stranded: Stranded) -> None:
         """Disconnect the clients left on an old master in the background, so that the next switchover need not wait."""
-        self._sending_away.append((name, self._senders.submit(self._send_away, stranded)))
+        self._sending_away.append((name, self._senders.submit(self._disconnect_clients, stranded)))
 
-    def _send_away(self, stranded: Stranded) -> str:
+    def _disconnect_clients(self, stranded: Stranded) -> str:
         with closing(self.pool.another()) as pool:
             return stranded.wait(pool.node(stranded.address), self.stop_requested, lambda: None)
 
@@ -286,9 +286,9 @@ class Moves:
             self.on_ended(Ended(at_ms, len(self.results), self._count, row, result))
 
     def _move(self, pool: ConnectionPool, row: Row) -> dict[str, Any]:
-        is_good = row.moves and self.clock.now_s() - self.asked_at_s <= SNAPSHOT_IS_GOOD_S
+        is_good = row.moves and self.clock.now_s() - self.asked_at_s <= MAX_SNAPSHOT_AGE_S
         result = self._fail_over(pool, row, self.snapshots[row.name] if is_good else None)
-        if is_good and result["error"] in CHANGED_SINCE:
+        if is_good and result["error"] in STALE_SNAPSHOT_ERRORS:
             result = tried_again(result, self._fail_over(pool, row, None))
         return result
 
@@ -298,7 +298,7 @@ class Moves:
             snapshot=snapshot,
             listen=lambda sentinel, on_event: self._events.subscribe(row.name, sentinel, on_event),
             write_pause=lambda: self._write_pause,
-            take_over=lambda stranded: self._take_over(row.name, stranded),
+            take_over=lambda stranded: self._disconnect_clients_in_background(row.name, stranded),
         )
         run = Run(pool, row.request, self.clock, timeline, self.stop_requested, record=Record(), shared=shared)
         try:

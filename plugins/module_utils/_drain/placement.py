@@ -164,7 +164,9 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
         for host in require_known_hosts(snapshots.values(), hosts, option)
     )
     _require_known_targets(snapshots, request)
-    rows = {name: _row(snapshot, _request_of(snapshot, request)) for name, snapshot in sorted(snapshots.items())}
+    rows = {
+        name: _plan_master(snapshot, _request_of(snapshot, request)) for name, snapshot in sorted(snapshots.items())
+    }
     load = _load(snapshots)
     free = {
         name: equally_suited(snapshots[name], row.request)
@@ -172,17 +174,17 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
         if row.moves and row.request.target is None
     }
     going = _destinations(snapshots, rows)
-    others = _without(load, snapshots, going)
+    others = _load_without(load, snapshots, going)
     chosen = _spread(snapshots, free, others + Counter(host for name, host in going.items() if name not in free))
     for name, order in chosen.items():
-        rows[name] = _first_that_may(snapshots[name], rows[name], order)
+        rows[name] = _with_first_eligible_target(snapshots[name], rows[name], order)
     after = Counter(others)
     after.update(_destinations(snapshots, rows).values())
     whole = tuple(
         replace(row, server_versions=snapshots[name].server_versions) if row.is_to_do else row
         for name, row in rows.items()
     )
-    return DrainPlan(whole, load, after, _spelled(snapshots), unknown)
+    return DrainPlan(whole, load, after, _host_names(snapshots), unknown)
 
 
 def _request_of(snapshot: Snapshot, request: DrainRequest) -> Request:
@@ -195,7 +197,7 @@ def _request_of(snapshot: Snapshot, request: DrainRequest) -> Request:
     return replace(own, avoid=(*request.hosts, *request.avoid)) if leaves else own
 
 
-def _row(snapshot: Snapshot, request: Request) -> Row:
+def _plan_master(snapshot: Snapshot, request: Request) -> Row:
     """Plan the switchover of one master on its own. A refusal is stored in the returned row instead of raised."""
     master = snapshot.master_address
     if not servers_on(snapshot, request.avoid):
@@ -210,11 +212,11 @@ def _row(snapshot: Snapshot, request: Request) -> Row:
         if request.target is not None or master is None:
             return row
         # The reason may concern the first replica alone, for example if it takes no more connections.
-        tried = _first_that_may(snapshot, row, equally_suited(snapshot, request))
+        tried = _with_first_eligible_target(snapshot, row, equally_suited(snapshot, request))
         return replace(tried, request=request, refused=None) if tried.plan else row
 
 
-def _first_that_may(snapshot: Snapshot, row: Row, order: Sequence[Address]) -> Row:
+def _with_first_eligible_target(snapshot: Snapshot, row: Row, order: Sequence[Address]) -> Row:
     """Return ``row`` with its target set to the first replica in ``order`` that is eligible for promotion.
 
     The replica that the row already plans to promote is not checked again, and is also the fallback.
@@ -298,13 +300,13 @@ def _destinations(snapshots: Mapping[str, Snapshot], rows: Mapping[str, Row]) ->
     }
 
 
-def _without(load: Counter[str], snapshots: Mapping[str, Snapshot], leaving: Iterable[str]) -> Counter[str]:
+def _load_without(load: Counter[str], snapshots: Mapping[str, Snapshot], leaving: Iterable[str]) -> Counter[str]:
     left = Counter(load)
     left.subtract(_host(snapshots[name], snapshots[name].master_address) for name in leaving)
     return left
 
 
-def _spelled(snapshots: Mapping[str, Snapshot]) -> dict[str, str]:
+def _host_names(snapshots: Mapping[str, Snapshot]) -> dict[str, str]:
     spelled = {host.address: host.spelled for host in reversed(_master_hosts(snapshots))}
     for snapshot in snapshots.values():
         for node in snapshot.nodes:
@@ -356,11 +358,11 @@ def spread(choices: Mapping[str, Sequence[str]], load: Mapping[str, int]) -> tup
     final = dict(load)
     for name in sorted(choices, key=lambda name: (len(choices[name]), name)):
         if choices[name]:
-            _take(name, choices, given, final)
+            _assign_host(name, choices, given, final)
     return given, final
 
 
-def _take(name: str, choices: Mapping[str, Sequence[str]], given: dict[str, str], load: dict[str, int]) -> None:
+def _assign_host(name: str, choices: Mapping[str, Sequence[str]], given: dict[str, str], load: dict[str, int]) -> None:
     """Assign a host to the master ``name``, updating the assignments in ``given`` and the counts in ``load``.
 
     Masters that are already assigned may shift to another of their ``choices``, so that the emptiest possible host

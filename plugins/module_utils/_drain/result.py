@@ -62,7 +62,7 @@ class Ended:
 
     def as_result(self) -> dict[str, Any]:
         """Return the progress entry that reports this switchover while the drain is still running."""
-        master = _master(self.row, self.result, check_mode=False)
+        master = _master_result(self.row, self.result, check_mode=False)
         return {"at_ms": round(self.at_ms, 1), "count": self.count, "of": self.of, "master": master}
 
 
@@ -82,7 +82,7 @@ def drain_result(
         results: The results of the moves that were made, by the name of the master.
         check_mode: Whether nothing was to be changed.
     """
-    masters = [_master(row, results.get(row.name), check_mode) for row in plan.rows]
+    masters = [_master_result(row, results.get(row.name), check_mode) for row in plan.rows]
     counts = Counter(str(master["outcome"]) for master in masters)
     gaps = [master["write_gap_ms"] for master in masters if master["write_gap_ms"] is not None]
     failed = [master for master in masters if master["outcome"] in FAILED]
@@ -138,7 +138,7 @@ def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     }
 
 
-def _master(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dict[str, Any]:
+def _master_result(row: Row, result: Mapping[str, Any] | None, check_mode: bool) -> dict[str, Any]:
     """Build one entry of the result key ``masters``. ``result`` is that of its switchover, or ``None`` if none ran."""
     planned = row.plan.new_master if row.plan and row.is_to_do else None
     foreseen = {"planned_master": str(planned) if planned else None, "server_versions": dict(row.server_versions)}

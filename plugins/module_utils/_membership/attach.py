@@ -30,7 +30,7 @@ from .._state.markers import OVERRIDE_PRIORITY, without_override
 from .._state.node_state import node_state
 from .._wait.deadline import Verdict
 from .._wait.replicas import Progress, ReplicasWait, gave_up, replication_progress
-from .admission import is_member, require_compatible, risks, what_is_at_stake
+from .admission import is_member, reasons_not_to_overwrite, require_compatible, risks
 from .follow_itself import follows_itself
 from .named_node import query_node, require_commands, with_node
 from .stable_master import diagnosing, require_stable_master
@@ -117,7 +117,7 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
     require_compatible(master, node, job.pool.options.node_access.tls is not None)
     for risk in risks(master, node):
         job.note(warning(risk))
-    if at_stake := "; ".join(what_is_at_stake(snapshot, master, node)):
+    if at_stake := "; ".join(reasons_not_to_overwrite(snapshot, master, node)):
         if not request.accept_loss:
             raise failure("replica_not_empty", f"{address} would lose its data: {at_stake}")
         job.note(f"{address} is overwritten because accept_loss is set: {at_stake}")

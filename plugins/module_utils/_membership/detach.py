@@ -20,7 +20,7 @@ from .._model.errors import ServerError
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
 from .follow_itself import follow_itself
-from .forget import carry_out, prepare, survey
+from .forget import prepare, reset_until_forgotten, survey
 from .named_node import query_node, require_commands, with_node
 from .removal import leaving_nodes, require_enough_replicas
 from .stable_master import diagnosing
@@ -46,9 +46,9 @@ def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) 
     prepare(job, plans)
     job.require_writable(leaving)
     for node in leaving:
-        _take_off(job, node)
+        _detach_replica(job, node)
     try:
-        carry_out(job, plans, plan)
+        reset_until_forgotten(job, plans, plan)
     finally:
         _close_connections(job, () if job.check_mode else leaving)
     removed = {entry.address for it in plans for entry in it.entries} | {node.address for node in leaving}
@@ -83,7 +83,7 @@ def _with_unlisted_followers(job: Job, snapshot: Snapshot, addresses: Iterable[A
     return snapshot
 
 
-def _take_off(job: Job, node: NodeView) -> None:
+def _detach_replica(job: Job, node: NodeView) -> None:
     """Detach a replica from its master, keeping its data.
 
     Its priority is set to 0 first, so that Sentinel cannot promote it even if this run is killed.

@@ -29,7 +29,7 @@ from .stale_entries import ResetPlan, Selection, plan_reset, too_recent, without
 HELLOS_S = 3.0
 """Within this time a Sentinel that was reset hears of the others again (``sentinel_publish_period`` is 2 s)."""
 
-MOST_PASSES = 3
+MAX_PASSES = 3
 """The maximum number of rounds of resets.
 
 One may not be enough: a Sentinel that was not reset yet can reattach a removed replica, which the others rediscover.
@@ -76,7 +76,7 @@ def forget(job: Job, master_name: str, selection: Selection) -> str:
         return f"Nothing was forgotten: {recent}." if recent else "No Sentinel lists anything to forget."
     selection = without_second_addresses(snapshots, selection)
     prepare(job, plans)
-    carry_out(job, plans, lambda: plan(survey(job, master_name, selection.hosts)))
+    reset_until_forgotten(job, plans, lambda: plan(survey(job, master_name, selection.hosts)))
     entries = joined(sorted({entry.address for it in plans for entry in it.entries}))
     return f"The Sentinels {'would forget' if job.check_mode else 'have forgotten'} {entries}."
 
@@ -119,14 +119,14 @@ def _lock(job: Job, master_name: str, master: Address) -> None:
         raise failure("another_run", text, connection=holder.id, node=master)
 
 
-def carry_out(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], list[ResetPlan]]) -> None:
+def reset_until_forgotten(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], list[ResetPlan]]) -> None:
     """Reset the Sentinels until ``plan_again`` finds no stale entry, then record the entries as forgotten.
 
     Raises:
         FailoverError: The deployment has changed meanwhile, the time is up, or the entries keep coming back.
     """
     done: list[ResetPlan] = []
-    for _pass in range(MOST_PASSES):
+    for _pass in range(MAX_PASSES):
         reset_one_by_one(job, plans)
         done += plans
         plans = [] if job.check_mode else plan_again()

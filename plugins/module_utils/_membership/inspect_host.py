@@ -65,19 +65,19 @@ def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
     """
     old, new = request.old_host, request.new_host
     snapshots = survey(job, "", (old, new))
-    _refuse_wrong_words(job, snapshots, request)
+    _validate_options(job, snapshots, request)
     found = nothing_found()
     for snapshot in snapshots:
         pairs, sentinels = pairs_of(snapshot, request), sentinels_on(snapshot, old)
         if not request.compare and has_unfinished_move(snapshot, pairs):
             # The checks need a finished switchover. The later call with compare=true runs all of them.
             found["unfinished"].append(snapshot.master_name)
-            _add(found, snapshot, pairs, request)
+            _add_servers_to_result(found, snapshot, pairs, request)
             # The Sentinels may report different masters, so the old node need not count as the master.
             _avoid_newer_hosts(found, snapshot, request)
         elif pairs or sentinels:
             with diagnosing(snapshot):
-                _add(found, _with_successors(job, snapshot, pairs, request), pairs, request)
+                _add_servers_to_result(found, _check_and_add_new_servers(job, snapshot, pairs, request), pairs, request)
     is_avoided = any(_is_one_host(job, host, new) for host in found["avoid"])
     found["prefer"] = [new] if (found["has_master"] or found["unfinished"]) and not is_avoided else []
     left = [*(row["old"] for row in found["nodes"]), *found["sentinels"]]
@@ -89,7 +89,7 @@ def _is_one_host(job: Job, one: str, other: str) -> bool:
     return not set(job.pool.ip_addresses(one)).isdisjoint(job.pool.ip_addresses(other))
 
 
-def _refuse_wrong_words(job: Job, snapshots: Sequence[Snapshot], request: ReplaceRequest) -> None:
+def _validate_options(job: Job, snapshots: Sequence[Snapshot], request: ReplaceRequest) -> None:
     old, new = request.old_host, request.new_host
     if _is_one_host(job, old, new):
         remedy = (
@@ -112,7 +112,9 @@ def _refuse_wrong_words(job: Job, snapshots: Sequence[Snapshot], request: Replac
         )
 
 
-def _with_successors(job: Job, snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest) -> Snapshot:
+def _check_and_add_new_servers(
+    job: Job, snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest
+) -> Snapshot:
     """Check that the new servers can be attached and the old ones removed. Return the snapshot with the new ones.
 
     Raise the same error that the real step would raise.
@@ -151,7 +153,9 @@ def _require_takeover(job: Job, snapshot: Snapshot, pair: Pair, request: Replace
         job.note(why)
 
 
-def _add(found: dict[str, Any], snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest) -> None:
+def _add_servers_to_result(
+    found: dict[str, Any], snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest
+) -> None:
     sentinels = sentinels_on(snapshot, request.old_host)
     listed = (str(snapshot.listed(view) or view.address) for view in sentinels)
     found["sentinels"] = sorted({*found["sentinels"], *listed})

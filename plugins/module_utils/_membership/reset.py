@@ -32,7 +32,7 @@ POLL_S = 0.2
 INFO_IS_DUE_MS = 9000
 """Sentinel asks a master for INFO every 10 s (``sentinel_info_period``), and a reset does not move that moment."""
 
-LONGEST_FIRST_WAIT_S = 25.0
+MAX_FIRST_WAIT_S = 25.0
 """How long to wait, before the first reset, for all Sentinels to know every running server.
 
 A Sentinel that an earlier run has reset needs one INFO period. If two are not enough, something else is wrong.
@@ -82,13 +82,13 @@ def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
         of_master = [views[sentinel][name] for sentinel in plan.sentinels]
         has_moved = any(not plan.snapshot.same(view.current, plan.master) for view in of_master)
         if why := instability(of_master) or ("the master has changed" if has_moved else ""):
-            raise _stopped(job, name, why, _incomplete(views, plans))
+            raise _reset_stopped_error(job, name, why, _why_rediscovery_incomplete(views, plans))
         for address in plan.leaving:
             follow_itself(job, address, again=True)
     return views
 
 
-def _incomplete(views: Views, plans: Mapping[str, ResetPlan]) -> str:
+def _why_rediscovery_incomplete(views: Views, plans: Mapping[str, ResetPlan]) -> str:
     """Describe the first Sentinel that has not rediscovered all running servers; an empty string if all have."""
     found = (
         f"Sentinel {sentinel} is still waiting for {lacks} of {name}"
@@ -99,15 +99,15 @@ def _incomplete(views: Views, plans: Mapping[str, ResetPlan]) -> str:
     return next(found, "")
 
 
-def _stopped(job: Job, master_name: str, why: str, incomplete: str = "") -> FailoverError:
+def _reset_stopped_error(job: Job, master_name: str, why: str, incomplete: str = "") -> FailoverError:
     text = "; ".join(filter(None, (f"{master_name}: {why}", incomplete)))
     return failure("reset_stopped" if job.has_changed else "master_unstable", text)
 
 
 def _wait_until_all_are_complete(job: Job, plans: Mapping[str, ResetPlan]) -> None:
     incomplete = ""
-    for _waited_s in polling_loop(job.clock, POLL_S, LONGEST_FIRST_WAIT_S, deadline_s=job.deadline_s):
-        if not (incomplete := _incomplete(_poll(job, plans), plans)):
+    for _waited_s in polling_loop(job.clock, POLL_S, MAX_FIRST_WAIT_S, deadline_s=job.deadline_s):
+        if not (incomplete := _why_rediscovery_incomplete(_poll(job, plans), plans)):
             return
     raise failure("reset_timeout", f"no more Sentinels are reset, because {incomplete}")
 
@@ -118,11 +118,11 @@ def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Ma
     incomplete = ""
     for _waited_s in polling_loop(job.clock, POLL_S, deadline_s=job.deadline_s):
         views = _poll(job, plans)
-        incomplete = _incomplete(views, plans)
+        incomplete = _why_rediscovery_incomplete(views, plans)
         if not info_age_ms and not incomplete:
             job.say("forget", f"Sentinel {sentinel} has rediscovered all running replicas and Sentinels")
             return
-        if others := _incomplete({it: view for it, view in views.items() if it != sentinel}, plans):
+        if others := _why_rediscovery_incomplete({it: view for it, view in views.items() if it != sentinel}, plans):
             incomplete = others
             continue
         for name, before_ms in list(info_age_ms.items()):
@@ -145,7 +145,7 @@ def _reset(job: Job, sentinel: Address, plan: ResetPlan) -> bool:
     if any(plan.snapshot.same(one, other) for one in shown for other in plan.leaving):
         return False
     if not replication.is_master or len(shown) < len(plan.living_replicas):
-        raise _stopped(job, name, f"{plan.master} no longer has all its replicas")
+        raise _reset_stopped_error(job, name, f"{plan.master} no longer has all its replicas")
     _record(job, sentinel, plan)
     job.pool.sentinel(sentinel).execute_once("SENTINEL", "RESET", as_pattern(name))
     return True
@@ -156,6 +156,6 @@ def _replication_of_master(job: Job, plan: ResetPlan) -> Replication:
     try:
         return parse_replication(parse_info(client.query("INFO", "replication")))
     except ServerError as error:
-        raise _stopped(job, plan.snapshot.master_name, f"the master does not answer ({error})") from error
+        raise _reset_stopped_error(job, plan.snapshot.master_name, f"the master does not answer ({error})") from error
     finally:
         client.close()

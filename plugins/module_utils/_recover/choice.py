@@ -132,12 +132,12 @@ def given_up(evidence: Evidence, has_target: bool = False) -> frozenset[Address]
         if is_marked_for_overwrite(node) and follows_itself(snapshot, node):
             found.add(node.address)
         survivors = [it for it in evidence.loaded if is_loading(node) and evidence.has_outlived_snapshot(it, node)]
-        if any(has_target or _may_replace_unseen(evidence, replica, node) for replica in survivors):
+        if any(has_target or _may_replace_loading_master(evidence, replica, node) for replica in survivors):
             found.add(node.address)
     return frozenset(found)
 
 
-def _may_replace_unseen(evidence: Evidence, replica: NodeView, master: NodeView) -> bool:
+def _may_replace_loading_master(evidence: Evidence, replica: NodeView, master: NodeView) -> bool:
     """Return whether ``replica`` may be promoted without waiting for its restarted master to load its RDB file.
 
     The replica must have been connected until shortly before the restart. Another replica must also remain, because the

@@ -39,18 +39,18 @@ from .plan import (
 from .result import empty_result, node_line, node_rows, silent_rows
 from .steps import Recovery
 from .summary import (
-    choices_for_kept,
+    describe_held_and_at_risk,
+    diverged_nodes_instructions,
     fate_of_silent_master,
-    held_and_exposed,
-    held_too_late,
-    is_master_now,
-    needs_no_recovery,
+    late_hold_message,
+    no_recovery_sentences,
     no_sentinel_answers,
-    not_finished,
     notes_on_kept,
+    planned_recovery_message,
+    recovered_message,
+    unfinished_recovery_error,
     unfit_target,
     with_holds,
-    would_be_master,
 )
 from .triage import Triage
 from .turn import silent_master
@@ -288,7 +288,7 @@ class _RecoverRun:
         self._would_hold = bool(to_hold and exposed)
         self._result["endangered"] = _address_strings(exposed)
         self._record_holds()
-        return held_and_exposed(held, exposed)
+        return describe_held_and_at_risk(held, exposed)
 
     def _check_mode_remedy(self) -> str:
         """Return advice to rerun without check mode if a real run would protect nodes from being overwritten.
@@ -337,7 +337,7 @@ class _RecoverRun:
             # A lone Sentinel is reset by the announcement, and never learns of a held node again.
             nodes = tuple(dict.fromkeys((*advice.request.nodes, *kept)))
             advice = replace(advice, request=replace(advice.request, nodes=nodes))
-        return choices_for_kept(advice, master, kept)
+        return diverged_nodes_instructions(advice, master, kept)
 
     def _report_no_recovery_needed(self, choice: Choice, *outlook: str) -> str:
         members, master, kept = self._triage.members, choice.master, list(choice.lacking)
@@ -354,7 +354,7 @@ class _RecoverRun:
         return Remedy(
             cost.message + "." if cost else "",
             fate_of_silent_master(advice.evidence.snapshot, self._silent_at_first, master),
-            *needs_no_recovery(advice, master, self._triage.overwritten, outlook),
+            *no_recovery_sentences(advice, master, self._triage.overwritten, outlook),
             doubt and f"{doubt}. {advice.safe_start_advice()}",
             self._report_held_diverged_nodes(master, kept),
         )
@@ -368,7 +368,7 @@ class _RecoverRun:
         self._record_outcome(Outcome.PLANNED, master, [*overwritten, *choice.unproved], kept)
         loss = (
             why_diverged(overwritten, choice.unproved, kept)
-            or held_too_late(triage.overwritten)
+            or late_hold_message(triage.overwritten)
             or why_not_lossless(snapshot, triage.members, choice)
         )
         if growing := triage.still_written_to([node for node in choice.others if node.address in overwritten]):
@@ -376,7 +376,7 @@ class _RecoverRun:
             loss += f"; {joined(growing)} still takes writes, so the loss grows"
         self._result["lossless_reason"] = loss or None
         held = self._hold_nodes_and_unfence_before_exit()
-        text = would_be_master(self._name, master, loss, held, triage.why_sentinel_goes_first(master))
+        text = planned_recovery_message(self._name, master, loss, held, triage.why_sentinel_goes_first(master))
         starved = triage.advice.too_few_replicas(master, kept) or triage.advice.cost_of_holds(triage.holds.held)
         return Remedy(starved.sentence.strip() if starved else "", text, self._check_mode_remedy())
 
@@ -401,7 +401,7 @@ class _RecoverRun:
             unproved = [node for node in choice.unproved if node not in {*recovery.overwritten, *recovery.kept}]
             losses = (
                 why_diverged(recovery.overwritten, unproved, recovery.kept),
-                held_too_late(self._triage.overwritten),
+                late_hold_message(self._triage.overwritten),
             )
             loss = "; ".join(filter(None, losses)) or loss
             if recovery.is_committed:
@@ -413,14 +413,14 @@ class _RecoverRun:
                 result["outcome"] = str(Outcome.ABORTED)
                 self._detached |= recovery.detached
         choices = self._report_held_diverged_nodes(choice.master, list(recovery.kept))
-        if error := not_finished(recovery.advice, choice, recovery.kept, recovery.unfinished, choices):
+        if error := unfinished_recovery_error(recovery.advice, choice, recovery.kept, recovery.unfinished, choices):
             raise error
         result.update(
             outcome=str(Outcome.SWITCHED),
             lossless=not loss,
             lossless_reason=loss or "one master has kept running, with all other nodes as its replicas",
         )
-        return Remedy(is_master_now(recovery.advice, choice.master, recovery.kept, loss, result["silent"]), choices)
+        return Remedy(recovered_message(recovery.advice, choice.master, recovery.kept, loss, result["silent"]), choices)
 
 
 def _address_strings(addresses: Iterable[Address]) -> list[str]:

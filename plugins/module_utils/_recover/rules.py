@@ -13,7 +13,7 @@ Rule 2: leave a node held after the run only if there is evidence that it has wr
 different replication id alone is no evidence, because an ordinary restart also causes that.
 
 Rule 3: do not silently take away the last replica that Sentinel could promote (:func:`lasting_holds` and
-:func:`has_direct_sign`). If the only replica is held and the master dies a week later, there is no failover. So that
+:func:`has_strong_evidence`). If the only replica is held and the master dies later, there is no failover. So that
 replica stays held only on strong evidence or with ``keep_diverged``, and the message states the consequence.
 
 Rule 4: when refusing, recommend one next command if possible (:func:`targets_to_offer`). The master has 3 keys after a
@@ -155,7 +155,7 @@ def has_evidence(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
     return bool(found and (found.only_here or found.only_there or found.different))
 
 
-def has_direct_sign(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
+def has_strong_evidence(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
     """Return whether there is strong evidence that resyncing ``node`` from ``master`` would lose writes.
 
     Either the node accepted writes as a second master, or the master came back empty or with old data. This justifies
@@ -183,7 +183,7 @@ def _may_stay_held(evidence: Evidence, master: NodeView, node: NodeView, also: S
     may if there is strong evidence that a resync would lose writes.
     """
     held = [it.address for it in evidence.nodes if it is node or it in also or evidence.was_held_before(it)]
-    return evidence.can_spare(master, held) or has_direct_sign(evidence, master, node)
+    return evidence.can_spare(master, held) or has_strong_evidence(evidence, master, node)
 
 
 def _has_restarted_without_files(evidence: Evidence, master: NodeView, node: NodeView) -> bool:
@@ -196,7 +196,7 @@ def _has_restarted_without_files(evidence: Evidence, master: NodeView, node: Nod
     return has_started_empty and (has_earlier_history or (master.uptime_s or 0) <= link_down_s(node) + CLOCK_SLACK_S)
 
 
-def _masters_to_copy(evidence: Evidence, node: NodeView) -> list[NodeView]:
+def _possible_sync_sources(evidence: Evidence, node: NodeView) -> list[NodeView]:
     """Return the reachable masters that ``node`` might resync from: its own, and any that Sentinel may assign."""
     snapshot = evidence.snapshot
     return [
@@ -222,14 +222,14 @@ def momentary_holds(evidence: Evidence, choice: Choice | None) -> list[NodeView]
     is the one with the most keys.
     """
     best = _best(choice) or max(evidence.loaded, key=key_count, default=None)
-    return _endangered_beside(evidence, best)
+    return _at_risk_despite_promotion(evidence, best)
 
 
 def _best(choice: Choice | None) -> NodeView | None:
     return choice.master if choice is not None and choice.certainty != "unknown" else None
 
 
-def _endangered_beside(evidence: Evidence, best: NodeView | None) -> list[NodeView]:
+def _at_risk_despite_promotion(evidence: Evidence, best: NodeView | None) -> list[NodeView]:
     """Return the nodes that could lose writes in a full resync, even if Sentinel promotes the replica ``best``.
 
     If ``best`` is ``None`` or a master, return all nodes at risk.
@@ -240,7 +240,7 @@ def _endangered_beside(evidence: Evidence, best: NodeView | None) -> list[NodeVi
         if best is None
         or best.is_master
         or not evidence.covers(best, node)
-        or not all(evidence.covers(master, node) for master in _masters_to_copy(evidence, node))
+        or not all(evidence.covers(master, node) for master in _possible_sync_sources(evidence, node))
     ]
 
 
@@ -250,11 +250,11 @@ def left_for_sentinel(evidence: Evidence, choice: Choice | None) -> list[NodeVie
     Its data is still at risk: if the master restarts empty before the failover, the replica resyncs and loses
     everything. The list is empty if there is no such replica.
     """
-    others = _endangered_beside(evidence, _best(choice))
+    others = _at_risk_despite_promotion(evidence, _best(choice))
     return [
         node
         for node in endangered(evidence)
-        if node not in others and not node.is_master and not _masters_to_copy(evidence, node)
+        if node not in others and not node.is_master and not _possible_sync_sources(evidence, node)
     ]
 
 
@@ -267,16 +267,16 @@ def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) ->
     """
 
     def is_worth_holding(node: NodeView) -> bool:
-        masters = _masters_to_copy(evidence, node)
+        masters = _possible_sync_sources(evidence, node)
         if not masters and _may_be_sentinels_choice(evidence, node):
             return False
         rivals = masters or [other for other in evidence.loaded if other is not node]
         return any(has_evidence(evidence, rival, node) for rival in rivals) or (has_taken_writes(node) and not masters)
 
-    nodes = list(filter(is_worth_holding, _endangered_beside(evidence, _best(choice))))
+    nodes = list(filter(is_worth_holding, _at_risk_despite_promotion(evidence, _best(choice))))
     if keeps_all:
         return nodes
-    nodes = [node for node in nodes if node.is_master or _masters_to_copy(evidence, node)]
+    nodes = [node for node in nodes if node.is_master or _possible_sync_sources(evidence, node)]
     nodes, master = (
         fewest_nodes_with_all_writes(evidence, nodes, choice.master if choice else None),
         evidence.agreed_master,
@@ -284,7 +284,7 @@ def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) ->
     if master is None:
         return nodes
     held: list[NodeView] = []
-    for node in sorted(nodes, key=lambda node: not has_direct_sign(evidence, master, node)):
+    for node in sorted(nodes, key=lambda node: not has_strong_evidence(evidence, master, node)):
         held += [node] * _may_stay_held(evidence, master, node, held)
     return held
 

@@ -143,7 +143,7 @@ class Recovery:
             self.unfinished.update(announce(self.job, snapshot, self.choice.master.address))
         self._close_the_rest(order)
         self._repoint_and_wait()
-        if self._take_in_returned_masters():
+        if self._add_returned_masters():
             self._repoint_and_wait()
 
     def _repoint_before_reset(self) -> None:
@@ -164,7 +164,7 @@ class Recovery:
         # Until the announcement, Sentinel sends the clients of a former master back there.
         self._reported_as_master = reported
 
-    def _take_in_returned_masters(self) -> bool:
+    def _add_returned_masters(self) -> bool:
         """Add previously unreachable nodes that have come back as masters to ``choice``, so that they get demoted.
 
         Return whether there are any.
@@ -357,7 +357,7 @@ class Recovery:
         next_look_s = self.job.clock.now_s() + LOOK_FOR_RETURNED_S
         for _waited_s in polling_loop(self.job.clock, _poll_interval_s, deadline_s=self.job.deadline_s):
             if self.job.clock.now_s() >= next_look_s:
-                self._take_in_returned_masters()
+                self._add_returned_masters()
                 next_look_s = self.job.clock.now_s() + LOOK_FOR_RETURNED_S
             choice = self._poll_after_promotion()
             late = [node for node in choice.others if node.is_master and not is_loading(node)]

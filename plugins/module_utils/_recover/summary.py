@@ -36,13 +36,13 @@ def fate_of_silent_master(snapshot: Snapshot, silent: NodeView | None, master: N
     return f"Sentinel has replaced {silent.address} by {master.address}; writes that were not replicated are lost."
 
 
-def held_too_late(overwritten: Sequence[Address]) -> str:
+def late_hold_message(overwritten: Sequence[Address]) -> str:
     """Return a message naming the replicas that resynced before the run could stop them; empty if there are none."""
     text = f"the hold came too late for {joined(overwritten)}, and writes that no other node had are lost"
     return text if overwritten else ""
 
 
-def needs_no_recovery(
+def no_recovery_sentences(
     advice: Advice, master: NodeView, overwritten: Sequence[Address], outlook: Sequence[str]
 ) -> Iterator[str]:
     """Yield the sentences of ``msg`` for a run that found no recovery necessary.
@@ -54,7 +54,7 @@ def needs_no_recovery(
     parts = (
         "the rest heals by itself" if outlook else "it is the only one",
         f"the notes say why the run ignores {joined(members.strangers)}" if members.strangers else "",
-        held_too_late(overwritten),
+        late_hold_message(overwritten),
         f"there is no answer from {joined(node.address for node in members.silent)}" if members.silent else "",
     )
     state = "; ".join(filter(None, parts))
@@ -64,7 +64,7 @@ def needs_no_recovery(
         yield f"{restart}."
 
 
-def would_be_master(master_name: str, master: NodeView, loss: str, holds: str, why_wait: str) -> str:
+def planned_recovery_message(master_name: str, master: NodeView, loss: str, holds: str, why_wait: str) -> str:
     """Return ``msg`` for a recovery that was only planned: the new master, and whether writes would be lost.
 
     ``loss`` describes the loss, ``holds`` lists the nodes kept from resyncing, and ``why_wait`` says why a real run
@@ -74,7 +74,7 @@ def would_be_master(master_name: str, master: NodeView, loss: str, holds: str, w
     return f"{text} The run would wait first: {why_wait}." if why_wait else text
 
 
-def is_master_now(
+def recovered_message(
     advice: Advice, master: NodeView, kept: Collection[Address], loss: str, silent: Sequence[Mapping[str, str]]
 ) -> str:
     """Return ``msg`` for a successful recovery: the new master, and which writes were lost, if any.
@@ -90,7 +90,7 @@ def is_master_now(
     )
 
 
-def not_finished(
+def unfinished_recovery_error(
     advice: Advice, choice: Choice, kept: Mapping[Address, str], unfinished: Mapping[Address, str], choices: str
 ) -> FailoverError | None:
     """Return an error if problems remain after the promotion, or ``None`` if the recovery is complete.
@@ -121,12 +121,12 @@ def notes_on_kept(nodes: Sequence[NodeView], kept: Collection[Address]) -> Itera
             yield f"{node.address} can be read only after CONFIG SET replica-serve-stale-data yes"
 
 
-def choices_for_kept(advice: Advice, master: NodeView, kept: Sequence[Address]) -> str:
+def diverged_nodes_instructions(advice: Advice, master: NodeView, kept: Sequence[Address]) -> str:
     """Return instructions to back up and resync the diverged nodes in ``kept``; an empty string if there are none."""
     return Remedy(f"{KEPT} {joined(kept)}.", advice.diverged_nodes_remedy(master, kept)) if kept else ""
 
 
-def held_and_exposed(held: Sequence[Address], exposed: Sequence[Address]) -> str:
+def describe_held_and_at_risk(held: Sequence[Address], exposed: Sequence[Address]) -> str:
     """Return a suffix for ``msg`` that lists the nodes protected from a resync, and those still at risk.
 
     It starts with ". ", or is empty if both lists are.

@@ -49,7 +49,7 @@ from .settings import fence_commands, has_leftovers, is_fenced, postpones_syncs,
 from .summary import unfit_target
 from .survey import any_finished_loading, refresh_snapshot, survey
 from .turn import (
-    LONGEST_RESTART_S,
+    MAX_RESTART_S,
     can_elect_leader,
     is_sentinels_turn,
     needs_hold_meanwhile,
@@ -349,7 +349,7 @@ class Triage:
         reason = f"the master {master.address} does not answer, but may only be restarting"
         if can_elect_leader(snapshot):
             return f"{reason}, so Sentinel has the first turn"
-        return f"{reason}, so it gets {LONGEST_RESTART_S} s to come back"
+        return f"{reason}, so it gets {MAX_RESTART_S} s to come back"
 
     def give_sentinel_its_turn(self, chosen: NodeView) -> None:
         """Wait until the master answers, a Sentinel leads a failover, a role changes, or ``chosen`` may be promoted.

@@ -24,7 +24,7 @@ from .._state.stuck_leader import stuck_leader_in
 from .members import Members, is_linked, is_reported
 from .settings import DISKLESS, SYNC_DELAY
 
-LONGEST_RESTART_S = 30
+MAX_RESTART_S = 30
 """How long a master that refuses connections gets to restart, if Sentinel will not replace it within ``timeout``."""
 REACTION_S = 3
 """The time that a run needs to notice that the master is back, and to keep the replicas from resyncing."""
@@ -65,14 +65,14 @@ def is_sentinels_turn(snapshot: Snapshot, replica: NodeView, refused_s: float, t
         time_left_s: What remains of the run's ``timeout``.
     """
     if refused_s >= 0 and not can_elect_leader(snapshot):
-        return refused_s < LONGEST_RESTART_S
+        return refused_s < MAX_RESTART_S
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     if all(entry.down_for_ms >= OVERDUE_MS for entry in entries):
         return False
     if not _can_sentinel_act(snapshot):
         # Only the master has the writes that this replica has missed, so it gets the time for a restart all the same.
-        return bool(cut_off_before_s(snapshot, replica)) and refused_s < LONGEST_RESTART_S
-    return refused_s < LONGEST_RESTART_S or any(_will_act_in_time(entry, time_left_s) for entry in entries)
+        return bool(cut_off_before_s(snapshot, replica)) and refused_s < MAX_RESTART_S
+    return refused_s < MAX_RESTART_S or any(_will_act_in_time(entry, time_left_s) for entry in entries)
 
 
 def may_copy_old_data_at_once(replica: NodeView) -> bool:

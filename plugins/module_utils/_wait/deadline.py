@@ -61,7 +61,7 @@ class Deadline:
         return 0.0 if self._began_s is None else now_s - self._began_s
 
 
-def in_vain(
+def wait_failure_result(
     verdict: str, errors: Mapping[str, str], left: str, remedies: Iterable[str | None], waited_s: float, state: str = ""
 ) -> dict[str, Any]:
     """Return the result keys ``failed``, ``msg``, ``error`` and ``remedy`` for a wait that stalled or timed out.

@@ -24,7 +24,7 @@ from .._state.access import STALLED_SENTINEL
 from .._state.deployment_state import Situation, deployment_state
 from .._state.node_remedies import node_remedy
 from .._state.node_state import SILENT, NodeState, node_state
-from .deadline import Deadline, Verdict, in_vain
+from .deadline import Deadline, Verdict, wait_failure_result
 
 IN_SYNC = "in_sync"
 UNREACHABLE = "unreachable"
@@ -117,7 +117,7 @@ def replication_progress(snapshot: Snapshot, max_lag_bytes: int, excused: Collec
     """
     address = snapshot.master_address
     unsettled = unsettled_master(snapshot, excused)
-    sentinels = tuple(_sentinel(snapshot, view) for view in snapshot.present_sentinels)
+    sentinels = tuple(_sentinel_row(snapshot, view) for view in snapshot.present_sentinels)
     unsettled += [
         Check("sentinel_agrees", CRITICAL, f"Sentinel {view.address}: {row['detail']}", row["remedy"])
         for view, row in zip(snapshot.present_sentinels, sentinels)
@@ -162,7 +162,7 @@ def unsettled_master(snapshot: Snapshot, excused: Collection[Address] = ()) -> l
     return [Check(MASTER_SETTLED, CRITICAL, state.headline, remedy)]
 
 
-def _sentinel(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
+def _sentinel_row(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
     state, detail, remedy = AGREED, f"reports {view.current}", ""
     if not view.reachable:
         state, detail = UNREACHABLE, view.error
@@ -221,11 +221,13 @@ def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[st
     """Return the failure keys of the result after a stall or timeout, listing what is still out of sync."""
     rows = result["unsettled"]
     if rows and rows[0]["name"] == MASTER_SETTLED:
-        return in_vain(verdict, ERRORS, "", [rows[0]["remedy"]], waited_s, state=rows[0]["detail"])
-    return in_vain(verdict, ERRORS, "; ".join(row["detail"] for row in rows), (row["remedy"] for row in rows), waited_s)
+        return wait_failure_result(verdict, ERRORS, "", [rows[0]["remedy"]], waited_s, state=rows[0]["detail"])
+    return wait_failure_result(
+        verdict, ERRORS, "; ".join(row["detail"] for row in rows), (row["remedy"] for row in rows), waited_s
+    )
 
 
-def nobody_knows(result: Mapping[str, Any]) -> dict[str, Any]:
+def unknown_master_result(result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the failure keys of the result for when no reachable Sentinel monitors the master."""
     row = result["unsettled"][0]
     asked = "; ".join(

@@ -24,17 +24,17 @@ from .._state.access import STALLED_SENTINEL
 from .._state.node_remedies import node_remedy
 from .._state.node_state import CALLED_DOWN, node_state
 from .._state.node_state import SILENT as SILENT_NODE
-from .deadline import Deadline, Verdict, in_vain
+from .deadline import Deadline, Verdict, wait_failure_result
 from .replicas import unsettled_master
 
 ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT: "servers_timeout"}
 
-SHOWN = 3
+MAX_SHOWN = 3
 """The maximum number of unmet conditions shown in one progress line."""
 
 SILENT = "Start it, or make it reachable. Check first what the maintenance tasks did to it."
 TIME = "Wait. If that does not help, read its log and the master's."
-AGREE = "The Sentinels normally agree within 30 s. If they do not, check with topology_info."
+AGREEMENT_REMEDY = "The Sentinels normally agree within 30 s. If they do not, check with topology_info."
 
 
 @dataclass(frozen=True)
@@ -103,9 +103,9 @@ def missing(snapshot: Snapshot, expected: Expected, max_lag_bytes: int) -> list[
         Missing(name, "", it.detail, it.remedy) for it in unsettled_master(snapshot, _unexpected(snapshot, expected))
     ]
     for address in expected.nodes:
-        rows += _of_node(snapshot, address, max_lag_bytes)
+        rows += _node_problems(snapshot, address, max_lag_bytes)
     for address in expected.sentinels:
-        detail, remedy = _of_sentinel(snapshot, expected, address)
+        detail, remedy = _sentinel_problem(snapshot, expected, address)
         rows += [Missing(name, str(address), detail, remedy, remedy in (SILENT, STALLED_SENTINEL))] if detail else []
     return rows
 
@@ -114,7 +114,7 @@ def _unexpected(snapshot: Snapshot, expected: Expected) -> list[Address]:
     return [node.address for node in snapshot.nodes if not _among(snapshot, node.address, expected.nodes)]
 
 
-def _of_node(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> list[Missing]:
+def _node_problems(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> list[Missing]:
     """Return the reason why a node is not ready, or an empty list if it is the master or a replica in sync."""
     name = snapshot.master_name
     if snapshot.node(address) is None:
@@ -125,7 +125,7 @@ def _of_node(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> list[M
     return [Missing(name, str(address), state.cause, node_remedy(snapshot, state), state.condition in SILENT_NODE)]
 
 
-def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tuple[str, str]:
+def _sentinel_problem(snapshot: Snapshot, expected: Expected, address: Address) -> tuple[str, str]:
     """Return the reason why a Sentinel is not ready, and a remedy; two empty strings if it is ready."""
     asked = [view for view in snapshot.sentinels if snapshot.same(view.address, address)]
     announcing = [view for view in snapshot.sentinels if snapshot.same(_announced(snapshot)[view.address], address)]
@@ -137,21 +137,23 @@ def _of_sentinel(snapshot: Snapshot, expected: Expected, address: Address) -> tu
     if view.master is None:
         return "is a Sentinel that does not know this master", TIME
     if view.master.failover_in_progress:
-        return "is a Sentinel that leads a failover", AGREE
+        return "is a Sentinel that leads a failover", AGREEMENT_REMEDY
     if refusing := [node.address for node in snapshot.nodes if view.address in locked_out(snapshot, node.address)]:
         return f"is a Sentinel that cannot log in to {', '.join(map(str, refusing))}", login_remedy(snapshot)
-    return _of_links(snapshot, expected, view, view.master)
+    return _sentinel_link_problem(snapshot, expected, view, view.master)
 
 
-def _of_links(snapshot: Snapshot, expected: Expected, view: SentinelView, master: MasterEntry) -> tuple[str, str]:
+def _sentinel_link_problem(
+    snapshot: Snapshot, expected: Expected, view: SentinelView, master: MasterEntry
+) -> tuple[str, str]:
     if master.flags & CALLED_DOWN:
-        return "is a Sentinel that sees the master down", AGREE
+        return "is a Sentinel that sees the master down", AGREEMENT_REMEDY
     if "disconnected" in master.flags:
         return "is a Sentinel that has no connection to the master yet", TIME
     unseen = _unseen_by(snapshot, view, expected)
     if unseen:
         return f"is a Sentinel that does not see {', '.join(map(str, unseen))} up yet", TIME
-    return ("", "") if view.quorum_ok else (f"is a Sentinel without a quorum: {view.quorum_detail}", AGREE)
+    return ("", "") if view.quorum_ok else (f"is a Sentinel without a quorum: {view.quorum_detail}", AGREEMENT_REMEDY)
 
 
 def _unseen_by(snapshot: Snapshot, view: SentinelView, expected: Expected) -> list[Address]:
@@ -257,7 +259,7 @@ def short(rows: Iterable[Mapping[str, Any]]) -> str:
     texts = [
         Missing(row["master_name"] or "", row["server"] or "", row["detail"], "").sentence for row in causes_first(rows)
     ]
-    return abridged(texts, SHOWN, "; ")
+    return abridged(texts, MAX_SHOWN, "; ")
 
 
 def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
@@ -278,7 +280,7 @@ def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[st
     missing_rows = causes_first(result["missing"])
     if missing_rows and not missing_rows[0]["server"]:
         first = missing_rows[0]
-        return in_vain(
+        return wait_failure_result(
             verdict, ERRORS, "", [first["remedy"]], waited_s, state=f"{first['master_name']}: {first['detail']}"
         )
-    return in_vain(verdict, ERRORS, short(missing_rows), (row["remedy"] for row in missing_rows), waited_s)
+    return wait_failure_result(verdict, ERRORS, short(missing_rows), (row["remedy"] for row in missing_rows), waited_s)

@@ -133,7 +133,7 @@ class Poller:
             if found.is_master and found.second_offset >= 0:
                 # ``second_offset`` is the first offset of the new replid.
                 self._ended_at[address] = found.second_offset - 1
-        follows, lacks_replicas = self._known(found.master), self._lacks_replicas(address, found)
+        follows, lacks_replicas = self._snapshot_address(found.master), self._lacks_replicas(address, found)
         self._note_node(address, NodeSample(answered_s, True, found.is_master, follows, found.link_up, lacks_replicas))
 
     def _lacks_replicas(self, address: Address, found: Replication) -> bool:
@@ -149,7 +149,7 @@ class Poller:
         heard_s = self._heard_s.get(address, self._began_s)
         return heard_s if time.monotonic() - heard_s >= SILENT_S else None
 
-    def _known(self, master: Address | None) -> Address | None:
+    def _snapshot_address(self, master: Address | None) -> Address | None:
         """Translate a master's address to the form used in the snapshot, since a server may know it by another name."""
         return None if master is None else self._spelled.get(self._pool.endpoint(master), master)
 
@@ -170,7 +170,7 @@ class Poller:
                 self._note_name(address, silent_s, None)
             return
         self._heard_s[address] = time.monotonic()
-        named = self._known(Address(str(reply[0]), int(reply[1]))) if reply else None
+        named = self._snapshot_address(Address(str(reply[0]), int(reply[1]))) if reply else None
         self._note_name(address, self._heard_s[address], named)
 
     def _note_name(self, address: Address, at_s: float, named: Address | None) -> None:

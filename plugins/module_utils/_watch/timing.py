@@ -155,14 +155,18 @@ def figures_ms(watched: Watched, since_s: float) -> dict[str, float]:
     """
     at_s: dict[str, float] = {}
     for stage, channel in _FIRST_EVENTS.items():
-        found = [when for _who, when, event in watched.events if event.channel == channel and _is_ours(watched, event)]
+        found = [
+            when
+            for _who, when, event in watched.events
+            if event.channel == channel and _is_about_master(watched, event)
+        ]
         if any(when >= since_s for when in found):
             at_s[stage] = min(when for when in found if when >= since_s)
-    at_s.update(_aftermath_s(watched))
+    at_s.update(_promotion_stage_times_s(watched))
     return {stage: round((at_s[stage] - since_s) * 1000, 1) for stage in STAGES if stage in at_s}
 
 
-def _aftermath_s(watched: Watched) -> dict[str, float]:
+def _promotion_stage_times_s(watched: Watched) -> dict[str, float]:
     new = new_master(watched)
     if new is None:
         return {}
@@ -199,7 +203,7 @@ def _follows_since_s(watched: Watched, node: Address, new: Address) -> float | N
     return _since_s(rows, lambda row: row[1].answers and row[1].follows == new and row[1].link_up)
 
 
-def _is_ours(watched: Watched, event: Event) -> bool:
+def _is_about_master(watched: Watched, event: Event) -> bool:
     """Return whether a Sentinel event is about the watched master itself.
 
     Events such as ``+sdown`` are also published for its replicas and Sentinels, but their payload starts differently.

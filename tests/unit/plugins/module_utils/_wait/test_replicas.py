@@ -17,8 +17,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.replicas import (
     ReplicasWait,
     gave_up,
-    nobody_knows,
     replication_progress,
+    unknown_master_result,
 )
 from unit.builders import L0, L1, L2, OM, R, S, master_entry, master_node, replica_node, sentinel_view, snapshot
 from unit.situations import unreachable
@@ -236,7 +236,7 @@ def test_a_sentinel_that_is_down_is_told_and_not_waited_for() -> None:
 def test_nobody_who_knows_the_master_is_an_error_at_once() -> None:
     views = [replace(sentinel_view(address), master=None, current=None) for address in (L0, L1)]
     result = replication_progress(snapshot(views, []), LAG).as_result()
-    said = nobody_knows(result)
+    said = unknown_master_result(result)
     assert said["failed"]
     assert said["error"] == "master_unknown"
     assert said["msg"].startswith("No Sentinel that answers knows a master named 'mymaster' (Sentinel ")
