@@ -131,7 +131,7 @@ class Advice:
             text = self._why_emptied(choice.master) or (risk if choice.likely else _UNDECIDED)
             yield FailoverError("target_needed", f"{joined(loading)} is still loading" if loading else text, "")
         elif request.target is None and is_barred_from_promotion(self.evidence.snapshot, choice.master):
-            why = "was kept beside another master" if is_held_as_diverged(choice.master) else "has replica-priority 0"
+            why = "was set aside as diverged" if is_held_as_diverged(choice.master) else "has replica-priority 0"
             yield FailoverError("target_needed", f"{master} has the newest data that can be read, but {why}", "")
         elif contested and not (request.accept_loss or request.keep_diverged):
             text = risk if contested[1:] else f"{contested[0]} would be overwritten, and {choice.lacking[contested[0]]}"
@@ -214,7 +214,7 @@ class Advice:
         if reported and evidence.was_held_before(master) and not master.is_master:
             dead_s = (silence_ms(evidence.snapshot, reported.address) or 0) / 1000
             if current_or_new_hold(master).priority is not None and link_down_s(master) > dead_s + CLOCK_SLACK_S:
-                return "was held while the master went on"
+                return "was held and may have missed writes"
         covered = [node for node in evidence.loaded if holds_data(node) and evidence.covers(master, node)]
         return "has had no link since it started" if all(map(has_had_no_link, covered)) else ""
 
@@ -265,7 +265,7 @@ class Advice:
         There is one command if one node is clearly the best, and otherwise one for each candidate.
         """
         if self.request.target is None and any(map(is_loading, choice.contested)):
-            return ["To wait for the nodes that load:", self.rerun_command()]
+            return ["To wait for the loading nodes:", self.rerun_command()]
         offered = self._targets_to_offer(choice)
         verdict = [f"{choice.master.address} is likely the best."] * bool(choice.likely and not self.request.target)
         verdict += ["Choose; other data stay readable."] * (len(offered) > 1)

@@ -103,7 +103,7 @@ def unfinished_recovery_error(
     errors = [error for error in [advice.too_few_replicas(choice.master, kept)] if error]
     if left:
         text = f"{choice.master.address} is the master, but {'; '.join(left.values())}"
-        errors.append(failure("recovery_unfinished", text, remedy="" if unfinished else "Choose whose data count."))
+        errors.append(failure("recovery_unfinished", text, remedy="" if unfinished else "Choose the data to keep."))
     if not errors:
         return None
     remedy = Remedy(*(error.remedy for error in errors), choices)

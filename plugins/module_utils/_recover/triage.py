@@ -524,7 +524,7 @@ class Triage:
         """Hold the nodes whose data are at risk, then compare the keys of all nodes that have finished loading."""
         self.update_holds(self.endangered())
         before = {node.address: node for node in self.evidence.loaded}
-        self.job.say("compare", f"the histories prove nothing, so the data of {joined(before)} are compared")
+        self.job.say("compare", f"the offsets are inconclusive, so the data of {joined(before)} are compared")
         pool = self.job.pool
         # Reading must not make every key look used. Servers before Redis 7.2 refuse this.
         for address, reply in pool.gather(
