@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The baseline: an earlier ``snapshot`` of ``health_check``, read back to compare the present one with.
+"""Parses the baseline: a ``snapshot`` that ``health_check`` returned earlier, for comparison with the current one.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,7 +20,10 @@ from .._model.snapshot import Snapshot
 
 @dataclass(frozen=True)
 class NodeBefore:
-    """What the baseline says of one node. Ansible may have masked the ``address``. Any other masked value counts as not known."""
+    """One node as the baseline recorded it.
+
+    Ansible masks text that contains a password. ``address`` may be masked; other masked values count as unknown.
+    """
 
     address: Address
     reachable: bool
@@ -82,7 +85,10 @@ def _address(text: str) -> Address:
 
 
 def unmasked(baseline: Baseline, snapshot: Snapshot) -> Baseline:
-    """Return the baseline with its masked addresses found again by run id. A server keeps its run id until it is restarted."""
+    """Restore the addresses that Ansible masked in the baseline, by matching run ids with the current snapshot.
+
+    A restarted server has a new run id, so it cannot be matched and is listed in ``unread``.
+    """
     nodes, unread = [], []
     for node in baseline.nodes:
         if not is_masked(node.address.host):

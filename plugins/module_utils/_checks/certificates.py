@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a certificate that a server shows will end soon.
+"""Warns about server certificates that will expire soon.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -41,6 +41,7 @@ def check_certificates(snapshot: Snapshot) -> list[Check]:
         for when, servers in ending.items()
     ] or [
         ok(
-            f"each server's own certificate is valid until {min(served.values()).at} at least; those of CAs are not read"
+            f"each server's own certificate is valid until {min(served.values()).at} at least; those of CAs are not "
+            "read"
         )
     ]

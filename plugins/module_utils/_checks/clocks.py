@@ -20,7 +20,7 @@ from .difference import Difference, Pair, Weight
 from .spec import CheckSpec
 
 CLOCKS_APART_MS = 1_000
-"""Clocks that differ by this much get a warning. Most applications give the life of a key in whole seconds."""
+"""Clock skew of this size gets a warning. Most applications set TTLs in whole seconds."""
 CLOCKS = "clocks"
 _CLOCK_SKEW_REMEDY_TEXT = (
     "Synchronize the clocks of the hosts (NTP) before the move. A Sentinel whose clock jumps does nothing for 30 s."
@@ -28,7 +28,7 @@ _CLOCK_SKEW_REMEDY_TEXT = (
 
 
 def clock_ahead_ms(replica: NodeView, master: NodeView) -> int | None:
-    """How far a replica's clock is at least ahead of the master's; negative if behind, ``None`` if unknown.
+    """Return how far a replica's clock is ahead of the master's: negative if behind, ``None`` if unknown.
 
     The round-trip times are subtracted, so a slow reply never looks like clock skew.
     """
@@ -53,7 +53,10 @@ def compare_clocks(pair: Pair) -> Iterator[Difference]:
 
 
 def early_expiry(pair: Pair) -> str:
-    """Why the replica, once promoted, deletes keys that the master would have kept; empty if it does not."""
+    """Warn that the replica's clock would expire keys early after a promotion.
+
+    Return an empty string if it would not.
+    """
     ahead_ms = clock_ahead_ms(pair.replica, pair.master) or 0
     if ahead_ms < CLOCKS_APART_MS or not _has_ttls(pair.master):
         return ""
@@ -83,8 +86,8 @@ def check_clocks(context: CheckContext) -> list[Check]:
     apart = [
         finding(
             WARNING,
-            f"the clock of {address} is {abs(ahead_ms) / 1000:.1f} s {'ahead of' if ahead_ms > 0 else 'behind'} the master's: "
-            f"if it is promoted, keys expire that much too {'early' if ahead_ms > 0 else 'late'}",
+            f"the clock of {address} is {abs(ahead_ms) / 1000:.1f} s {'ahead of' if ahead_ms > 0 else 'behind'} the "
+            f"master's: if it is promoted, keys expire that much too {'early' if ahead_ms > 0 else 'late'}",
             _CLOCK_SKEW_REMEDY_TEXT,
         )
         for address, ahead_ms in found.items()

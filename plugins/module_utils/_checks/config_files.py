@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether Sentinels and nodes can save their configuration.
+"""Checks whether Sentinels and nodes can save their configuration.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,7 +20,7 @@ from .context import AFTER, CheckContext
 from .spec import CheckSpec
 
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
-"""Older Sentinels say that they saved {'its' if len(saves) == 1 else 'their'} configuration whether they did or not."""
+"""Older Sentinels answer ``SENTINEL FLUSHCONFIG`` with OK even if they could not save."""
 FIRST_TO_FAIL_ON_INCLUDED_LINES = (7, 0, 0)
 
 
@@ -48,18 +48,19 @@ def check_sentinel_config_writable(context: CheckContext) -> list[Check]:
 
 
 def sentinel_cannot_save(sentinel: Address, error: str) -> Check:
-    """The failed check for a Sentinel that has answered ``SENTINEL FLUSHCONFIG`` with an error."""
+    """Return the critical finding for a Sentinel that has answered ``SENTINEL FLUSHCONFIG`` with an error."""
     return finding(
         CRITICAL,
         f"Sentinel {sentinel} cannot save its configuration: {error}",
-        "Check that its disk is not full, and that it may write its configuration file and directory. Then send it SENTINEL FLUSHCONFIG. "
-        "Until it can save, it forgets at a restart which node is the master.",
+        "Check that its disk is not full, and that it may write its configuration file and directory. Then send it "
+        "SENTINEL FLUSHCONFIG. Until it can save, it forgets at a restart which node is the master.",
     ).about(sentinel)
 
 
 @CheckSpec(
     "included_users",
-    "From Redis 7.0 on, no included file has [a `user` or `loadmodule` line](../guides/configuration.md). Seen only on the node's own host.",
+    "From Redis 7.0 on, no included file has [a `user` or `loadmodule` line](../guides/configuration.md). Seen only "
+    "on the node's own host.",
     before=385,
     statuses=(WARNING,),
     warns_in_move=True,
@@ -68,10 +69,10 @@ def check_included_users(context: CheckContext) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"{node.address} has {directive} lines in the included file {joined(files)}: every move or failover repeats them in"
-            f" {node.info.get('config_file')}, and then the node cannot start",
-            f"On every node, delete the {directive} lines from the included files and send CONFIG REWRITE, which writes them to the main file."
-            + " Or keep them in an aclfile." * (directive == "user"),
+            f"{node.address} has {directive} lines in the included file {joined(files)}: every move or failover "
+            f"repeats them in {node.info.get('config_file')}, and then the node cannot start",
+            f"On every node, delete the {directive} lines from the included files and send CONFIG REWRITE, which "
+            "writes them to the main file." + " Or keep them in an aclfile." * (directive == "user"),
         ).about(node.address)
         for node in context.nodes
         if node.compatible_version >= FIRST_TO_FAIL_ON_INCLUDED_LINES
@@ -97,7 +98,7 @@ def check_config_files(context: CheckContext) -> list[Check]:
 
 
 def nodes_without_file(snapshot: Snapshot) -> list[Address]:
-    """The nodes of this deployment that were started without a configuration file."""
+    """Return the nodes of this deployment that were started without a configuration file."""
     return [node.address for node in own_nodes(snapshot) if lacks_config_file(node)]
 
 
@@ -132,10 +133,10 @@ def check_node_config_writable(context: CheckContext) -> list[Check]:
 
 
 def role_changers(context: CheckContext, phase: str) -> list[Address]:
-    """The nodes whose configuration files are to be written: those whose role may change, or has changed.
+    """Return the nodes on which to test ``CONFIG REWRITE``: those whose role may change or has changed.
 
-    A node that was started without a file is left out; it has a check of its own. So is a node with settings that an interrupted run left,
-    because a file must not keep them. So is an old master that is still a master.
+    This skips nodes without a configuration file, which another check reports. It also skips nodes whose current state
+    must not be saved: those with temporary settings from an interrupted run, and an old master that is still a master.
     """
     left = {*overridden_nodes(context.snapshot), *fenced_nodes(context.snapshot)}
     nodes = [node for node in context.nodes if node.address not in left and node.info.get("config_file")]

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a check may look at, and the limits that it applies.
+"""The input of the checks: the snapshot, the results of probes, and the thresholds.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -30,20 +30,24 @@ Found = TypeVar("Found")
 
 @dataclass(frozen=True)
 class ProbeResults:
-    """What was asked beyond a snapshot. A missing key was not asked. ``None`` means that the answer is not known.
+    """The results of the extra queries that ``health_check`` makes after taking a snapshot.
+
+    A missing key means that the probe did not run, and ``None`` that it was inconclusive.
 
     Attributes:
-        held: For each node: what shows that a pause holds writes; empty if none does.
+        held: For each node: the evidence that its writes are paused; empty if they are not.
         logins: For each follower and the node to follow: why the follower could not log in; empty if it could.
-        sentinel_refused: For each node: the users as which Sentinels log in there, each with the commands that it may not send.
+        sentinel_refused: For each node: the users as which Sentinels log in there, each with the commands that it may
+            not send.
         config_saves: For each Sentinel: why it could not save its configuration; empty if it could.
         role_saves: For each node whose role may change or has changed: why CONFIG REWRITE failed; empty if it did not.
-        clients: For each node: its connections. Only after a move.
-        refusals: For each node: what it has refused by the end of the sampling. Only after a move.
+        clients: For each node: its connections. Only after a switchover.
+        refusals: For each node: its counts of rejected commands at the last sample. Only after a switchover.
         later: A later sample of the replication of each node.
         write_rate_bytes_s: How fast the master's offset grew between the first and the last sample.
-        coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it may not send.
-        full_sync_refused: For each node: the users of replicas that could not get a full synchronization from it.
+        coordination_refused: For each node and user of the Sentinels: the commands of a coordinated failover that it
+            may not send.
+        full_sync_refused: For each node: the users of replicas that could not get a full resync from it.
     """
 
     held: Mapping[Address, str | None] = field(default_factory=dict)
@@ -71,13 +75,14 @@ class Thresholds:
 
 
 class Forecast(NamedTuple):
-    """What the module ``failover`` would do, without further options.
+    """A prediction of what the ``failover`` module would do with its default options.
 
     Attributes:
         would: The action, to end the sentence "the module would"; empty if it would refuse.
-        strategy: The strategy of the move, if there is one.
+        strategy: The strategy of the switchover, if there is one.
         reasons: Why it would refuse. Each has ``name``, ``detail``, ``remedy`` and ``servers``.
-        stopped_by_probes: Whether it would plan that move, and then refuse it for a login or a permission of Sentinel's user.
+        stopped_by_probes: Whether it would plan that switchover, and then refuse it for a login or a permission of
+            Sentinel's user.
     """
 
     would: str = ""
@@ -88,15 +93,15 @@ class Forecast(NamedTuple):
 
 @dataclass(frozen=True)
 class CheckContext:
-    """All that a check may look at.
+    """The input of a check function.
 
     Attributes:
         snapshot: What every server replied.
-        probes: What was asked beyond that.
+        probes: The results of further queries.
         thresholds: The caller's limits.
         baseline: An earlier snapshot, if the caller gave one.
         phase: ``before`` or ``after``.
-        forecast: What a move would do. Only before a move.
+        forecast: What a switchover would do. Only before a switchover.
         earlier: The findings of the checks that have run so far.
     """
 
@@ -110,12 +115,12 @@ class CheckContext:
 
     @property
     def master(self) -> NodeView | None:
-        """The node that all Sentinels report, if it can be asked."""
+        """The master that all Sentinels report, or ``None`` if they disagree or it is unreachable."""
         return self._asked(self.snapshot.master_address)
 
     @property
     def nodes(self) -> tuple[NodeView, ...]:
-        """The nodes of this deployment that can be asked."""
+        """The reachable nodes of this deployment."""
         return tuple(node for node in own_nodes(self.snapshot) if node.reachable)
 
     @property
@@ -133,7 +138,7 @@ class CheckContext:
         return node.address if node else before
 
     def before(self, address: Address) -> NodeBefore | None:
-        """What the baseline says of a node."""
+        """Return the baseline's record of a node, or ``None`` if there is none."""
         nodes = self.baseline.nodes if self.baseline else ()
         return next((node for node in nodes if self.snapshot.same(node.address, address)), None)
 
@@ -143,7 +148,7 @@ class CheckContext:
 
 
 def once_per_context(find: Callable[[CheckContext], Found]) -> Callable[[CheckContext], Found]:
-    """Keep what a function finds with its context, for work that several checks share."""
+    """Decorate a function so that its result is cached on the context, and several checks can share it."""
 
     @wraps(find)
     def kept(context: CheckContext) -> Found:

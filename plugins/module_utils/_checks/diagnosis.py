@@ -1,9 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Puts the state of the deployment before its symptoms, and gives them one remedy.
+"""Finds the root cause behind several failed checks, so that it is reported first and with a single remedy.
 
-A dead master shows as a missing Sentinel, a lost link and a node that does not answer. The remedy for each of these alone would do harm.
+For example, a dead master shows up as a missing Sentinel, a lost link and an unreachable node. The usual remedy for an
+unreachable node is to start it, but here the replicas would then resync from its outdated data.
+
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
@@ -47,14 +49,14 @@ _OF_NODES = {
     *("fit_replicas", "replica", "known_replicas", "replica_follows"),
 }
 _WITHOUT_ONE_MASTER = frozenset(_OF_SENTINELS | _OF_NODES)
-"""The error codes and checks that follow from having no master, or the wrong one."""
+"""The error codes and checks that are symptoms of having no master, or the wrong one."""
 _WITHOUT_LOGIN = frozenset(
     {
         *("sentinel_links", "master_seen", "no_quorum", "quorum", "move_possible", "no_lossless_way"),
         *("no_replica", "no_suitable_replica", "target_down", "fit_replicas", "replica", "known_replicas"),
     }
 )
-"""Those that follow if Sentinels cannot log in to the nodes."""
+"""The error codes and checks that are symptoms of Sentinels being unable to log in to the nodes."""
 
 DO_NOT_START = (
     "Do not start it yet, nor its host: the replicas would copy what it had saved, and lose every newer write."
@@ -67,7 +69,7 @@ class Diagnosis(NamedTuple):
     Attributes:
         headline: Its state, without a full stop.
         remedy: The one thing to do; empty if each finding has the right remedy itself.
-        symptoms: The error codes and checks for which ``remedy`` holds.
+        symptoms: The error codes and checks that this root cause explains.
     """
 
     headline: str
@@ -89,9 +91,10 @@ class Diagnosis(NamedTuple):
 
 
 def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | None:
-    """The diagnosis of a deployment that is not one working master. A command in its remedy keeps what ``request`` asks for.
+    """Return the root cause and remedy if the deployment as a whole is unhealthy, otherwise ``None``.
 
-    ``None`` also during a failover, and if the collection is only denied access: the findings say that themselves.
+    The result is also ``None`` during a failover, or if we are merely denied access, because the individual findings
+    explain those cases. A suggested command repeats the options of ``request``.
     """
     state = deployment_state(snapshot)
     if state.situation in (Situation.FAILING_OVER, Situation.UNKNOWN):
@@ -127,7 +130,10 @@ def _if_locked_out(snapshot: Snapshot, master: Address) -> Diagnosis | None:
 
 
 def _if_never_answered(snapshot: Snapshot, found: Diagnosis | None) -> Diagnosis:
-    """Sentinels that have lost their files look the same, so the other remedy stays."""
+    """Extend a diagnosis to say that no Sentinel has ever reached this master.
+
+    The remedy of ``found`` is kept as an alternative, because Sentinels that have lost their files look the same.
+    """
     never = never_answered(snapshot)
     otherwise = (found.remedy if found else "") or "Fix the network between the Sentinels and it."
     return Diagnosis(
@@ -167,10 +173,13 @@ def _if_unreachable(snapshot: Snapshot, state: DeploymentState) -> Diagnosis | N
 
 
 def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None = None) -> FailoverError:
-    """A refusal that begins with the state of the deployment. Its code stays, and ``seen`` keeps every reason."""
+    """Rewrite an error so that its message begins with the root cause, if there is one.
+
+    The error code and the reasons in ``seen`` do not change.
+    """
     found = diagnose(snapshot, request)
     if found is None or (request is not None and stuck_leader_in(snapshot)):
-        # The result of a move names a stuck failover itself, also one that gets stuck later.
+        # A switchover reports a stuck failover in its own result, even if it gets stuck after this point.
         return error
     message, remedy = error.message, error.remedy
     reasons = error.seen.get("reasons") or [{"detail": message, "servers": ()}]
@@ -191,7 +200,7 @@ def _with_headline(snapshot: Snapshot, found: Diagnosis, detail: str, servers: S
 
 
 def diagnosed_checks(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
-    """The same findings. The first critical one begins with the state of the deployment, and every symptom has its remedy."""
+    """Prefix the first critical finding with the root cause, and give all symptoms the root cause's remedy."""
     found = diagnose(snapshot)
     if found is None:
         return list(checks)
@@ -246,7 +255,8 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
         return ""
     if state.situation == Situation.NO_MASTER:
         return Remedy(
-            "Do not make it a master by hand: the others would copy its data. To promote the node with the newest data, run:",
+            "Do not make it a master by hand: the others would copy its data. To promote the node with the newest "
+            "data, run:",
             recover_command(snapshot),
         )
     return _if_sentinels_are_wrong(snapshot, state)
@@ -258,11 +268,13 @@ def _if_loading(snapshot: Snapshot) -> str:
     master = snapshot.node(snapshot.master_address)
     if master is not None and master.config.get("appendonly") == "yes":
         return Remedy(
-            "Wait: it loads its append-only file, and then the replicas copy it. If that file may have lost data, run at once:",
+            "Wait: it loads its append-only file, and then the replicas copy it. If that file may have lost data, "
+            "run at once:",
             recover_command(snapshot),
         )
     return Remedy(
-        "This is urgent: once it has loaded its files, the replicas copy them, even if theirs are newer. Promote none by hand. Run at once:",
+        "This is urgent: once it has loaded its files, the replicas copy them, even if theirs are newer. Promote "
+        "none by hand. Run at once:",
         recover_command(snapshot),
     )
 
@@ -279,7 +291,11 @@ def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
 
 
 def _is_half_moved(snapshot: Snapshot) -> bool:
-    """Whether the reported master follows a listed node that is a master or follows it in turn. The module ``failover`` finishes that."""
+    """Return whether a switchover appears to have stopped after demoting the master that Sentinel reports.
+
+    That node then follows a listed node which is either a master or still its replica. The ``failover`` module can
+    finish such a switchover.
+    """
     named = snapshot.node(snapshot.master_address)
     followed = snapshot.node(named.role.master) if named is not None and named.role is not None else None
     if named is None or followed is None or followed.role is None or has_restarted_as_replica(snapshot, named):
@@ -290,13 +306,15 @@ def _is_half_moved(snapshot: Snapshot) -> bool:
 def _if_dead(snapshot: Snapshot, request: Request) -> str:
     if may_still_take_writes(snapshot, snapshot.master_address):
         return Remedy(
-            "Wait: it may only be stalled or cut off, and would take writes beside a new master."
-            f" After {snapshot.down_after_ms // 1000} s of silence Sentinel sees it down. If no replica is promoted then, run:",
+            "Wait: it may only be stalled or cut off, and would take writes beside a new master. After "
+            f"{snapshot.down_after_ms // 1000} s of silence Sentinel sees it down. If no replica is promoted then, "
+            "run:",
             recover_command(snapshot),
         )
     if why := why_replicas_may_be_older(snapshot, request):
         return Remedy(
-            f"Promote no replica yet: {why}. This waits for the master, or shows what each node has and how to start the others without overwriting any:",
+            f"Promote no replica yet: {why}. This waits for the master, or shows what each node has and how to start "
+            "the others without overwriting any:",
             recover_command(snapshot),
         )
     can_fail_over = can_sentinels_elect(snapshot)
@@ -312,22 +330,25 @@ def _if_dead(snapshot: Snapshot, request: Request) -> str:
             f"{DO_NOT_START} {why}. To promote the node with the newest data, run:", recover_command(snapshot)
         )
     wait = (
-        f"{DO_NOT_START} Sentinel replaces it after {snapshot.down_after_ms // 1000} s of silence. This waits for that, and promotes a"
-        " replica if Sentinel does not:"
+        f"{DO_NOT_START} Sentinel replaces it after {snapshot.down_after_ms // 1000} s of silence. This waits for "
+        "that, and promotes a replica if Sentinel does not:"
     )
     if not _has_eligible_replica(snapshot, request):
         return Remedy(wait, recover_command(snapshot))
     return Remedy(
         wait,
         recover_command(snapshot),
-        "Only if the master will stay down, this promotes one at once. Its unreplicated writes are lost, and so are those that it"
-        " takes if it returns:",
+        "Only if the master will stay down, this promotes one at once. Its unreplicated writes are lost, and so are "
+        "those that it takes if it returns:",
         failover_command(snapshot, request, "plain"),
     )
 
 
 def _why_not_replaced(snapshot: Snapshot) -> str:
-    """Why nobody should wait for the failover of a dead master, although Sentinels and replicas look fit. Empty if it may still come."""
+    """Explain why Sentinel will not replace a dead master, although the Sentinels and replicas look healthy.
+
+    Return an empty string if the failover may still happen.
+    """
     if prevents_failover(snapshot):
         return f"Sentinel cannot replace it: {refused_votes(snapshot)}"
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
@@ -335,13 +356,13 @@ def _why_not_replaced(snapshot: Snapshot) -> str:
     if len(overdue_ms) < min(entry.quorum for entry in entries) or not overdue_ms:
         return ""
     return (
-        f"Sentinel's failover is overdue: it has seen the master down for {min(overdue_ms) // 1000} s. An election may have failed,"
-        " or the Sentinels may not ask each other for votes (ACL LOG)"
+        f"Sentinel's failover is overdue: it has seen the master down for {min(overdue_ms) // 1000} s. An election "
+        "may have failed, or the Sentinels may not ask each other for votes (ACL LOG)"
     )
 
 
 def _has_eligible_replica(snapshot: Snapshot, request: Request, despite: str = "") -> bool:
-    """Whether a replica may be promoted. ``despite`` is the code of a reason against it that does not count."""
+    """Return whether any replica is eligible for promotion, ignoring objections with the error code ``despite``."""
     return any(
         not it.hidden
         and all(code == despite for code, _text in it.reasons)
@@ -351,7 +372,7 @@ def _has_eligible_replica(snapshot: Snapshot, request: Request, despite: str = "
 
 
 def state_result(snapshot: Snapshot) -> dict[str, str]:
-    """The state of a deployment as results carry it. ``detail`` is empty unless something is wrong with it as a whole."""
+    """Return the deployment's state for a module result. ``detail`` is empty unless ``diagnose`` finds a fault."""
     found = diagnose(snapshot)
     return {
         "name": str(deployment_state(snapshot).situation),

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One difference between a master and a replica, with its weight, and differences as a check.
+"""Represents differences between a master and a replica, and turns them into findings.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,25 +20,28 @@ from .._model.snapshot import NodeView
 
 LONGEST_TEXT = 120
 MOST_NAMED = 5
-"""A sentence names this many differences. The table of the check has up to ``MOST_ROWS``."""
+"""A message names at most this many differences. The finding's table lists up to ``MOST_ROWS``."""
 MOST_ROWS = 50
 
 
 class Weight(IntEnum):
-    """How much a difference counts."""
+    """The severity of a difference between a replica and its master."""
 
     SLIGHT = 1
     """A warning. It decides only between replicas that are equal otherwise."""
     HARMFUL = 2
     """A warning. Applications may be worse off, so another replica is preferred whatever its priority."""
     CRITICAL = 3
-    """The servers show that it will hurt. The replica is promoted only if the check is waived."""
+    """The servers' current state proves that a promotion would do harm, so it requires a waiver."""
     LOSS = 4
     """The replica lacks data. It is promoted only with ``accept_loss``."""
 
 
 class Difference(NamedTuple):
-    """One row of the table. ``check`` is the name of the check that it belongs to, and ``remedy`` what to do on the replica, unless it says otherwise."""
+    """One way in which a replica differs from its master.
+
+    ``check`` names the check that reports it. ``remedy`` applies to the replica unless it names another node.
+    """
 
     check: str
     weight: Weight
@@ -53,7 +56,7 @@ class Difference(NamedTuple):
 
 
 class Pair(NamedTuple):
-    """A master and one of its replicas, each with its profile."""
+    """A master and one of its replicas, each with its profile (settings, users, modules and usage)."""
 
     master: NodeView
     replica: NodeView
@@ -65,29 +68,32 @@ class Pair(NamedTuple):
         return self.master.product == self.replica.product and self.master.same_series(self.replica)
 
     def values(self, setting: str) -> tuple[str, str]:
-        """A setting of the master and of the replica; empty where it is not known."""
+        """Return a setting's value on the master and on the replica. An unknown value is an empty string."""
         return (self.of_master.settings or {}).get(setting, ""), (self.of_replica.settings or {}).get(setting, "")
 
 
 def counter(node: NodeView, name: str) -> int:
-    """A number of ``INFO``; 0 if the node does not tell it."""
+    """Return a numeric ``INFO`` field, or 0 if the node does not report it."""
     value = node.info.get(name, "")
     return int(value) if value.isdecimal() else 0
 
 
 def shown(text: str) -> str:
-    """Text of a server, fit for a message: printable, short, and visible if it is empty."""
+    """Make a server's text safe for a message: truncate it, replace unprintable characters, and quote it if empty."""
     printable = "".join(letter if letter.isprintable() else "?" for letter in text[:LONGEST_TEXT])
     return (printable + "..." if len(text) > LONGEST_TEXT else printable) or '""'
 
 
 def described(differences: Sequence[Difference]) -> str:
-    """The first differences, as part of a sentence."""
+    """List the first few differences for use in a message."""
     return abridged(differences, MOST_NAMED, "; ")
 
 
 def as_check(replica: Address, differences: Sequence[Difference], status: Status, override: str = "") -> Check:
-    """The check for differences of one replica that belong to one check. ``override`` says how to move all the same."""
+    """Combine a replica's differences, which all belong to the same check, into one finding.
+
+    ``override`` is appended to the remedy, and tells the user how to switch over anyway.
+    """
     remedies = dict.fromkeys(it.remedy for it in differences[:MOST_NAMED])
     # A setting can also be wrong on both nodes.
     verb = "has a problem with" if all(it.master == it.replica for it in differences) else "differs from the master in"

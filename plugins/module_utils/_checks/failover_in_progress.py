@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a Sentinel or a node is in the middle of a failover.
+"""Checks whether a Sentinel or a node is in the middle of a failover.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -36,7 +36,10 @@ def check_no_failover(context: CheckContext) -> list[Check]:
         for node in context.nodes
         if node.replication is not None and node.replication.failover_state != "no-failover"
     ]
-    remedy = "Wait until it has finished: it lasts until every replica was told to follow the new master, at most failover-timeout."
+    remedy = (
+        "Wait until it has finished: it lasts until every replica was told to follow the new master, at most "
+        "failover-timeout."
+    )
     checks = [*_led_by_a_sentinel(context, CRITICAL, remedy), *hanging]
     return critical(checks) or checks
 

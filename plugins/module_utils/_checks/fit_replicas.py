@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether each replica, and enough of them, could be promoted: what a move requires (``eligibility.py``), and what only the probes show.
+"""Checks that each replica is eligible for promotion, and that enough of them are.
+
+This adds the results of the probes to the rules of a switchover in ``_state/eligibility.py``.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -26,20 +28,29 @@ from .replicas import check_replicas_exist, replica_entries
 from .spec import CheckSpec
 
 RECONNECT_S = 2.0
-"""How long Sentinel takes to lead one replica, or as many at once as parallel-syncs allows, to the new master."""
+"""How long Sentinel takes to repoint one batch of ``parallel-syncs`` replicas to the new master."""
 
 _HEALTH_REMEDIES = {
     "target_silent": "Check the network between it and the master, and the master's load.",
-    "target_paused": "CLIENT UNPAUSE on it, or wait until the pause ends by itself: as long as it lasts the replica applies nothing.",
+    "target_paused": (
+        "CLIENT UNPAUSE on it, or wait until the pause ends by itself: as long as it lasts the replica applies nothing."
+    ),
     "less_memory": "Set its maxmemory to the master's.",
     "no_eviction": "Give it the maxmemory-policy of the master.",
     "older_version": "Upgrade it first, or promote another one: replicas are upgraded before their master.",
-    "newer_version": "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full synchronization of a newer version.",
-    "incomplete": "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then force a full "
-    "sync: stop it, remove its data files, start it as a replica.",
+    "newer_version": (
+        "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full "
+        "synchronization of a newer version."
+    ),
+    "incomplete": (
+        "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. "
+        "Then force a full sync: stop it, remove its data files, start it as a replica."
+    ),
     "writable": "CONFIG SET replica-read-only yes on it, and check that no client wrote to it.",
     "unannounced": "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
-    "full_resync": "Raise repl-backlog-size on every node; a full synchronization loses nothing, but takes time and memory.",
+    "full_resync": (
+        "Raise repl-backlog-size on every node; a full synchronization loses nothing, but takes time and memory."
+    ),
 }
 
 _FAULTS_OF_ANY_REPLICA = ("older_version", "incomplete")
@@ -102,7 +113,7 @@ class ReplicaHealth:
     Attributes:
         eligibility: How the failover itself assesses it.
         reasons: Why it is not eligible, as (code, text).
-        reservations: What speaks against it although it is eligible, as (code, text).
+        reservations: Drawbacks that do not make it ineligible, as (code, text).
         info_age_ms: The age of the oldest INFO that a Sentinel has of it.
     """
 
@@ -123,7 +134,7 @@ class ReplicaHealth:
         state = node_state(context.snapshot, self.address, context.thresholds.max_lag_bytes)
         codes = {code for code, _text in self.reasons} - ({"node_unreachable"} if state.in_sync else set())
         if codes == {"target_never_promoted"}:
-            # The operator wants that. What would only matter after a promotion does not count.
+            # Priority 0 is deliberate, so ignore drawbacks that would only matter after a promotion.
             faults = [it for it in self.reservations if it[0] in _FAULTS_OF_ANY_REPLICA]
             text = f"replica {self.address} is in sync, and has replica-priority 0, so it is never promoted"
             return self._check(context, WARNING, f"{text}; {_texts(faults)}", faults) if faults else ok(text)
@@ -163,7 +174,7 @@ def _replica_remedy(context: CheckContext, address: Address, code: str) -> str:
 
 @once_per_context
 def assess(context: CheckContext) -> list[ReplicaHealth]:
-    """Assess every replica of this deployment."""
+    """Return the eligibility of every replica, together with any drawbacks of promoting it."""
     return [
         _assess(context, eligibility)
         for eligibility in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes)
@@ -232,13 +243,13 @@ def _reservations(context: CheckContext, node: NodeView) -> list[tuple[str, str]
 
 @once_per_snapshot
 def _answering(snapshot: Snapshot) -> tuple[tuple[NodeView, ...], int]:
-    """The nodes of this deployment that can be asked, and the lowest offset that a replica among them has applied."""
+    """Return the reachable nodes of this deployment, and the lowest offset that a replica among them has applied."""
     nodes = tuple(node for node in own_nodes(snapshot) if node.reachable)
     return nodes, min((it.replication.applied_offset for it in nodes if it.replication and not it.is_master), default=0)
 
 
 def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeView) -> list[tuple[str, str]]:
-    """Why other replicas may need a full synchronization once this replica is the master."""
+    """Return (code, text) warnings if promoting this replica may force the others into a full resync."""
     replication = node.replication
     if replication is None or replication.is_master or not replication.link_up:
         return []
@@ -260,7 +271,8 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
         reservations.append(
             (
                 "full_resync",
-                f"its backlog begins at offset {replication.backlog_first_offset}, too late for {joined(too_old)}: that would need a full synchronization",
+                f"its backlog begins at offset {replication.backlog_first_offset}, too late for {joined(too_old)}: "
+                "that would need a full synchronization",
             )
         )
     rate = context.probes.write_rate_bytes_s
@@ -273,7 +285,8 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
         reservations.append(
             (
                 "full_resync",
-                f"its backlog holds {replication.backlog_size} bytes, and {needed} may be written until the last replica follows ({rate:.0f} bytes/s now)",
+                f"its backlog holds {replication.backlog_size} bytes, and {needed} may be written until the last "
+                f"replica follows ({rate:.0f} bytes/s now)",
             )
         )
     return reservations

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What an interrupted run may have left on the nodes: its fence, raised priorities, a pause.
+"""Checks for the leftovers of an interrupted run: blocked writes, raised priorities and a write pause.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -18,7 +18,7 @@ from .spec import CheckSpec
 
 
 def _status(context: CheckContext) -> Status:
-    """Before a move it is only a warning, because the module restores it."""
+    """Return the severity of a leftover: a warning before a switchover, which cleans it up, and critical afterwards."""
     return WARNING if context.phase == BEFORE else CRITICAL
 
 
@@ -50,8 +50,8 @@ def check_no_fence(context: CheckContext) -> list[Check]:
         finding(
             _status(context),
             f"{address} refuses writes, because an interrupted run left min-replicas-to-write raised",
-            f"{_who_restores(context, 'restores min-replicas-to-write')} By hand: CONFIG SET min-replicas-max-lag {lag} and"
-            f" CONFIG SET min-replicas-to-write {count}{_then_rewrite(context, address)}.",
+            f"{_who_restores(context, 'restores min-replicas-to-write')} By hand: CONFIG SET min-replicas-max-lag "
+            f"{lag} and CONFIG SET min-replicas-to-write {count}{_then_rewrite(context, address)}.",
         ).about(address)
         for address, (count, lag) in fenced.items()
     ]
@@ -94,7 +94,8 @@ def check_no_pause(context: CheckContext) -> list[Check]:
             finding(
                 _status(context),
                 f"writes are paused on {address}: {text}",
-                "Another run may be in progress: wait two seconds and check again. If the pause is still there, CLIENT UNPAUSE on this node.",
+                "Another run may be in progress: wait two seconds and check again. If the pause is still there, "
+                "CLIENT UNPAUSE on this node.",
             )
             for address, text in paused.items()
         ]

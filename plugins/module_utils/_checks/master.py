@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the master can be demoted, and whether there is only one.
+"""Checks whether the master can be demoted, and whether there is only one.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -43,7 +43,7 @@ def check_master_role(snapshot: Snapshot) -> list[Check]:
 
 
 def check_master_node(snapshot: Snapshot) -> list[Check]:
-    """The master itself can be asked, is a master, and can be demoted."""
+    """Check that the reported master is reachable, is the only master, and can be demoted safely."""
     address = snapshot.master_address
     node = snapshot.node(address)
     if address is None or node is None:
@@ -95,10 +95,10 @@ def _not_a_working_master(snapshot: Snapshot, address: Address, node: NodeView) 
 
 
 def has_restarted_as_replica(snapshot: Snapshot, master: NodeView) -> bool:
-    """Whether the node that the Sentinels report was a master, and came back as a replica of one of its own replicas.
+    """Return whether the reported master has restarted as a replica of one of its own replicas.
 
-    That happens if its configuration file or its command line names that replica as its master. It may have come back without its data. A master that
-    an interrupted run has demoted has run for longer than the link of that replica has been down.
+    This happens if its configuration file or command line has an outdated ``replicaof``, and it may have lost its data.
+    An interrupted switchover looks similar, but there the master's uptime exceeds the downtime of the replica's link.
     """
     followed = snapshot.node(master.role.master) if master.role is not None else None
     if followed is None or followed.is_master or followed.replication is None:
@@ -106,12 +106,16 @@ def has_restarted_as_replica(snapshot: Snapshot, master: NodeView) -> bool:
     if master.uptime_s is None or followed.uptime_s is None:
         return False
     down_s = followed.replication.link_down_s
-    # A replica that has restarted, too, has had no link yet. Then servers tell a nonsensical time. The whole seconds of two servers may differ by one.
+    # A replica that has restarted, too, has had no link yet. It then reports a meaningless downtime. Allow one second
+    # for rounding.
     return master.uptime_s <= down_s + 1 <= followed.uptime_s + 1
 
 
 def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
-    """The failed check for each further master of this deployment. A master of another deployment fails ``foreign_node`` instead."""
+    """Return a critical finding for each additional master of this deployment (split brain).
+
+    A master of another deployment is reported as ``foreign_node`` instead.
+    """
     states = (
         node_state(snapshot, it.address)
         for it in own_nodes(snapshot)
@@ -129,7 +133,11 @@ def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
 
 
 def check_promoted_replicas(snapshot: Snapshot) -> list[Check]:
-    """The failed check for each replica that somebody has promoted, and that has data. A move would discard the writes that it has taken since."""
+    """Return a critical finding for each replica with data that someone else has promoted.
+
+    For example, an operator sent it ``REPLICAOF NO ONE``, and clients have written to it since. A switchover would make
+    it a replica again and discard those writes.
+    """
     others = [it for it in own_nodes(snapshot) if not snapshot.same(it.address, snapshot.master_address)]
     named = snapshot.node(snapshot.master_address)
     continued = {it.replication.replid2 for it in (*others, named) if it is not None and it.replication is not None}
@@ -142,7 +150,10 @@ def check_promoted_replicas(snapshot: Snapshot) -> list[Check]:
 
 
 def last_copies(snapshot: Snapshot) -> list[Address]:
-    """Nodes that follow themselves, and have data that the master may lack. An earlier run has kept them from copying a replica that had restarted."""
+    """Return the nodes that are replicas of themselves and have data that the master may lack.
+
+    An earlier run points a node at itself to stop it from resyncing from a replica that has restarted, perhaps empty.
+    """
     master = snapshot.node(snapshot.master_address)
     if master is None or master.replication is None or not master.is_master:
         return []
@@ -157,21 +168,25 @@ def last_copies(snapshot: Snapshot) -> list[Address]:
 
 
 def check_last_copies(snapshot: Snapshot) -> list[Check]:
-    """The failed check for each node that may have the last copy of the data. A move would overwrite it."""
+    """Return a critical finding for each node that may have the last copy of data that a switchover would overwrite."""
     master = snapshot.master_address
     return [
         refusal(
             "last_copy",
             f"{address} follows itself, and has data that the master {master} may lack",
-            f"Send SAVE to {address} at once, and copy its dump file to another folder: after failover-timeout, Sentinel makes it copy {master}. "
-            f"Then every write that only {address} has is lost. If the data of {master} are complete, make {address} follow it with REPLICAOF.",
+            f"Send SAVE to {address} at once, and copy its dump file to another folder: after failover-timeout, "
+            f"Sentinel makes it copy {master}. Then every write that only {address} has is lost. If the data of "
+            f"{master} are complete, make {address} follow it with REPLICAOF.",
         )
         for address in last_copies(snapshot)
     ]
 
 
 def check_connections(node: NodeView, part: str) -> list[Check]:
-    """A node has room for the connections that a run needs beside the open one. No check if the node does not tell (before 6.2)."""
+    """Return a critical finding if ``maxclients`` leaves too little room for the further connections of a run.
+
+    ``part`` names the node's role in the message. Servers before 6.2 do not report the limit, and always pass.
+    """
     limit, used = (node.info.get(name, "") for name in ("maxclients", "connected_clients"))
     if not (limit.isdigit() and used.isdigit()) or int(limit) - int(used) >= CONNECTIONS_TO_A_NODE - 1:
         return []
@@ -182,7 +197,7 @@ def check_connections(node: NodeView, part: str) -> list[Check]:
 
 
 def expected_mismatch(text: str, expected: Address | None, remedy: str = "") -> Check:
-    """The failed check for a master that is not the one that the caller expects.
+    """Return the critical finding for a master that is not the one that the caller expects.
 
     Args:
         text: Which node is the master, as part of a sentence.
@@ -210,7 +225,10 @@ def check_one_master(context: CheckContext) -> list[Check]:
         return [ok(f"{masters[0]} is the only master among {counted(len(context.nodes), 'node')}")]
     if state.situation == Situation.FAILING_OVER:
         return [finding(CRITICAL, f"{who_takes_writes(masters)}. {state.headline}", "Wait until it has finished.")]
-    remedy = "Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover."
+    remedy = (
+        "Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an "
+        "interrupted switchover."
+    )
     if state.situation == Situation.MASTER_UNREACHABLE and (node := context.snapshot.node(named)) and node.error:
         remedy = node_check(context.snapshot, node).remedy
     return [finding(CRITICAL, state.headline, remedy)]
@@ -234,13 +252,13 @@ def check_master_writable(context: CheckContext) -> list[Check]:
 
 
 def crash_after_demotion(snapshot: Snapshot) -> str:
-    """Say that the master will crash as a replica because it cannot save; empty if it will not."""
+    """Warn that the master cannot save and will crash once demoted. Return an empty string if it will not."""
     master = snapshot.node(snapshot.master_address)
     if master is None or not why_cannot_save(master) or master.compatible_version < FIRST_TO_CRASH_ON_DISK_ERRORS:
         return ""
     if master.setting("replica-ignore-disk-write-errors") == "yes":
         return ""
     return (
-        f"{master.address} cannot save, so as a replica it will crash on the first replicated write. To prevent that, fix its disk, or send it"
-        " CONFIG SET replica-ignore-disk-write-errors yes"
+        f"{master.address} cannot save, so as a replica it will crash on the first replicated write. To prevent that, "
+        "fix its disk, or send it CONFIG SET replica-ignore-disk-write-errors yes"
     )

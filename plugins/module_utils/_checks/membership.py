@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Servers that belong to another deployment, or stand under two names or addresses.
+"""Checks for servers that belong to another deployment, or are monitored under two names or addresses.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -26,8 +26,9 @@ from .spec import CheckSpec, Required
 
 @CheckSpec(
     "other_names",
-    "No server is monitored under [another name](../internals/design.md#a-master-with-several-names-is-not-moved), or by a Sentinel that the others"
-    " do not know. If `CLIENT LIST` shows one, the check listens to hellos for up to 2.5 s.",
+    "No server is monitored under [another name](../internals/design.md#a-master-with-several-names-is-not-moved), "
+    "or by a Sentinel that the others do not know. If `CLIENT LIST` shows one, the check listens to hellos for up to "
+    "2.5 s.",
     before=120,
     after=120,
     codes=("other_names",),
@@ -35,10 +36,10 @@ from .spec import CheckSpec, Required
     disturbed_by_failover=True,
 ).of_snapshot
 def check_other_names(snapshot: Snapshot) -> list[Check]:
-    """No Sentinel watches a server of this deployment under another name, or without the other Sentinels knowing it.
+    """Check that no server is monitored under another master name, or by a Sentinel that the others do not know.
 
-    Each name is failed over by itself. After a move under one name, the Sentinels of the other name see that their master has become a
-    replica. They promote another node, and what was written meanwhile is thrown away.
+    Sentinel fails over each name independently. After a switchover under one name, the Sentinels of the other name see
+    that their master has become a replica. They promote another node, and the writes made in between are lost.
     """
     names = other_names(snapshot)
     if not names:
@@ -51,20 +52,22 @@ def check_other_names(snapshot: Snapshot) -> list[Check]:
     if known:
         name = known[0]
         remedy = (
-            f"Point the applications that ask for {joined(known)} to {snapshot.master_name}, then SENTINEL REMOVE {name} on each Sentinel that is named, and "
-            "run again. As long as both names are watched, every failover of one is undone by the other some 30 to 60 s later, and writes are lost."
+            f"Point the applications that ask for {joined(known)} to {snapshot.master_name}, then SENTINEL REMOVE "
+            f"{name} on each Sentinel that is named, and run again. As long as both names are watched, every failover "
+            "of one is undone by the other some 30 to 60 s later, and writes are lost."
         )
         remedy = _finish_first(snapshot) + remedy
     else:
         remedy = (
-            "Find out under which name these Sentinels watch it (SENTINEL MASTERS there, or permit the collection's user SUBSCRIBE to __sentinel__:hello on the"
-            f" nodes). Then let only Sentinels that know each other as Sentinels of {snapshot.master_name} watch it."
+            "Find out under which name these Sentinels watch it (SENTINEL MASTERS there, or permit the collection's "
+            "user SUBSCRIBE to __sentinel__:hello on the nodes). Then let only Sentinels that know each other as "
+            f"Sentinels of {snapshot.master_name} watch it."
         )
     return [refusal("other_names", "; ".join(_describe_other_names(snapshot, names)), remedy)]
 
 
 def _finish_first(snapshot: Snapshot) -> str:
-    """What to do first if another name still points to a node that follows our master by now; empty if none does."""
+    """Return the advice to update other master names that still point to a demoted master, or an empty string."""
     behind = sorted(
         {
             entry.name
@@ -77,8 +80,9 @@ def _finish_first(snapshot: Snapshot) -> str:
     if not behind:
         return ""
     return (
-        f"A failover has left {joined(behind)} behind. First run redis_ha.sentinel.failover at once with {joined(f'master_name={name}' for name in behind)}: "
-        "it tells the Sentinels of that name of the new master, and moves nothing. "
+        f"A failover has left {joined(behind)} behind. First run redis_ha.sentinel.failover at once with "
+        f"{joined(f'master_name={name}' for name in behind)}: it tells the Sentinels of that name of the new master, "
+        "and moves nothing. "
     )
 
 
@@ -103,8 +107,8 @@ def _describe_other_names(snapshot: Snapshot, names: Iterable[OtherName]) -> lis
 
 @CheckSpec(
     "foreign_nodes",
-    "Every listed node in use follows a node of this deployment, or shares its replication id. Sentinel would make any other a replica,"
-    " which empties it.",
+    "Every listed node in use follows a node of this deployment, or shares its replication id. Sentinel would make "
+    "any other a replica, which empties it.",
     before=130,
     after=130,
     codes=("foreign_node",),
@@ -131,11 +135,12 @@ def _report_foreign(snapshot: Snapshot, foreign: Sequence[NodeView]) -> list[Che
     return [
         refusal(
             "foreign_node",
-            f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that seem to belong to another deployment: "
-            f"{'; '.join(map(_describe_foreign, foreign))}",
-            "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties it: a master 10 to 20 s after it was listed, "
-            f"a replica after failover-timeout. Run {_how_to_forget(snapshot)} If "
-            "the node belongs to this deployment and was away too long to be recognised, save what only it has, empty it, and start it as a replica.",
+            f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that "
+            f"seem to belong to another deployment: {'; '.join(map(_describe_foreign, foreign))}",
+            "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties "
+            "it: a master 10 to 20 s after it was listed, a replica after failover-timeout. Run "
+            f"{_how_to_forget(snapshot)} If the node belongs to this deployment and was away too long to be "
+            "recognised, save what only it has, empty it, and start it as a replica.",
         )
     ]
 
@@ -151,16 +156,16 @@ def _describe_foreign(node: NodeView) -> str:
 def _how_to_forget(snapshot: Snapshot) -> str:
     return (
         f"redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. It resets one "
-        "Sentinel at a time, which is too slow for a master: then, while no failover is going on and every replica of ours is up and attached, send "
-        f"SENTINEL RESET {snapshot.master_name} to every Sentinel at once."
+        "Sentinel at a time, which is too slow for a master: then, while no failover is going on and every replica "
+        f"of ours is up and attached, send SENTINEL RESET {snapshot.master_name} to every Sentinel at once."
     )
 
 
 def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
     return refusal(
         "foreign_node",
-        f"{joined(masters)} takes writes beside the master {snapshot.master_address}: it has restarted from its own files,"
-        " or belongs to another deployment",
+        f"{joined(masters)} takes writes beside the master {snapshot.master_address}: it has restarted from its own "
+        "files, or belongs to another deployment",
         Remedy(
             hold_before_demotion(snapshot, masters, may_be_foreign=True),
             f"Only if it belongs to another deployment, run {_how_to_forget(snapshot)}",

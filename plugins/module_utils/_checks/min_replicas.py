@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether ``min-replicas-to-write`` lets a master take writes, now and after a move.
+"""Checks whether ``min-replicas-to-write`` lets a master take writes, now and after a switchover.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -26,7 +26,8 @@ from .spec import CheckSpec
 
 @CheckSpec(
     "min_replicas",
-    "`min-replicas-to-write` is met, and would be met after a promotion. A warning if only some replicas could not meet it.",
+    "`min-replicas-to-write` is met, and would be met after a promotion. A warning if only some replicas could not "
+    "meet it.",
     before=320,
     after=320,
     codes=("min_replicas",),
@@ -46,13 +47,13 @@ def check_min_replicas(context: CheckContext) -> list[Check]:
 
 
 def _met(nodes: Iterable[NodeView | None], detail: str) -> Check:
-    """The finding if no node falls short. That proves nothing of a node whose setting could not be read."""
+    """Return the passing finding, or "not known" if ``min-replicas-to-write`` could not be read on some node."""
     unread = [str(node.address) for node in nodes if node and node.number("min-replicas-to-write") is None]
     return not_known(f"min-replicas-to-write could not be read on {joined(unread)}") if unread else ok(detail)
 
 
 def check_writes_after(snapshot: Snapshot, target: Address) -> list[Check]:
-    """The master takes writes, and the replica to promote will take them: each has as many replicas as its ``min-replicas-to-write`` demands."""
+    """Return critical findings if ``min-replicas-to-write`` is unmet now, or would be once ``target`` is promoted."""
     checks = _check_writes_now(snapshot.node(snapshot.master_address))
     short = too_few_after(snapshot, target)
     return [*checks, would_refuse_writes(snapshot, [short])] if short else checks
@@ -67,14 +68,15 @@ def _check_writes_now(master: NodeView | None) -> list[Check]:
     return [
         refusal(
             "min_replicas",
-            f"the master {master.address} refuses writes: {good} of the {wanted} replicas that min-replicas-to-write demands are in sync",
+            f"the master {master.address} refuses writes: {good} of the {wanted} replicas that min-replicas-to-write "
+            "demands are in sync",
             "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
         )
     ]
 
 
 def too_few_after(snapshot: Snapshot, promoted: Address) -> str:
-    """Say that a promoted node would have too few replicas for its ``min-replicas-to-write``; empty if it would have enough."""
+    """Describe how a promoted node would miss its ``min-replicas-to-write``. Return an empty string if it would not."""
     node = snapshot.node(promoted)
     if node is None or not node.reachable or not wanted_replicas(node):
         return ""
@@ -83,7 +85,7 @@ def too_few_after(snapshot: Snapshot, promoted: Address) -> str:
 
 
 def check_writes_without(snapshot: Snapshot, promoted: Address, hosts: Sequence[str]) -> list[Check]:
-    """A warning if a promoted node would refuse writes once these hosts are taken down."""
+    """Return a warning if a promoted node would refuse writes once these hosts are taken down."""
     node = snapshot.node(promoted)
     if node is None or not hosts:
         return []
@@ -102,7 +104,7 @@ def check_writes_without(snapshot: Snapshot, promoted: Address, hosts: Sequence[
 
 
 def followers_after(snapshot: Snapshot, promoted: NodeView) -> list[NodeView]:
-    """The nodes that would follow a replica once it is promoted: the master, and every replica whose link is up."""
+    """Return the nodes that would follow a promoted replica: the master, and every replica whose link is up."""
     return [
         other
         for other in own_nodes(snapshot)
@@ -111,10 +113,11 @@ def followers_after(snapshot: Snapshot, promoted: NodeView) -> list[NodeView]:
 
 
 def would_refuse_writes(snapshot: Snapshot, short: Iterable[str]) -> Check:
-    """The failed check for replicas whose own ``min-replicas-to-write`` could not be met."""
+    """Return the critical finding for replicas whose own ``min-replicas-to-write`` could not be met."""
     return refusal(
         "min_replicas",
-        f"once promoted, it would refuse writes, because its min-replicas-to-write could not be met: {'; '.join(short)}",
+        "once promoted, it would refuse writes, because its min-replicas-to-write could not be met: "
+        f"{'; '.join(short)}",
         "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node,"
         f" and {how_to_save(*snapshot.nodes)}.",
     )

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the module ``failover`` would move this master.
+"""Checks whether the ``failover`` module would agree to switch this master over.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -42,7 +42,10 @@ def check_move_possible(context: CheckContext) -> list[Check]:
 
 
 def _is_reported(reason: Mapping[str, Any], context: CheckContext) -> bool:
-    """Whether a failed check covers this reason: it has its error code, quotes it, or has the same unreachable node."""
+    """Return whether an earlier critical finding already covers this reason for refusing a switchover.
+
+    A finding covers it by having the same error code, by quoting it, or by naming the same unreachable nodes.
+    """
     failed = critical(context.earlier)
     if any(reason["name"] in DECLARED[check.name].spec.codes or reason["detail"] in check.detail for check in failed):
         return True

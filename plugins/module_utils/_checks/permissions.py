@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the collection's user and Sentinel's user may send what a move needs.
+"""Checks that our user and Sentinel's user may send the commands of a switchover.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -40,7 +40,7 @@ def check_sentinel_permissions(context: CheckContext) -> list[Check]:
 
 
 def check_failover_permitted(snapshot: Snapshot, leaders: Iterable[SentinelView]) -> list[Check]:
-    """The failed check if the collection's user may send SENTINEL FAILOVER to no Sentinel that could lead."""
+    """Return a critical finding if every Sentinel in ``leaders`` denies SENTINEL FAILOVER to our user."""
     return critical([_failover_permission(list(leaders))])
 
 
@@ -58,8 +58,8 @@ def _failover_permission(views: Sequence[SentinelView]) -> Check:
 
 @CheckSpec(
     "node_permissions",
-    "The collection's user may fence and demote the master (critical), and configure replicas. Up to Redis 7.2, a master above `maxmemory` with"
-    " `noeviction` refuses every transaction.",
+    "The collection's user may fence and demote the master (critical), and configure replicas. Up to Redis 7.2, a "
+    "master above `maxmemory` with `noeviction` refuses every transaction.",
     before=330,
     codes=("node_not_permitted", "command_unavailable", "node_out_of_memory"),
     only_for_fence=True,
@@ -109,7 +109,8 @@ def check_sentinel_user(context: CheckContext) -> list[Check]:
     if unseen or not found:
         return [
             not_known(
-                f"the permissions of Sentinel's user on {joined(unseen) or 'the nodes'} cannot be read (ACL DRYRUN from Redis 7.0 on, CLIENT LIST)",
+                f"the permissions of Sentinel's user on {joined(unseen) or 'the nodes'} cannot be read (ACL DRYRUN "
+                "from Redis 7.0 on, CLIENT LIST)",
             )
         ]
     users = sorted({user for known in found.values() for user in known or ()})
@@ -117,7 +118,10 @@ def check_sentinel_user(context: CheckContext) -> list[Check]:
 
 
 def _coordination_checks(context: CheckContext) -> list[Check]:
-    """What Sentinel's user lacks for the strategy ``coordinated``. It is critical only if the module would take that strategy by itself."""
+    """Report the permissions that Sentinel's user lacks for the ``coordinated`` strategy.
+
+    The findings are critical only if the module would choose that strategy by default.
+    """
     status = CRITICAL if context.forecast.strategy == Strategy.COORDINATED else WARNING
     return [
         replace(sentinel_user_check(*where, commands, FOR_COORDINATED), status=status)
@@ -126,7 +130,10 @@ def _coordination_checks(context: CheckContext) -> list[Check]:
 
 
 def sentinel_user_check(address: Address, user: str, refused: Sequence[str], when: str = "") -> Check:
-    """The failed check for commands that Sentinel's user may not send to a node. ``when`` says in which failovers it needs them, if not in all."""
+    """Return the critical finding for commands that Sentinel's user may not send to a node.
+
+    ``when`` is appended to the message if only some failovers need these commands.
+    """
     rules = " ".join(f"+{command.lower().replace(' ', '|')}" for command in refused)
     return refusal(
         "sentinel_user",

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the master would have its data after a restart.
+"""Checks whether the master would have its data after a restart.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -31,8 +31,8 @@ def check_persistence(context: CheckContext) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"the master {master.address} saves nothing: if it is restarted before Sentinel has replaced it, it loses its data, and so does"
-            " every replica",
+            f"the master {master.address} saves nothing: if it is restarted before Sentinel has replaced it, it loses "
+            "its data, and so does every replica",
             f"On every node, send CONFIG SET appendonly yes and {how_to_save(*context.nodes)}."
             " Or let nothing restart a crashed node automatically."
             " If you have seen to that, or the data may be lost, add persistence to waivers.",

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the Sentinels have quorum and majority, and why not.
+"""Checks whether the Sentinels have quorum and majority, and why not.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -40,13 +40,13 @@ def check_quorum(snapshot: Snapshot) -> list[Check]:
 
 
 def votes_needed(snapshot: Snapshot) -> int:
-    """How many Sentinels a failover needs: the quorum, and a majority of all."""
+    """Return how many Sentinels a failover needs: the quorum, and a majority of all."""
     quorum = min((view.master.quorum for view in snapshot.monitoring_sentinels if view.master), default=0)
     return max(quorum, len(snapshot.sentinels) // 2 + 1)
 
 
 def _without_reserve(snapshot: Snapshot) -> list[Check]:
-    """A warning if several Sentinels only look redundant: quorum or majority need every one."""
+    """Warn if there are several Sentinels, but losing any one of them would prevent a failover."""
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     count = max((1 + entry.known_peers for entry in entries), default=0)
     majority = count // 2 + 1
@@ -79,11 +79,18 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
     count = len(snapshot.sentinels)
     if _sees_master_down_alone(snapshot, view):
         return (
-            f"Only Sentinel {view.address} cannot log in to the master, or cannot reach it. So it cannot discover the other Sentinels. Check its "
-            f"auth-user and auth-pass (SENTINEL SET {snapshot.master_name} auth-pass), then its network."
+            f"Only Sentinel {view.address} cannot log in to the master, or cannot reach it. So it cannot discover the "
+            f"other Sentinels. Check its auth-user and auth-pass (SENTINEL SET {snapshot.master_name} auth-pass), "
+            "then its network."
         )
     if view.master is not None and view.master.quorum > count:
-        return f"That quorum cannot be reached: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every Sentinel, or add Sentinels."
+        return (
+            f"That quorum cannot be reached: SENTINEL SET {snapshot.master_name} quorum {count // 2 + 1} on every "
+            "Sentinel, or add Sentinels."
+        )
     if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
         return FORGET_REPLACED
-    return "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels cannot fail over."
+    return (
+        "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels "
+        "cannot fail over."
+    )

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether clients have stayed with a node that is a replica now.
+"""Checks for clients that still send writes to a node that is now a replica.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -16,7 +16,7 @@ from .context import CheckContext
 from .spec import CheckSpec
 
 STILL_THERE_S = 10
-"""A connection whose write was refused counts for so long after its last command."""
+"""Connections that have been idle for longer than this are not reported."""
 
 
 @CheckSpec(
@@ -33,8 +33,9 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"the replica {node.address} refuses {refused}",
-            f"Point these clients to the master. If they come through a proxy that has noticed the move by now, send CLIENT KILL TYPE normal to"
-            f" {node.address}. docs/reference/clients.md has settings for libraries and for HAProxy.",
+            "Point these clients to the master. If they come through a proxy that has noticed the move by now, send "
+            f"CLIENT KILL TYPE normal to {node.address}. docs/reference/clients.md has settings for libraries and for "
+            "HAProxy.",
         )
         for node in replicas
         if (refused := _refused_writes(context, node))
@@ -46,7 +47,7 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
 
 
 def _refused_writes(context: CheckContext, replica: NodeView) -> str:
-    """Whose writes a replica refuses. Empty if nothing shows that it refuses any."""
+    """Describe the clients whose writes a replica is refusing. Return an empty string if there is no sign of any."""
     now = context.probes.refusals.get(replica.address)
     count = now.since(parse_refusals(replica.info)).writes if now is not None else None
     rows = [row for row in context.probes.clients.get(replica.address) or () if row.idle_s <= STILL_THERE_S]

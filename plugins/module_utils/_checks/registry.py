@@ -75,20 +75,23 @@ SUBJECTS = (
     tilt,
     write_pause,
 )
-"""The files that declare checks. Ansible packs only what an import statement names."""
+"""The files that declare checks. They are imported by name, because Ansible ships only imported files to a host."""
 
 CHECKS = {name: it.spec for name, it in sorted(DECLARED.items())}
 """Every check, by name."""
 
 
 def in_phase(phase: str) -> list[Declared]:
-    """The checks of ``before`` or ``after``, in the order of the result."""
+    """Return the checks of the phase ``before`` or ``after``, in the order in which they are reported."""
     places = {name: spec.after if phase == AFTER else spec.before for name, spec in CHECKS.items()}
     return [DECLARED[name] for name in sorted(places, key=places.__getitem__) if places[name]]
 
 
 def unmet(snapshot: Snapshot, *required: Required) -> list[Check]:
-    """The critical findings of the checks that a move requires, each named by its error code, in the order in which they refuse it."""
+    """Run the checks of the given ``Required`` levels, and return their critical findings.
+
+    Each finding is named by its error code. They are in the order in which a refused switchover reports them.
+    """
     context = CheckContext(snapshot)
     in_order = sorted(DECLARED.values(), key=lambda it: it.spec.refuses_at or it.spec.before)
     return critical(
@@ -101,7 +104,7 @@ def unmet(snapshot: Snapshot, *required: Required) -> list[Check]:
 
 
 def warnings_for_move(snapshot: Snapshot, waivers: Collection[str]) -> list[Check]:
-    """The warnings that the plan of a move repeats, because the module may run without a pre-check."""
+    """Return the unwaived warnings that a switchover reports itself, since it may run without a pre-check."""
     context = CheckContext(snapshot)
     functions = (function for spec, function in DECLARED.values() if spec.warns_in_move and spec.name not in waivers)
     return [check for function in functions for check in function(context) if check.status == WARNING]

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether every replica follows the new master, directly and without lag.
+"""Checks whether every replica follows the new master, directly and without lag.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -51,8 +51,10 @@ def check_replica_follows(context: CheckContext) -> list[Check]:
     may_recover=True,
 )
 def check_no_chain(context: CheckContext) -> list[Check]:
-    """A replica that Sentinel does not list may be part of a cascade that somebody wants, so it does not count. It counts behind the old master,
-    because it was attached to the master directly.
+    """Check that no replica replicates from another replica.
+
+    A replica that Sentinel does not list may be part of a deliberate chain, and is ignored. It is still reported if it
+    follows the old master, because then the switchover created the chain.
     """
     chains = [
         (node, attached.address)

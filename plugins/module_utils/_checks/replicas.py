@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether there are replicas, and whether the Sentinels list them.
+"""Checks whether there are replicas, and whether the Sentinels list them.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -32,7 +32,7 @@ _SHOW_IT = (
 
 
 def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
-    """The master has a replica."""
+    """Check that the Sentinels list at least one replica."""
     if any(view.replicas for view in snapshot.monitoring_sentinels):
         return [ok("there are replicas")]
     unlisted = unlisted_replicas(snapshot)
@@ -49,7 +49,8 @@ def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
         refusal(
             "no_replica",
             f"no Sentinel knows a replica of {snapshot.master_name}: there is nothing to promote",
-            "Attach a replica (an empty server, with replicaof in its configuration) and wait until Sentinel lists it, at most ten seconds.",
+            "Attach a replica (an empty server, with replicaof in its configuration) and wait until Sentinel lists "
+            "it, at most ten seconds.",
         )
     ]
 
@@ -76,7 +77,8 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
                 finding(
                     WARNING,
                     f"{with_verb(missing, 'does', 'do', 'Sentinel')} not know replica {shown}, others do",
-                    "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, that replica is not attached to the master.",
+                    "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, "
+                    "that replica is not attached to the master.",
                 )
             )
         state = node_state(snapshot, shown)
@@ -90,7 +92,7 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
 
 @once_per_snapshot
 def replica_entries(snapshot: Snapshot) -> dict[Address, dict[Address, ReplicaEntry]]:
-    """The rows of each replica in the tables of the Sentinels, by the identity of the replica and by Sentinel."""
+    """Return the rows of ``SENTINEL REPLICAS``, indexed by the replica's canonical address and then by Sentinel."""
     entries: dict[Address, dict[Address, ReplicaEntry]] = {}
     for view in snapshot.monitoring_sentinels:
         for entry in view.replicas:
@@ -107,7 +109,8 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
         finding(
             WARNING,
             f"{attached.address} is attached to the master, and no Sentinel lists it",
-            "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but does not list it.",
+            "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but "
+            "does not list it.",
         )
         for attached in master.replication.attached
         # A program that only reads the stream of changes attaches with port 0.
@@ -130,7 +133,11 @@ def _check_hidden(context: CheckContext) -> list[Check]:
 
 
 def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]:
-    """No hidden replica that Sentinel could promote is behind the master. Nobody could see whether Sentinel has noticed a raised priority."""
+    """Check that every replica which Sentinel could promote, but does not list, is in sync.
+
+    If Sentinel promoted a lagging one, writes would be lost. Raising its priority is not a safe way to prevent that,
+    because we cannot see whether Sentinel has noticed the change.
+    """
     behind = [it for it in assess_replicas(snapshot, max_lag_bytes) if it.hidden and it.electable and not it.in_sync]
     if not behind:
         return [
@@ -142,11 +149,12 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
 
 
 def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:
-    """The failed check for replicas that Sentinel does not show (``replica-announced no``, or new)."""
+    """Return the critical finding for replicas that Sentinel does not show (``replica-announced no``, or new)."""
     listed = list(replicas)
     return refusal(
         "hidden_replica",
         "; ".join(f"{it.address} {what}" + (f" ({it.why_not})" if it.why_not else "") for it in listed),
-        "Check that it is reachable. If Sentinel does not list it within ten seconds, send it CONFIG SET replica-announced yes, "
-        "or CONFIG SET replica-priority 0 so that it is never promoted. Then wait ten seconds, and run again.",
+        "Check that it is reachable. If Sentinel does not list it within ten seconds, send it CONFIG SET "
+        "replica-announced yes, or CONFIG SET replica-priority 0 so that it is never promoted. Then wait ten "
+        "seconds, and run again.",
     )

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the nodes could log in to a new master.
+"""Checks whether the nodes could log in to a new master.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -21,8 +21,8 @@ from .spec import CheckSpec
 
 @CheckSpec(
     "replication_login",
-    "Every node can log in to each replica that may be promoted, with its own `masteruser` and `masterauth`. A warning if the user lacks"
-    " `+sync` for Valkey's dual-channel replication.",
+    "Every node can log in to each replica that may be promoted, with its own `masteruser` and `masterauth`. A "
+    "warning if the user lacks `+sync` for Valkey's dual-channel replication.",
     before=310,
     codes=("masterauth_missing",),
 )
@@ -45,22 +45,26 @@ def check_replication_login(context: CheckContext) -> list[Check]:
 def _full_sync_check(address: Address, users: Sequence[str]) -> Check:
     return finding(
         WARNING,
-        f"on {address} the user {joined(users)} may not send SYNC: with dual-channel-replication-enabled, a full synchronization with it would fail",
+        f"on {address} the user {joined(users)} may not send SYNC: with dual-channel-replication-enabled, a full "
+        "synchronization with it would fail",
         f"On every node: {'; '.join(f'ACL SETUSER {user} +sync' for user in users)}, and save it.",
     )
 
 
 def by_certificate(follower: NodeView | None, leader: NodeView | None) -> bool:
-    """Whether a node would log in to another one with its certificate alone. Nobody else has its key, so that login cannot be tried."""
+    """Return whether ``follower`` would log in to ``leader`` with only its TLS certificate.
+
+    We cannot test such a login, because we do not have the node's private key.
+    """
     if follower is None or leader is None or follower.master_auth_set is not False:
         return False
     return follower.setting("tls-replication") == "yes" and leader.setting("tls-auth-clients-user") not in ("", "off")
 
 
 def failed_logins(snapshot: Snapshot, logins: Mapping[tuple[Address, Address], str | None]) -> list[Check]:
-    """The failed check ``replication_login`` for each node that could not log in to a node that it may have to follow.
+    """Return a critical finding for each node whose test login to a possible new master failed.
 
-    A replica notices a wrong ``masterauth`` only when it connects anew.
+    A wrong ``masterauth`` would otherwise go unnoticed until the replica reconnects.
     """
     failed: dict[Address, dict[Address, str]] = {}
     for (follower, leader), text in logins.items():

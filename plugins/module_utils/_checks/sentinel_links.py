@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the nodes answer the Sentinels. A Sentinel logs in only when it connects, as it does anew after every move.
+"""Checks that the Sentinels can log in to the nodes.
+
+A Sentinel logs in only when it connects, so an outdated password may not show until the next switchover.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -56,7 +58,10 @@ def check_sentinel_links(context: CheckContext) -> list[Check]:
 
 
 def locked_out(snapshot: Snapshot, address: Address) -> list[Address]:
-    """The Sentinels that get errors from a node which works for this collection. A node that cannot save answers every ping with an error."""
+    """Return the Sentinels that apparently cannot log in to a node: it answers us, but rejects their pings.
+
+    A node that cannot save rejects every ping, so the list is empty for such a node.
+    """
     node = snapshot.node(address)
     if node is None or not node.reachable or why_cannot_save(node):
         return []
@@ -65,36 +70,44 @@ def locked_out(snapshot: Snapshot, address: Address) -> list[Address]:
 
 
 def login_of_master(snapshot: Snapshot) -> Check:
-    """The failed check if Sentinels are locked out of the master that all report."""
+    """Return the critical finding that names the Sentinels which cannot log in to the master."""
     master = snapshot.master_address
     sentinels = locked_out(snapshot, master) if master else []
     return refusal("master_seen", _cannot_log_in(sentinels, f"the master {master}"), login_remedy(snapshot))
 
 
 def unanswered(snapshot: Snapshot, master: Address, entries: Mapping[Address, MasterEntry]) -> Check:
-    """The failed check for Sentinels that have had no valid answer from a new master, with the likely cause. ``entries`` has their rows."""
+    """Return the critical finding, with the likely cause, for Sentinels that have no valid reply from a new master.
+
+    ``entries`` maps each of these Sentinels to its ``SENTINEL MASTER`` reply.
+    """
     if refused := [sentinel for sentinel, entry in entries.items() if entry.is_ping_refused]:
         return finding(CRITICAL, _cannot_log_in(refused, f"the master {master}"), login_remedy(snapshot))
     return finding(
         CRITICAL,
         f"{with_verb(entries, 'has', 'have', 'Sentinel')} had no answer from the master {master}",
-        f"Check that the host of that Sentinel can open a connection to {master}: the firewall, the node's bind, and the certificates of both.",
+        f"Check that the host of that Sentinel can open a connection to {master}: the firewall, the node's bind, and "
+        "the certificates of both.",
     )
 
 
 def login_remedy(snapshot: Snapshot) -> str:
-    """How the Sentinels get the password that the nodes accept."""
+    """Explain how to give the Sentinels the password that the nodes accept."""
     name = snapshot.master_name
     is_old = any(view.version < FIRST_TO_RECONNECT for view in snapshot.monitoring_sentinels)
     reconnect = " Then restart them one at a time: before Redis 7.0 they do not log in again." * is_old
     return (
-        f"Most likely Sentinel's password is missing or outdated. Send SENTINEL SET {name} auth-pass PASSWORD to every Sentinel, with the password "
-        f"that the nodes accept now.{reconnect} With an ACL user, also check auth-user, and that it may send PING."
+        f"Most likely Sentinel's password is missing or outdated. Send SENTINEL SET {name} auth-pass PASSWORD to "
+        f"every Sentinel, with the password that the nodes accept now.{reconnect} With an ACL user, also check "
+        "auth-user, and that it may send PING."
     )
 
 
 def has_never_answered(snapshot: Snapshot) -> bool:
-    """Whether nothing shows that the master has ever existed: no Sentinel has had an answer, knows a replica, or has seen a failover."""
+    """Return whether the master may never have existed, like the example in a packaged sentinel.conf.
+
+    That is the case if no Sentinel has had a reply from it, knows a replica of it, or has seen a failover.
+    """
     views = snapshot.monitoring_sentinels
     return bool(views) and all(
         view.master is not None
@@ -105,17 +118,21 @@ def has_never_answered(snapshot: Snapshot) -> bool:
 
 
 def never_answered(snapshot: Snapshot) -> Check:
-    """The failed check for a master that has never answered."""
+    """Return the critical finding for a master that has never answered."""
     name = snapshot.master_name
     return finding(
         CRITICAL,
         f"No Sentinel has ever had an answer from {snapshot.master_address}, or knows a replica of it",
-        f"If no applications use {name}, as with the example in a package's sentinel.conf, send SENTINEL REMOVE {name} to every Sentinel.",
+        f"If no applications use {name}, as with the example in a package's sentinel.conf, send SENTINEL REMOVE "
+        f"{name} to every Sentinel.",
     )
 
 
 def why_not_monitored(snapshot: Snapshot) -> list[Check]:
-    """Why Sentinels cannot monitor the master that they report, for causes that no change of roles would cure."""
+    """Return critical findings if Sentinels cannot log in to the master, or have never reached it.
+
+    Promoting another node would fix neither problem.
+    """
     master = snapshot.master_address
     return [
         *([login_of_master(snapshot)] if master and locked_out(snapshot, master) else []),

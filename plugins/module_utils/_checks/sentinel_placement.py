@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether Sentinel could replace a master whose whole host has failed.
+"""Checks whether Sentinel could replace a master whose whole host has failed.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,8 +20,8 @@ PLACEMENT = "sentinel_placement"
 
 @CheckSpec(
     PLACEMENT,
-    "No host that has or may get the master has so many Sentinels that its loss stops failover. Quiet if all nodes are on one host,"
-    " or for a host with one of several Sentinels. Hosts are told apart by address.",
+    "No host that has or may get the master has so many Sentinels that its loss stops failover. Quiet if all nodes "
+    "are on one host, or for a host with one of several Sentinels. Hosts are told apart by address.",
     before=900,
     statuses=(WARNING,),
 ).of_snapshot
@@ -36,7 +36,7 @@ def check_sentinel_placement(snapshot: Snapshot) -> list[Check]:
 
 
 def check_host_of_master(snapshot: Snapshot, master: Address) -> list[Check]:
-    """A warning if Sentinel could not replace this node as the master after the loss of its host."""
+    """Warn if losing this master's host would also take down too many Sentinels for a failover."""
     host = (master.host,)
     if not snapshot.monitoring_sentinels or all(snapshot.on_host(it.address, host) for it in own_nodes(snapshot)):
         return []
@@ -50,8 +50,9 @@ def check_host_of_master(snapshot: Snapshot, master: Address) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"with the master on {master.host}, the loss of that host stops failover: {left} of {len(sentinels)} Sentinels would be left,"
-            f" and it takes {needed}",
-            f"Run at least three Sentinels, each on a host of its own (docs/guides/replace-host.md). To accept the risk, add {PLACEMENT} to waivers.",
+            f"with the master on {master.host}, the loss of that host stops failover: {left} of {len(sentinels)} "
+            f"Sentinels would be left, and it takes {needed}",
+            "Run at least three Sentinels, each on a host of its own (docs/guides/replace-host.md). To accept the "
+            f"risk, add {PLACEMENT} to waivers.",
         )
     ]

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the Sentinels may ask each other for votes. A switchover needs none, so nothing else shows it before the master dies.
+"""Checks that the Sentinels' ACLs let them ask each other for votes.
+
+A switchover needs no votes, so the problem would otherwise stay hidden until the master dies.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -36,14 +38,17 @@ def check_sentinel_votes(snapshot: Snapshot) -> list[Check]:
 
 
 def refused_votes(snapshot: Snapshot) -> str:
-    """Say which Sentinels are shown to refuse requests for votes; empty if none is."""
+    """Say which Sentinels deny requests for votes. Return an empty string if none is known to."""
     refusing = _refusing(snapshot)
     where = joined(view.address for view in refusing)
     return where and f"the Sentinels' user {joined(_users(refusing))} may not ask Sentinel {where} for votes"
 
 
 def prevents_failover(snapshot: Snapshot) -> bool:
-    """Whether no Sentinel can get enough votes, because of those that refuse. One of them can still lead, with its own vote."""
+    """Return whether so many Sentinels deny requests for votes that no leader can be elected.
+
+    A Sentinel that denies them can still vote for itself.
+    """
     views, refusing = snapshot.monitoring_sentinels, _refusing(snapshot)
     return bool(refusing) and len(views) - len(refusing) + 1 < votes_needed(snapshot)
 
@@ -52,8 +57,9 @@ def _remedy(refusing: list[SentinelView]) -> str:
     # A Sentinel whose login fails goes on as the user default.
     if meant := {view.sentinel_user for view in refusing if view.refused_voter == "default"} - {"", "default"}:
         return (
-            f"They should be the user {joined(sorted(meant))} to each other, so most likely their sentinel-pass is outdated. Send"
-            " SENTINEL CONFIG SET sentinel-pass PASSWORD to every Sentinel, with that user's password. Then restart them one at a time."
+            f"They should be the user {joined(sorted(meant))} to each other, so most likely their sentinel-pass is "
+            "outdated. Send SENTINEL CONFIG SET sentinel-pass PASSWORD to every Sentinel, with that user's password. "
+            "Then restart them one at a time."
         )
     rules = joined(f"ACL SETUSER {user} +sentinel|is-master-down-by-addr" for user in _users(refusing))
     return f"Send {rules} to these Sentinels, and save it with SENTINEL FLUSHCONFIG or ACL SAVE."

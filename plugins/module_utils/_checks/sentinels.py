@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the Sentinels answer, agree, see the master and know each other.
+"""Checks whether the Sentinels answer, agree, see the master and know each other.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -44,17 +44,18 @@ def _check_reachable(context: CheckContext) -> list[Check]:
 
 
 def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
-    """At least ``min_sentinels`` (all that are known, if it is ``None``) answer."""
+    """Check that at least ``min_sentinels`` Sentinels are reachable. ``None`` requires all known Sentinels."""
     found, unlisted = _enough_answer(snapshot, min_sentinels), check_unlisted_sentinels(snapshot)
     return [*(it for it in found if it.status != OK), *unlisted] or found
 
 
 def check_unlisted_sentinels(snapshot: Snapshot) -> list[Check]:
-    """A warning for each address in the option ``sentinels`` that is out of date."""
+    """Warn about each address in the ``sentinels`` option that is unreachable and that no Sentinel knows."""
     return [
         finding(
             WARNING,
-            f"the option sentinels names {view.address}, which does not answer ({view.error}) and which no Sentinel lists for {snapshot.master_name}",
+            f"the option sentinels names {view.address}, which does not answer ({view.error}) and which no Sentinel "
+            f"lists for {snapshot.master_name}",
             "If it is gone for good, remove it from sentinels.",
         )
         for view in snapshot.unlisted_sentinels
@@ -78,7 +79,8 @@ def _enough_answer(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]
             refusal(
                 "sentinels_missing",
                 f"min_sentinels is {wanted}, and only {known} Sentinels are known",
-                f"Set min_sentinels to {known} or less. If there should be more, check that they run and monitor this master.",
+                f"Set min_sentinels to {known} or less. If there should be more, check that they run and monitor this "
+                "master.",
             )
         ]
     if missing and all(view.error_code != "unreachable" or view.replaced for view in missing):
@@ -98,13 +100,14 @@ def _remedy_for_missing(missing: list[SentinelView]) -> str:
     if stalled == missing:
         return f"{STALLED_SENTINEL} Set min_sentinels to accept that fewer answer."
     return (f"{STALLED_SENTINEL} " if stalled else "") + (
-        "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let "
-        f"Sentinel forget it ({FORGET}) and remove it from sentinels, or set min_sentinels to accept that fewer answer."
+        "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone "
+        f"for good, let Sentinel forget it ({FORGET}) and remove it from sentinels, or set min_sentinels to accept "
+        "that fewer answer."
     )
 
 
 def sentinels_wanted(snapshot: Snapshot, min_sentinels: int | None) -> int:
-    """How many Sentinels must answer: ``min_sentinels``, or all that are known, if it is ``None``."""
+    """Return how many Sentinels must answer: ``min_sentinels``, or all that are known, if it is ``None``."""
     return len(snapshot.sentinels) if min_sentinels is None else min_sentinels
 
 
@@ -113,7 +116,8 @@ def _why_missing(view: SentinelView) -> Check:
         return access_check(view)
     return refusal(
         "sentinels_missing",
-        f"a Sentinel on {view.address.host} came back with another run id, and the others still count the old one (they list it with port 0)",
+        f"a Sentinel on {view.address.host} came back with another run id, and the others still count the old one "
+        "(they list it with port 0)",
         f"{FORGET_REPLACED} Until then, set min_sentinels to the number of those that run.",
     )
 
@@ -136,7 +140,7 @@ def _check_known_and_agreed(snapshot: Snapshot) -> list[Check]:
 
 
 def check_master_known(snapshot: Snapshot) -> list[Check]:
-    """Every Sentinel that answers knows a master of this name."""
+    """Check that every reachable Sentinel monitors a master of this name."""
     not_monitoring = [view.address for view in snapshot.reachable_sentinels if view.master is None]
     if not not_monitoring:
         return [ok(f"every Sentinel knows {snapshot.master_name}")]
@@ -153,14 +157,15 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
             "sentinels_disagree",
             f"{with_verb(not_monitoring, 'knows', 'know', 'Sentinel')}"
             f" no master named {snapshot.master_name!r}, the others do",
-            "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. A run then does not see the masters of the"
-            " other Sentinels: before a host is taken down, drain it with those, too (docs/guides/deployments.md#several-masters).",
+            "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. A run then does "
+            "not see the masters of the other Sentinels: before a host is taken down, drain it with those, too "
+            "(docs/guides/deployments.md#several-masters).",
         )
     ]
 
 
 def _names_to_use(snapshot: Snapshot) -> str:
-    """The names that the Sentinels know, the most similar first."""
+    """Suggest the master names that the Sentinels know, beginning with the one most like the requested name."""
     names = sorted({name for view in snapshot.reachable_sentinels for name in view.known_names})
     if not names:
         return "Use a name that `redis_ha.sentinel.topology_info` lists"
@@ -169,7 +174,7 @@ def _names_to_use(snapshot: Snapshot) -> str:
 
 
 def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
-    """All Sentinels report one master, with one configuration epoch."""
+    """Check that all Sentinels report the same master and configuration epoch."""
     views = snapshot.monitoring_sentinels
     opinions = {
         (snapshot.identity(view.current) if view.current else None, view.master.config_epoch)
@@ -185,15 +190,19 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
 
 
 def unresolved(host: str) -> str:
-    """Say why a Sentinel that has heard of a master does not report it, and what to do."""
+    """Return the explanation and remedy for a Sentinel that cannot resolve the new master's host name."""
     return (
-        f"its host cannot resolve {host}, or the host name of the Sentinel that told it. The Sentinel does not correct this by itself, even once the name "
-        "resolves. Make the name resolve there, then SENTINEL REMOVE and SENTINEL MONITOR on this Sentinel, at the address of the others"
+        f"its host cannot resolve {host}, or the host name of the Sentinel that told it. The Sentinel does not "
+        "correct this by itself, even once the name resolves. Make the name resolve there, then SENTINEL REMOVE and "
+        "SENTINEL MONITOR on this Sentinel, at the address of the others"
     )
 
 
 def _unresolved_master(snapshot: Snapshot) -> Address | None:
-    """The master whose host name some Sentinels cannot resolve, so that they name a replica of it; ``None`` if that is not the reason."""
+    """Return the master if the Sentinels seem to disagree because some cannot resolve its name, otherwise ``None``.
+
+    Those Sentinels keep reporting a node that is now its replica.
+    """
     named = [view.current for view in snapshot.monitoring_sentinels if view.current is not None]
     masters = {address for address in named if (node := snapshot.node(address)) is not None and node.is_master}
     if len(masters) != 1:
@@ -211,21 +220,23 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
     ids = {entry.run_id for entry in entries}
     if len(ids) == 1 and "" not in ids and len({address for address, _epoch in opinions}) > 1:
         return (
-            "These are several addresses of one server (one run id). If an address is right only on the host of its Sentinel (127.0.0.1, a private network), "
-            "map it in address_map to the address of the others. Better: let that Sentinel watch the server at the address of the others (SENTINEL REMOVE, "
-            "then SENTINEL MONITOR there)."
+            "These are several addresses of one server (one run id). If an address is right only on the host of its "
+            "Sentinel (127.0.0.1, a private network), map it in address_map to the address of the others. Better: "
+            "let that Sentinel watch the server at the address of the others (SENTINEL REMOVE, then SENTINEL MONITOR "
+            "there)."
         )
     if len({epoch for _address, epoch in opinions}) == 1:
         if (master := _unresolved_master(snapshot)) is not None:
             return f"{master} is the master. If a Sentinel reports another one, {unresolved(master.host)}."
         return (
-            "Sentinels that disagree within one epoch never converge: they were set up with different masters, or two failovers began at once. Find out, "
-            "with topology_info, which of these nodes is the master. On each Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of "
-            "them: SENTINEL MONITOR with the address of the master."
+            "Sentinels that disagree within one epoch never converge: they were set up with different masters, or "
+            "two failovers began at once. Find out, with topology_info, which of these nodes is the master. On each "
+            "Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them: SENTINEL MONITOR with "
+            "the address of the master."
         )
     return (
-        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If they still disagree, one Sentinel is "
-        "cut off from the others: fix its network first."
+        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If "
+        "they still disagree, one Sentinel is cut off from the others: fix its network first."
     )
 
 
@@ -245,14 +256,18 @@ def check_master_seen(snapshot: Snapshot) -> list[Check]:
     if not seeing_sdown:
         return [ok("every Sentinel reaches the master")]
     text = "; ".join(
-        f"Sentinel {view.address} sees the master {view.master.address} as {joined(sorted(view.master.flags & DOWN_FLAGS))}"
+        f"Sentinel {view.address} sees the master {view.master.address} as "
+        f"{joined(sorted(view.master.flags & DOWN_FLAGS))}"
         for view in seeing_sdown
         if view.master
     )
     if len(seeing_sdown) == len(views):
         remedy = f"If the master runs, fix the network between it and the Sentinels. {DEAD_MASTER}"
     else:
-        remedy = "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass (SENTINEL SET)."
+        remedy = (
+            "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass "
+            "(SENTINEL SET)."
+        )
     return [refusal("master_seen", text, remedy)]
 
 
@@ -302,7 +317,7 @@ def check_known_sentinels(snapshot: Snapshot) -> list[Check]:
 
 
 def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
-    """Each Sentinel that answers knows, hears and reaches every other one that answers."""
+    """Check that all reachable Sentinels know and reach each other, and receive each other's hello messages."""
     checks = []
     for view in snapshot.monitoring_sentinels:
         for other in snapshot.reachable_sentinels:
@@ -315,15 +330,17 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         refusal(
                             "sentinels_apart",
                             f"Sentinel {view.address} does not know Sentinel {other.address}",
-                            "They find each other through the nodes in seconds. If they do not: fix the network between this Sentinel and the nodes, "
-                            "and check that its user may PUBLISH and SUBSCRIBE there.",
+                            "They find each other through the nodes in seconds. If they do not: fix the network "
+                            "between this Sentinel and the nodes, and check that its user may PUBLISH and SUBSCRIBE "
+                            "there.",
                         )
                     )
             elif entry.flags & CALLED_DOWN:
                 checks.append(
                     refusal(
                         "sentinels_apart",
-                        f"Sentinel {view.address} does not reach Sentinel {other.address} ({joined(sorted(entry.flags & DOWN_FLAGS))}), which answers here",
+                        f"Sentinel {view.address} does not reach Sentinel {other.address} "
+                        f"({joined(sorted(entry.flags & DOWN_FLAGS))}), which answers here",
                         "Fix the network between the two, or their passwords (sentinel-user, sentinel-pass).",
                     )
                 )
@@ -331,16 +348,21 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                 checks.append(
                     refusal(
                         "sentinels_apart",
-                        f"Sentinel {view.address} has heard no hello of Sentinel {other.address} for {entry.last_hello_ms} ms",
-                        f"If Sentinel {other.address} was started just now, wait some seconds. Otherwise it can send neither to the nodes nor to the other "
-                        "Sentinels: fix its network, or what it logs in with (auth-user, auth-pass, sentinel-user, sentinel-pass).",
+                        f"Sentinel {view.address} has heard no hello of Sentinel {other.address} for "
+                        f"{entry.last_hello_ms} ms",
+                        f"If Sentinel {other.address} was started just now, wait some seconds. Otherwise it can send "
+                        "neither to the nodes nor to the other Sentinels: fix its network, or what it logs in with "
+                        "(auth-user, auth-pass, sentinel-user, sentinel-pass).",
                     )
                 )
     return checks or [ok("each Sentinel knows and reaches the others")]
 
 
 def _entry_of(snapshot: Snapshot, view: SentinelView, other: SentinelView) -> PeerEntry | None:
-    """The row of ``other`` in the table of ``view``, found by run id or by address. Redis 6.0 does not tell its run id."""
+    """Find ``other`` in the ``SENTINEL SENTINELS`` reply of ``view``. Return ``None`` if it is not listed.
+
+    The address is tried after the run id, because Redis 6.0 does not report its own id.
+    """
     for entry in view.peers:
         if entry.run_id and entry.run_id == other.run_id:
             return entry
@@ -348,7 +370,7 @@ def _entry_of(snapshot: Snapshot, view: SentinelView, other: SentinelView) -> Pe
 
 
 def _is_announced(snapshot: Snapshot, other: SentinelView) -> bool:
-    """Whether the other Sentinels can be expected to list this one: it tells its run id, or one of them lists its address."""
+    """Return whether we can recognize this Sentinel in its peers' lists, by its run id or by a listed address."""
     return bool(other.run_id) or any(
         snapshot.same(entry.address, other.address) for view in snapshot.monitoring_sentinels for entry in view.peers
     )
@@ -389,7 +411,10 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
     disturbed_by_failover=True,
 ).of_snapshot
 def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
-    """No two Sentinels have the same run id. They would count as one, and each would take the other for itself."""
+    """Check that no two Sentinels share a run id.
+
+    They would count as one, and each would mistake the other for itself.
+    """
     found = equal_ids(snapshot)
     if not found:
         return [ok("every Sentinel has a unique run id")]
@@ -400,7 +425,7 @@ def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
                 f"Sentinel {joined(addresses)} have the same run id ({run_id[:8]}...)"
                 for run_id, addresses in found.items()
             ),
-            "A sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line `sentinel myid` from its file, and start it. "
-            "It then generates a new id, and the others discover it within seconds.",
+            "A sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line `sentinel myid` "
+            "from its file, and start it. It then generates a new id, and the others discover it within seconds.",
         )
     ]

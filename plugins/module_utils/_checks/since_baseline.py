@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What has changed since the baseline: the master, its history of writes, the old master's role, the priorities.
+"""Compares the master, its offset, the old master's role and the priorities with an earlier snapshot (the baseline).
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -22,7 +22,8 @@ from .spec import CheckSpec
 
 @CheckSpec(
     "baseline_read",
-    "Every server of the baseline is identified. Ansible masks addresses that contain a password; those are matched by run id, or not compared.",
+    "Every server of the baseline is identified. Ansible masks addresses that contain a password; those are matched "
+    "by run id, or not compared.",
     after=170,
     statuses=(WARNING,),
 )
@@ -34,15 +35,18 @@ def check_baseline_read(context: CheckContext) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"Ansible has masked text in the baseline that looks like a password, so {joined(context.baseline.unread)} cannot be identified",
-            "What depends on it is not compared. This happens if a password is a part of a host's name: choose a longer password.",
+            "Ansible has masked text in the baseline that looks like a password, so "
+            f"{joined(context.baseline.unread)} cannot be identified",
+            "What depends on it is not compared. This happens if a password is a part of a host's name: choose a "
+            "longer password.",
         )
     ]
 
 
 @CheckSpec(
     "master_moved",
-    "The master has changed since the baseline. Critical if it changed without Sentinel raising the configuration epoch.",
+    "The master has changed since the baseline. Critical if it changed without Sentinel raising the configuration "
+    "epoch.",
     after=180,
 )
 def check_master_moved(context: CheckContext) -> list[Check]:
@@ -56,7 +60,8 @@ def check_master_moved(context: CheckContext) -> list[Check]:
         return [
             finding(
                 WARNING,
-                f"{now} was the master in the baseline, too (configuration epoch {context.baseline.config_epoch}, now {epoch})",
+                f"{now} was the master in the baseline, too (configuration epoch {context.baseline.config_epoch}, now "
+                f"{epoch})",
                 "If it should have moved, the result of redis_ha.sentinel.failover says why it was not.",
             )
         ]
@@ -69,8 +74,10 @@ def check_master_moved(context: CheckContext) -> list[Check]:
     return [
         finding(
             CRITICAL,
-            f"from {before} to {now}, but the configuration epoch is {epoch} as before ({context.baseline.config_epoch}): Sentinel did not move it",
-            "The Sentinels were reconfigured by hand, or one was restored from an old file. Check them with topology_info.",
+            f"from {before} to {now}, but the configuration epoch is {epoch} as before "
+            f"({context.baseline.config_epoch}): Sentinel did not move it",
+            "The Sentinels were reconfigured by hand, or one was restored from an old file. Check them with "
+            "topology_info.",
         )
     ]
 
@@ -94,8 +101,8 @@ def check_history_kept(context: CheckContext) -> list[Check]:
     else:
         return [
             not_known(
-                f"{master.address} has a previous replication id that is not that of {old.address}: the master was moved again since, "
-                "or restarted",
+                f"{master.address} has a previous replication id that is not that of {old.address}: the master was "
+                "moved again since, or restarted",
             )
         ]
     if kept >= old.offset:
@@ -107,15 +114,18 @@ def check_history_kept(context: CheckContext) -> list[Check]:
     return [
         finding(
             CRITICAL,
-            f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline already: the writes between are lost",
-            "If the old master does not follow the new one yet, stop it before it is overwritten, and recover what it holds.",
+            f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline "
+            "already: the writes between are lost",
+            "If the old master does not follow the new one yet, stop it before it is overwritten, and recover what "
+            "it holds.",
         )
     ]
 
 
 @CheckSpec(
     "old_master",
-    "The baseline's master answers, is a replica, and can save that role (with `check_config_writable`). A warning without a configuration file.",
+    "The baseline's master answers, is a replica, and can save that role (with `check_config_writable`). A warning "
+    "without a configuration file.",
     after=200,
     may_recover=True,
 )
@@ -142,7 +152,8 @@ def check_old_master(context: CheckContext) -> list[Check]:
             finding(
                 CRITICAL,
                 f"the old master {node.address} cannot save its role: {saved}",
-                "Check that its disk is not full, and that it may write its configuration file and directory. Until then, a restart makes it a master.",
+                "Check that its disk is not full, and that it may write its configuration file and directory. Until "
+                "then, a restart makes it a master.",
             )
         ]
     if saved == "":
@@ -152,14 +163,17 @@ def check_old_master(context: CheckContext) -> list[Check]:
             Check(
                 "",
                 WARNING,
-                f"the old master {node.address} is a replica, but was started without a configuration file: after a restart it is a master again",
-                "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each restart to make it a replica again.",
+                f"the old master {node.address} is a replica, but was started without a configuration file: after a "
+                "restart it is a master again",
+                "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each restart "
+                "to make it a replica again.",
                 caused_by="config_file",
             )
         ]
     return [
         ok(
-            f"{node.address} is a replica; it is not known whether its configuration file says so (check_config_writable writes it)",
+            f"{node.address} is a replica; it is not known whether its configuration file says so "
+            "(check_config_writable writes it)",
         )
     ]
 
@@ -188,7 +202,8 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             text,
-            "Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that a partial one is enough next time.",
+            "Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that "
+            "a partial one is enough next time.",
         )
     ]
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How a check is declared: ``@CheckSpec(...)`` on its function says all that the modules, the roles and docs/reference/checks.md know of it.
+"""The ``@CheckSpec(...)`` decorator, which declares a check to the modules, the roles and docs/reference/checks.md.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -17,39 +17,44 @@ from .._model.snapshot import Snapshot
 from .context import CheckContext
 
 OfContext = Callable[[CheckContext], list[Check]]
-"""A check returns several findings if it looks at each replica or finds several faults, and none if there is nothing to look at."""
+"""A check function. It returns a finding per replica or fault, or an empty list if the check does not apply."""
 OfSnapshot = Callable[[Snapshot], list[Check]]
 
 
 class Required(Enum):
-    """Which runs of ``failover`` and ``drain`` a critical finding refuses."""
+    """Which runs of ``failover`` and ``drain`` refuse to start if the check is critical."""
 
     ALWAYS = auto()
     """Every run, even one that leaves the master where it is."""
     TO_MOVE = auto()
     """Every run that would move the master."""
     FOR_NO_LOSS = auto()
-    """The same, unless the master is down or the strategy is ``plain``."""
+    """Every run that would move the master, unless the master is down or the strategy is ``plain``."""
 
 
 @dataclass(frozen=True)
 class CheckSpec:
-    """One check. Use it as a decorator, or its method ``of_snapshot``. Then run ``make generate``.
+    """The declaration of a check. Decorate a function with it, or with ``of_snapshot``, and run ``make generate``.
 
     Attributes:
         name: Its name in results and waivers, whatever its status.
         text: What it checks, and its limits, in Markdown.
-        before: Its place among the checks before a move, the lowest first; 0 if it does not run then. ``move_possible`` must stay the last.
-        after: The same after a move.
-        statuses: What it can be besides ``ok``.
-        codes: The error codes that refuse a move for what this check finds. ``move_possible`` does not repeat them.
-        required: Which runs make this check themselves, with nothing but a snapshot. Its critical findings must then be made by ``refusal``.
+        before: Its place among the checks before a switchover, the lowest first; 0 if it does not run then.
+            ``move_possible`` must stay the last.
+        after: Its place among the checks after a switchover; 0 if it does not run then.
+        statuses: The statuses that it can report besides ``ok``.
+        codes: The error codes with which a switchover reports the same problems. ``move_possible`` does not repeat
+            them.
+        required: Which switchovers run this check themselves, using only a snapshot. Its critical findings must then be
+            made by ``refusal``.
         refuses_at: Its place among the reasons of a refusal, if that is not ``before``.
-        warns_in_move: Whether the plan of a move repeats its warnings, unless it is waived. It must need nothing but a snapshot.
-        waivable_in_move: Whether the move itself honours a waiver. The roles' pre-check and post-check do so for every check.
+        warns_in_move: Whether the plan of a switchover repeats its warnings, unless it is waived. It must need nothing
+            but a snapshot.
+        waivable_in_move: Whether the switchover itself honours a waiver. The roles' pre-check and post-check do so for
+            every check.
         may_recover: Whether it may become ``ok`` by itself within seconds, so that it is retried.
         disturbed_by_failover: Whether it may fail only because a failover is in progress.
-        only_for_fence: Whether a move without a fence does not need it.
+        only_for_fence: Whether it matters only to switchovers that block writes on the old master (a fence).
         is_advisory: Whether ``fail_on`` ignores it. A new warning must not fail a job that passed before an upgrade.
     """
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a Sentinel is in TILT, or has been.
+"""Checks whether a Sentinel is in TILT, or has been.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -46,7 +46,7 @@ def check_no_tilt(context: CheckContext) -> list[Check]:
 
 
 def check_tilt(snapshot: Snapshot) -> list[Check]:
-    """No Sentinel is in TILT. A Sentinel in TILT answers SENTINEL FAILOVER with +OK, and then does nothing for 30 s."""
+    """Check that no Sentinel is in TILT mode, in which it accepts SENTINEL FAILOVER but does nothing for 30 s."""
     tilted = [view.address for view in snapshot.reachable_sentinels if view.tilt]
     if not tilted:
         return [ok("no Sentinel is in TILT")]

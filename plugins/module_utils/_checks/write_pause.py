@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether writes can be paused safely, and for long enough.
+"""Checks whether writes can be paused safely, and for long enough.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -15,15 +15,24 @@ from .context import CheckContext
 from .spec import CheckSpec
 
 LEAST_DOWN_AFTER_MS = 2_000
-"""The write pause may last half of ``down-after-milliseconds``. Below this value, that is less than the default ``catch_up_timeout`` of 1 s."""
+"""The lowest ``down-after-milliseconds`` that leaves time for the default ``catch_up_timeout`` of 1 s.
+
+The write pause may last only half of ``down-after-milliseconds``.
+"""
 
 HARMLESS_MODULES = frozenset(
     {"vectorset", "lua", "rejson", "json", "bf", "search", "searchlight", "timeseries", "ldap"}
 )
-"""Modules, in lower case, that do not write while writes are paused. ``vectorset`` does after ``VADD``, and then another fence is used."""
+"""The lower-case names of modules that do not write during a write pause.
+
+``vectorset`` does after ``VADD``, but a switchover then rejects writes instead of pausing them.
+"""
 
 SEARCH_MODULES = frozenset({"search", "searchlight"})
-"""RediSearch drops an index that is ``TEMPORARY`` from a timer (``IndexSpec_TimedOutProc``). Valkey's module of the same name has no such index."""
+"""RediSearch drops an index that is ``TEMPORARY`` from a timer (``IndexSpec_TimedOutProc``).
+
+Valkey's module of the same name has no such index.
+"""
 
 
 @CheckSpec(
@@ -45,8 +54,8 @@ def check_modules(context: CheckContext) -> list[Check]:
             finding(
                 WARNING,
                 f"loaded modules that may write in the background: {text}",
-                "Make sure that it writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread "
-                "while writes are paused.",
+                "Make sure that it writes only when a client asks it to. Most versions of the server abort if a "
+                "module writes from a timer or a thread while writes are paused.",
             )
         ]
     if context.master is not None and context.master.pause_may_crash:
@@ -84,6 +93,7 @@ def check_pause_budget(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"down-after-milliseconds is {down_after_ms}: the write pause may last {budget_ms} ms at most",
-            f"Raise it to {LEAST_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): a replica needs that time to catch up under load.",
+            f"Raise it to {LEAST_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): a replica needs that time "
+            "to catch up under load.",
         )
     ]

@@ -20,7 +20,7 @@ from .text_enum import TextEnum
 
 
 class Status(TextEnum):
-    """How a check has ended."""
+    """The severity of a finding."""
 
     OK = "ok"
     WARNING = "warning"
@@ -32,10 +32,11 @@ OK, WARNING, CRITICAL = Status.OK, Status.WARNING, Status.CRITICAL
 
 @dataclass(frozen=True)
 class Check:
-    """One finding.
+    """One finding of a check.
 
     Attributes:
-        name: The error code with which it refuses a move, if it has one. ``health_check`` puts the name of the check here.
+        name: The error code with which it refuses a switchover, if it has one. ``health_check`` puts the name of the
+            check here.
         status: How bad it is.
         detail: What was found, and where.
         remedy: What to do about it; empty if nothing is wrong.
@@ -57,16 +58,16 @@ class Check:
         return replace(self, servers=servers)
 
     def as_result(self) -> dict[str, Any]:
-        """The finding as plain values. Ansible refuses an enum in a result."""
+        """Convert the finding to plain values, because Ansible rejects an enum in a result."""
         table = {"differences": [dict(row) for row in self.differences]} if self.differences else {}
         return {"name": self.name, "status": str(self.status), "detail": self.detail, "remedy": self.remedy, **table}
 
     def as_reason(self) -> dict[str, Any]:
-        """The finding as an entry of ``seen.reasons`` in a refusal."""
+        """Return the finding as an entry of ``seen.reasons`` in a refusal."""
         return {**self.as_result(), "servers": [str(server) for server in self.servers]}
 
     def as_row(self) -> dict[str, Any]:
-        """The finding as ``health_check`` and ``status_info`` return it, with every documented key."""
+        """Return the finding as ``health_check`` and ``status_info`` return it, with every documented key."""
         return {"differences": [], **self.as_reason(), "caused_by": self.caused_by}
 
 
@@ -75,27 +76,27 @@ def ok(detail: str) -> Check:
 
 
 def not_known(reason: str) -> Check:
-    """The finding if no server shows what a check looks for. A check never fails for lack of knowledge."""
+    """Return a passing finding which says that the check lacked information. That alone never fails a check."""
     return ok(f"not known: {reason}")
 
 
 def finding(status: Status, detail: str, remedy: str) -> Check:
-    """Something that is wrong, and has no error code."""
+    """Return a warning or critical finding that has no error code."""
     return Check("", status, detail, remedy)
 
 
 def refusal(code: str, detail: str, remedy: str = "") -> Check:
-    """A critical finding that refuses a move. Without ``remedy`` it has that of the code's row in ``error_table.py``."""
+    """Return a critical finding that blocks a switchover. ``remedy`` defaults to the code's in ``error_table.py``."""
     return Check(code, CRITICAL, detail, remedy or ERRORS[code].remedy)
 
 
 def critical(checks: Iterable[Check]) -> list[Check]:
-    """The checks that failed."""
+    """Return only the critical findings."""
     return [check for check in checks if check.status == CRITICAL]
 
 
 def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> RefusedError:
-    """Return one error that names every failed check. What only follows from them is in the result, but not in the message."""
+    """Combine failed checks into one error. ``consequences`` are added to its reasons, but not to its message."""
     remedies = list(dict.fromkeys(check.remedy for check in checks if check.remedy))
     return RefusedError(
         checks[0].name,

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The limits on the size of a deployment. Beyond them a run is refused before it asks the servers that are too many.
+"""The limits on the size of a deployment. A run that would exceed one is refused before it queries those servers.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -11,17 +11,17 @@ from __future__ import annotations
 from .errors import RefusedError
 
 MOST_MASTERS = 2000
-"""In one run. A run for one master does not count the others."""
+"""The limit for one run. A run for a single master does not count the others."""
 MOST_REPLICAS = 500
 MOST_SENTINELS = 200
-"""For each master, as for replicas. Servers that are gone count as long as a Sentinel lists them."""
+"""The limit per master, like that for replicas. Dead servers count as long as a Sentinel lists them."""
 
 
 def require_few_masters(count: int) -> None:
-    """Require that one run supports so many masters.
+    """Fail if there are more masters than one run supports.
 
     Raises:
-        RefusedError: They are too many.
+        RefusedError: The limit is exceeded.
     """
     if count > MOST_MASTERS:
         raise RefusedError(
@@ -33,10 +33,10 @@ def require_few_masters(count: int) -> None:
 
 
 def require_few_named_sentinels(count: int) -> None:
-    """Require that the option ``sentinels`` names no more than a run asks.
+    """Fail if the ``sentinels`` option has more addresses than one run supports.
 
     Raises:
-        RefusedError: They are too many.
+        RefusedError: The limit is exceeded.
     """
     if count > MOST_SENTINELS:
         raise RefusedError(
@@ -48,10 +48,10 @@ def require_few_named_sentinels(count: int) -> None:
 
 
 def require_few_servers(master_name: str, replicas: int = 0, sentinels: int = 0) -> None:
-    """Require that a master has no more replicas and Sentinels than a run asks.
+    """Fail if a master has more replicas or Sentinels than one run supports.
 
     Raises:
-        RefusedError: They are too many.
+        RefusedError: The limit is exceeded.
     """
     for count, most, kind in ((replicas, MOST_REPLICAS, "replicas"), (sentinels, MOST_SENTINELS, "Sentinels")):
         if count > most:

@@ -3,7 +3,8 @@
 
 """The table of settings: which may differ between a master and its replica, and why a difference in the others matters.
 
-It was filled from the settings of Redis 6.0 to 8.8 and Valkey 8.1 to 9.1. Pure. This module is private to the collection redis_ha.sentinel.
+It was filled from the settings of Redis 6.0 to 8.8 and Valkey 8.1 to 9.1. Pure. This module is private to the
+collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from functools import lru_cache
 from typing import Callable, NamedTuple
 
 Harm = Callable[[str, str], bool]
-"""Whether applications would be worse off, from the value of the master and that of the replica."""
+"""A function of the master's and the replica's value that returns whether a promotion would hurt applications."""
 
 
 def _always(_master: str, _replica: str) -> bool:
@@ -26,7 +27,7 @@ def _never(_master: str, _replica: str) -> bool:
 
 
 def _lower(master: str, replica: str) -> bool:
-    """For a limit. 0 means that there is none."""
+    """Return whether the replica has a lower limit than the master, where 0 means unlimited."""
     if not (master.isdecimal() and replica.isdecimal()):
         return replica != "0"
     return int(replica) != 0 and (int(master) == 0 or int(replica) < int(master))
@@ -49,7 +50,7 @@ def _fewer_events(master: str, replica: str) -> bool:
 
 
 class Setting(NamedTuple):
-    """Why a difference matters, and in which direction."""
+    """When a difference in a setting is harmful, and the consequence to report."""
 
     harms: Harm
     consequence: str
@@ -99,7 +100,10 @@ MATTERS: Mapping[str, Setting] = {
     "locale-collate": Setting(_always, "SORT ALPHA and scripts would order text differently"),
     "hash-seed": Setting(_never, "SCAN cursors would become invalid"),
 }
-"""Settings that applications may notice. They are compared between versions, too, unless both nodes have their defaults."""
+"""Settings that applications may notice.
+
+They are compared between versions, too, unless both nodes have their defaults.
+"""
 
 DEFAULTS_THAT_DIFFER = {"repl-backlog-size": {"redis": "1048576", "valkey": "10485760"}}
 """The settings of ``MATTERS`` whose default is not the same everywhere, with that of each product."""
@@ -108,11 +112,13 @@ ADDRESSES = frozenset({"bind", "bind-source-addr", "replica-announce-ip"})
 """Settings that decide at which address a master lists this node. They may differ, and are no secrets."""
 
 ON_OR_OFF = frozenset({"port", "tls-port", "save"})
-"""Settings of ``MATTERS`` of which it only counts whether they are switched off."""
+"""Settings of ``MATTERS`` that are compared only as enabled or disabled."""
 
 _TUNING = re.compile(
-    r"active.*|.*-max-(listpack|intset)-.*|list-compress-depth|hll-.*|array-.*|stream-.*|lazyfree-.*|lfu-.*|(dynamic-)?hz|io-threads.*|jemalloc-.*"
-    r"|maxmemory-(samples|eviction-tenacity)|max-new-.*|prefetch-.*|lookahead|tcp-.*|.*mptcp|disable-thp|tracking-table-max-keys|vset-.*"
+    r"active.*|.*-max-(listpack|intset)-.*|list-compress-depth|hll-.*|array-.*|stream-.*"
+    r"|lazyfree-.*|lfu-.*|(dynamic-)?hz|io-threads.*|jemalloc-.*"
+    r"|maxmemory-(samples|eviction-tenacity)|max-new-.*|prefetch-.*|lookahead|tcp-.*|.*mptcp"
+    r"|disable-thp|tracking-table-max-keys|vset-.*"
     r"|tls-(session-.*|prefer-server-ciphers|auto-reload-interval)"
 )
 _STORAGE = re.compile(
@@ -131,16 +137,22 @@ WITHIN_A_VERSION = (
     (_ACCESS, "other commands or channels would be permitted"),
     (re.compile(r"tls-.*-pass"), "their TLS keys have different passphrases"),
 )
-"""Settings whose defaults change from version to version, each kind with its consequence. A difference is never more than a warning."""
+"""Settings whose defaults change from version to version, each kind with its consequence.
+
+A difference is never more than a warning.
+"""
 
 MAY_DIFFER = re.compile(
     # Where it is, and its files.
-    r"bind.*|unixsocket.*|rdma-.*|socket-mark-id|availability-zone|dir|.*filename|appenddirname|(pid|log|acl)file|tls-.*-(file|dir)"
+    r"bind.*|unixsocket.*|rdma-.*|socket-mark-id|availability-zone|dir"
+    r"|.*filename|appenddirname|(pid|log|acl)file|tls-.*-(file|dir)"
     # Its role. Other checks judge these, and the users have requirepass.
     r"|replicaof|replica-(priority|announce.*)|requirepass"
     # Its process, and what it logs.
-    r"|daemonize|supervised|.*cpulist|oom-score-.*|.*proc-title.*|always-show-logo|ignore-warnings|use-exit-on-panic|watchdog-period"
-    r"|log.*|syslog-.*|crash-.*|hide-user-data-from-log|slowlog-.*|commandlog-.*|latency-.*|key-memory-histograms|acllog-max-len"
+    r"|daemonize|supervised|.*cpulist|oom-score-.*|.*proc-title.*|always-show-logo"
+    r"|ignore-warnings|use-exit-on-panic|watchdog-period"
+    r"|log.*|syslog-.*|crash-.*|hide-user-data-from-log|slowlog-.*|commandlog-.*"
+    r"|latency-.*|key-memory-histograms|acllog-max-len"
     # Without effect under Sentinel.
     r"|.*cluster.*|slot-migration-.*"
 )
@@ -166,31 +178,34 @@ _SECRET = re.compile(r"pass|pwd|secret|token|credential|seed|auth$|key$")
 _PLAIN = re.compile(r"yes|no|-?\d+|")
 
 HIDDEN = "\0"
-"""How a fingerprint begins. No value of a setting does."""
+"""The prefix of a fingerprint that replaces a secret value. No real value begins with it."""
 
 
 @lru_cache(maxsize=4096)
 def one_name(name: str) -> str:
-    """The name of a setting in this table. Servers show many settings under two names."""
+    """Return the canonical name of a setting that has aliases, such as ``replica-priority`` for ``slave-priority``."""
     for old, new in _OLD_WORDS:
         name = name.replace(old, new)
     return _OLD_NAMES.get(name, name)
 
 
 def consequence_within_a_version(name: str) -> str:
-    """Why a setting of ``WITHIN_A_VERSION`` matters; empty for any other."""
+    """Return the consequence that ``WITHIN_A_VERSION`` lists for a setting, or an empty string if it has none."""
     return next((text for names, text in WITHIN_A_VERSION if names.fullmatch(name)), "")
 
 
 def may_be_secret(name: str, value: str) -> bool:
-    """Whether a value must not be shown. Modules add settings of their own, so any text counts as secret unless the table knows its setting."""
+    """Return whether a value must not be shown.
+
+    Modules add settings of their own, so any text counts as secret unless the table knows its setting.
+    """
     is_secret, is_known = _kind_of(name)
     return bool(value) if is_secret else not (is_known or _PLAIN.fullmatch(value))
 
 
 @lru_cache(maxsize=4096)
 def _kind_of(name: str) -> tuple[bool, bool]:
-    """Whether a name is that of a secret, and whether the table knows it. Every node has the same few hundred names."""
+    """Return (is secret, is in this table) for a setting's name. It is cached, since all nodes share the same names."""
     return bool(_SECRET.search(name.lower())), name in MATTERS or name in ADDRESSES or bool(
         consequence_within_a_version(name)
     )

@@ -17,11 +17,11 @@ def joined(items: Iterable[object]) -> str:
 
 
 def counted(number: int, noun: str) -> str:
-    """A number with its noun, for example ``2 replicas``."""
+    """Format a number with its noun, for example ``1 replica`` or ``2 replicas``."""
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
 
 
 def with_verb(items: Collection[object], singular: str, plural: str, noun: str = "") -> str:
-    """A list with the verb that agrees with it, for example ``Sentinel A is`` or ``Sentinels A, B are``."""
+    """Join items and add the verb that agrees with them, for example ``Sentinel A is`` or ``Sentinels A, B are``."""
     is_one = len(items) == 1
     return f"{noun}{'s' if noun and not is_one else ''} {joined(items)} {singular if is_one else plural}".lstrip()

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Servers that cannot be asked: the cause, the remedy, and the check ``nodes_reachable``.
+"""Explains why a server cannot be queried, and what to do about it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -18,34 +18,50 @@ from .._model.wording import joined
 from .node_state import heard_by, is_unlinked_since_start
 
 LOAD_CERTIFICATE = (
-    "A server does not notice a renewed file, so load it: send each node CONFIG SET tls-cert-file PATH, even if the path is the same, and restart "
-    "the Sentinels one at a time."
+    "A server does not notice a renewed file, so load it: send each node CONFIG SET tls-cert-file PATH, even if the "
+    "path is the same, and restart the Sentinels one at a time."
 )
 
 _REMEDIES_BY_KIND = {
-    ErrorKind.DEFAULT_ADDRESS: "Name a Sentinel as host:port: with the option sentinels (-e sentinels=... for a playbook), with "
-    "redis_ha_sentinels in group_vars/all, or with the environment variable REDIS_SENTINELS.",
-    ErrorKind.NOT_A_SENTINEL: "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379.",
-    ErrorKind.NO_CONTACT: "Start it, or make it reachable; behind NAT or a container network set address_map. Nothing refuses the "
-    "connection, so look for a firewall or a host that is off.",
+    ErrorKind.DEFAULT_ADDRESS: (
+        "Name a Sentinel as host:port: with the option sentinels (-e sentinels=... for a playbook), with "
+        "redis_ha_sentinels in group_vars/all, or with the environment variable REDIS_SENTINELS."
+    ),
+    ErrorKind.NOT_A_SENTINEL: (
+        "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379."
+    ),
+    ErrorKind.NO_CONTACT: (
+        "Start it, or make it reachable; behind NAT or a container network set address_map. Nothing refuses the "
+        "connection, so look for a firewall or a host that is off."
+    ),
     ErrorKind.OTHER_SERVICE: "Another service seems to answer there: check the host, the port and address_map.",
-    ErrorKind.PROTECTED_MODE: "It is in protected mode, and so serves only its own host. Give it a password (requirepass), and set "
-    "{password}. Or, if its network is trusted, set protected-mode no on it. Or run the module on that host.",
-    ErrorKind.CERTIFICATE_NONCONFORMING: "Reissue the certificate with the named extension. A CA needs basicConstraints=critical,CA:TRUE and "
-    "keyUsage=critical,keyCertSign (openssl req -x509 -addext ...). If it keeps its key and subject, only the file in ca_certs has to change. "
-    "Or run the module with Python 3.12 or older.",
-    ErrorKind.CERTIFICATE_EXPIRED: f"Renew the server's certificate, or that of its CA. {LOAD_CERTIFICATE} If no certificate has expired, correct the "
-    "clock of the host that runs the module.",
+    ErrorKind.PROTECTED_MODE: (
+        "It is in protected mode, and so serves only its own host. Give it a password (requirepass), and set "
+        "{password}. Or, if its network is trusted, set protected-mode no on it. Or run the module on that host."
+    ),
+    ErrorKind.CERTIFICATE_NONCONFORMING: (
+        "Reissue the certificate with the named extension. A CA needs basicConstraints=critical,CA:TRUE and "
+        "keyUsage=critical,keyCertSign (openssl req -x509 -addext ...). If it keeps its key and subject, only the "
+        "file in ca_certs has to change. Or run the module with Python 3.12 or older."
+    ),
+    ErrorKind.CERTIFICATE_EXPIRED: (
+        f"Renew the server's certificate, or that of its CA. {LOAD_CERTIFICATE} If no certificate has expired, "
+        "correct the clock of the host that runs the module."
+    ),
     ErrorKind.CERTIFICATE_WRONG_HOST: "If the servers share a certificate that does not name them, set "
     "tls_check_hostname=false: the CA is still checked. Otherwise add this host to the certificate, or use address_map "
     "to connect by a name that it has.",
-    ErrorKind.CERTIFICATE_NOT_YET_VALID: "Correct the clock of the host that runs the module, or wait until the certificate is valid.",
+    ErrorKind.CERTIFICATE_NOT_YET_VALID: (
+        "Correct the clock of the host that runs the module, or wait until the certificate is valid."
+    ),
 }
 
 _REMEDIES_BY_CODE = {
     "auth": "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login.",
-    "tls": "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces, or the one that "
-    "address_map leads to (docs/guides/connecting.md).",
+    "tls": (
+        "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel "
+        "announces, or the one that address_map leads to (docs/guides/connecting.md)."
+    ),
     "not_permitted": "Give the collection's user the permissions of docs/reference/permissions.md.",
     "clients": "Raise maxclients on it (CONFIG SET maxclients), also in its configuration,"
     " or close unneeded connections: a run holds up to {connections} "
@@ -55,27 +71,30 @@ _REMEDIES_BY_CODE = {
 }
 
 STALLED_SENTINEL = (
-    "A Sentinel that accepts connections and does not answer is stalled, not down. With resolve-hostnames it waits for every DNS look-up: on its "
-    "host, check that the names of all servers resolve at once, also those of dead ones (getent hosts NAME), or put them into /etc/hosts. "
-    "Otherwise look for a stopped process, a slow disk or an overloaded host."
+    "A Sentinel that accepts connections and does not answer is stalled, not down. With resolve-hostnames it waits "
+    "for every DNS look-up: on its host, check that the names of all servers resolve at once, also those of dead "
+    "ones (getent hosts NAME), or put them into /etc/hosts. Otherwise look for a stopped process, a slow disk or an "
+    "overloaded host."
 )
 _STALLED_NODE = (
-    "A node that accepts connections and does not answer is stalled, not down. Look for a slow command, CLIENT PAUSE, a stopped process, an "
-    "overloaded host, or a DNS look-up of its master's name that times out."
+    "A node that accepts connections and does not answer is stalled, not down. Look for a slow command, CLIENT "
+    "PAUSE, a stopped process, an overloaded host, or a DNS look-up of its master's name that times out."
 )
 
 DEAD_MASTER = (
-    "If it is dead, do not start it yet: the replicas would copy what it had saved, and lose every newer write. Sentinel itself moves a dead master, some "
-    "seconds after down-after-milliseconds. If it does not, docs/runbooks/master-down.md says what to do."
+    "If it is dead, do not start it yet: the replicas would copy what it had saved, and lose every newer write. "
+    "Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
+    "docs/runbooks/master-down.md says what to do."
 )
-"""What to do about a master that does not answer. It would come back as a master, with old data or none."""
+"""The remedy for an unreachable master. If it were started, it would return as a master with old data or none."""
 
 FORGET = "run redis_ha.sentinel.forget with its address in servers"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
 
 _ONE_LOGIN = (
-    "A run uses one login for all masters. If their passwords differ, create one ACL user on the nodes of all (docs/reference/permissions.md), or make"
-    " a run for each master, with its name in master_name (for a drain, master_names)."
+    "A run uses one login for all masters. If their passwords differ, create one ACL user on the nodes of all "
+    "(docs/reference/permissions.md), or make a run for each master, with its name in master_name (for a drain, "
+    "master_names)."
 )
 _REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
 _START_IT = f"Start it. If it is gone for good, let the Sentinels forget it: {FORGET}."
@@ -87,14 +106,14 @@ _MAY_BE_NEWER = (
 FORGET_REPLACED = (
     "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget, without servers."
 )
-"""An old run id has no address that could be named."""
+"""The remedy for a Sentinel's old run id, which has no address that the user could pass to ``forget``."""
 
 CONNECTIONS_TO_A_NODE = 3
 """A run needs one connection for its commands, one for its lock, and one to try a login."""
 
 
 def access_check(server: NodeView | SentinelView) -> Check:
-    """The failed check for one server that could not be asked."""
+    """Turn the connection error of a node or Sentinel into a critical finding with the matching remedy."""
     noun, prefix = ("Sentinel", "sentinel") if isinstance(server, SentinelView) else ("node", "redis")
     code = server.error_code if server.error_code in _REMEDIES_BY_CODE else "unreachable"
     remedy = _REMEDIES_BY_KIND.get(server.error_kind, _REMEDIES_BY_CODE[code])
@@ -109,12 +128,16 @@ def access_check(server: NodeView | SentinelView) -> Check:
 
 
 def may_be_master(snapshot: Snapshot, address: Address) -> bool:
-    """Whether a node that does not answer may be the master: the Sentinels report it, or do not report one master."""
+    """Return whether the Sentinels report this address as the master, or do not agree on any master."""
     return snapshot.master_address is None or snapshot.same(address, snapshot.master_address)
 
 
 def node_check(snapshot: Snapshot, node: NodeView) -> Check:
-    """The failed check for a node that could not be asked. A dead master must not be started as another node may be."""
+    """Return the critical finding for a node that could not be queried, with a remedy that suits its role.
+
+    A dead replica can usually just be started. A dead master would return with old data, and its replicas would resync
+    from it and lose the newer writes.
+    """
     check = access_check(node)
     if check.name == "node_auth" and len(snapshot.master_hosts) > 1:
         return replace(check, remedy=f"{check.remedy} {_ONE_LOGIN}")
@@ -132,7 +155,7 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
 
 
 def is_outside_network(snapshot: Snapshot) -> bool:
-    """Whether this host cannot connect to any node, although the Sentinels reach the master and a replica."""
+    """Return whether this host cannot connect to any node, although the Sentinels reach the master and a replica."""
     has_connected = (ErrorKind.NO_REPLY, ErrorKind.PROTECTED_MODE, ErrorKind.OTHER_SERVICE)
     if any(node.error_code != "unreachable" or node.error_kind in has_connected for node in snapshot.nodes):
         return False

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The commands that the module sends to data nodes, and what a node refuses of them.
+"""The commands that a switchover sends to data nodes, and which of them a node refuses.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -16,11 +16,11 @@ from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot
 
 RENAMED_REMEDY = (
-    "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in renamed_commands, and check that "
-    "each Sentinel knows them, too "
-    "(sentinel rename-command). If they are disabled, enable them again: without them nobody can change the role of this node."
+    "These commands are renamed or disabled on it (rename-command). If they are renamed, set their new names in "
+    "renamed_commands, and check that each Sentinel knows them, too (sentinel rename-command). If they are disabled, "
+    "enable them again: without them nobody can change the role of this node."
 )
-"""What to do if a server does not know commands that a move needs."""
+"""What to do if a server does not know commands that a switchover needs."""
 
 PROBED_COMMANDS: dict[str, tuple[object, ...]] = {
     "INFO": ("INFO", "replication"),
@@ -36,7 +36,10 @@ PROBED_COMMANDS: dict[str, tuple[object, ...]] = {
     "CONFIG SET": ("CONFIG", "SET", "replica-priority", "100"),
     "CONFIG REWRITE": ("CONFIG", "REWRITE"),
 }
-"""Commands that the fenced strategy sends to nodes. The probe queues them in MULTI and discards them, so none of them runs."""
+"""Commands that the fenced strategy sends to nodes.
+
+The probe queues them in MULTI and discards them, so none of them runs.
+"""
 
 OLD_MASTER_COMMANDS = (
     "CONFIG GET",
@@ -57,29 +60,29 @@ SETTING_COMMANDS = ("CONFIG GET", "CONFIG SET", "CONFIG REWRITE")
 
 
 def is_asked(snapshot: Snapshot, address: Address) -> bool:
-    """Whether the node at an address answers us."""
+    """Return whether the node at this address was queried successfully."""
     node = snapshot.node(address)
     return node is not None and node.reachable
 
 
 def may(node: NodeView | None, commands: Sequence[str]) -> bool:
-    """Whether a node answers us and refuses none of these commands, nor a transaction."""
+    """Return whether a node is reachable, and permits these commands as well as MULTI, EXEC and DISCARD."""
     return node is not None and node.reachable and not refusals(node, commands)
 
 
 def may_rewrite(node: NodeView | None) -> bool:
-    """Whether a node has a configuration file, and permits CONFIG REWRITE."""
+    """Return whether a node has a configuration file, and permits CONFIG REWRITE."""
     return node is not None and node.info.get("config_file") != "" and may(node, ("CONFIG REWRITE",))
 
 
 def refusals(node: NodeView, commands: Sequence[str]) -> dict[str, str]:
-    """What a node refuses of these commands and of a transaction, by name."""
+    """Return the node's error reply for each refused command among ``commands``, MULTI, EXEC and DISCARD."""
     wanted = {*commands, *TRANSACTION_COMMANDS}
     return {name: text for name, text in node.refused.items() if name in wanted}
 
 
 def why_cannot_close(node: NodeView | None) -> str:
-    """Why a node does not let this collection close its connections. Empty if nothing shows that."""
+    """Explain why we cannot disconnect a node's clients. Return an empty string if no obstacle is known."""
     refused = [name for name in CLOSING_COMMANDS if node is not None and name in node.refused]
     if node is None or not refused or is_out_of_memory(node.refused.values()):
         return ""
@@ -87,20 +90,27 @@ def why_cannot_close(node: NodeView | None) -> str:
 
 
 def unclosed_warning(address: Address, why: str) -> str:
-    """The warning that a promotion leaves the connections of a node open."""
+    """Return the warning that a promoted node keeps the client connections that it had as a replica."""
     return warning(
-        f"the connections that {address} had as a replica stay open ({why}). StackExchange.Redis then cannot write for up to a minute, and"
-        " readers of replicas stay on the master. To end that, send CLIENT KILL TYPE normal to the node once it is the master"
+        f"the connections that {address} had as a replica stay open ({why}). StackExchange.Redis then cannot write "
+        "for up to a minute, and readers of replicas stay on the master. To end that, send CLIENT KILL TYPE normal "
+        "to the node once it is the master"
     )
 
 
 def is_out_of_memory(refusals: Iterable[str]) -> bool:
-    """Whether a node refuses commands because it is above ``maxmemory``. Up to Redis 7.2 it then refuses whatever is queued in MULTI."""
+    """Return whether any of these error replies says that the node is above ``maxmemory``.
+
+    Up to Redis 7.2, such a node refuses every command that is queued in MULTI.
+    """
     return any("used memory > 'maxmemory'" in text for text in refusals)
 
 
 def out_of_memory(node: NodeView, part: str) -> Check:
-    """The failed check for a node that refuses transactions for lack of memory."""
+    """Return the critical finding for a node that refuses transactions because it is out of memory.
+
+    ``part`` names the node's role in the message, for example "the master".
+    """
     used = node.info.get("used_memory", "")
     enough = f"{int(used) * 5 // 4}" if used.isdecimal() else "<more than it uses>"
     return refusal(
@@ -111,7 +121,10 @@ def out_of_memory(node: NodeView, part: str) -> Check:
 
 
 def command_checks(node: NodeView, commands: Sequence[str], part: str) -> list[Check]:
-    """The failed check for a node that refuses some of these commands; no check if it refuses none."""
+    """Return a critical finding if the node refuses any of these commands, otherwise an empty list.
+
+    ``part`` names the node's role in the message, for example "the master".
+    """
     refused = refusals(node, commands)
     if not refused:
         return []

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The state of a deployment: who takes writes, and whether the Sentinels know it.
+"""Classifies a whole deployment: which nodes accept writes, and whether the Sentinels report the right one.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -22,27 +22,27 @@ from .stuck_leader import stuck_leader_in
 
 
 class Situation(TextEnum):
-    """What applications find."""
+    """The overall state of a deployment, as applications experience it."""
 
     WORKING = "working"
     """One master takes writes, and every Sentinel that answers reports it."""
     REFUSING_WRITES = "refusing_writes"
-    """The same, but the master refuses every write."""
+    """The Sentinels agree on the only master, but that master refuses every write."""
     FAILING_OVER = "failing_over"
-    """A Sentinel leads a failover, and nothing shows that it cannot end."""
+    """A Sentinel is leading a failover that does not appear to be stuck."""
     FAILOVER_STUCK = "failover_stuck"
     """The new master of a failover has died, and too few Sentinels are free to replace it."""
     MASTER_UNREACHABLE = "master_unreachable"
-    """The master cannot be asked from here, but it is alive."""
+    """The master is alive, but this host cannot query it."""
     MASTER_DEAD = "master_dead"
     MASTER_LOADING = "master_loading"
-    """The master has restarted. When it has loaded its files, the replicas copy them."""
+    """The master has restarted and is loading its files. Afterwards the replicas will resync from it."""
     NO_MASTER = "no_master"
     """The Sentinels report a replica, and no node is a master."""
     SENTINELS_WRONG = "sentinels_wrong"
     """One node takes writes, and some or all Sentinels report another."""
     TWO_MASTERS = "two_masters"
-    """Two nodes or more take writes."""
+    """Split brain: two or more nodes accept writes."""
     UNKNOWN = "unknown"
     """No Sentinel that answers knows this master."""
 
@@ -52,9 +52,10 @@ class DeploymentState:
     """The state of one deployment.
 
     Attributes:
-        situation: What applications find.
-        headline: The same as a sentence without a full stop.
-        masters: The nodes that are masters and have loaded their data. One that no Sentinel lists is known from the replicas that are linked to it.
+        situation: The overall state.
+        headline: The state as a sentence without a full stop.
+        masters: The nodes that are masters and have loaded their data. An unlisted master is found through its
+            replicas.
         reported: The masters that the Sentinels report, each once.
     """
 
@@ -84,7 +85,10 @@ def _masters(snapshot: Snapshot) -> tuple[Address, ...]:
 
 
 def _restarted_together(snapshot: Snapshot) -> list[NodeView]:
-    """Listed masters with another history, if the reported master has restarted, too. After a power cut no history shows who belongs together."""
+    """Return the restarted masters that look foreign, provided that the reported master has also restarted.
+
+    After a power cut the nodes have new replication ids, so the ids no longer show which nodes belong together.
+    """
     named = snapshot.node(snapshot.master_address)
     if named is None or not named.is_master or not named.was_never_followed:
         return []
@@ -154,7 +158,10 @@ def who_takes_writes(masters: tuple[Address, ...]) -> str:
 
 
 def why_writes_fail(master: NodeView | None) -> str:
-    """Why a master refuses every write; empty if nothing shows that it does. A pause only delays writes."""
+    """Explain why a master rejects every write. Return an empty string if there is no sign that it does.
+
+    A write pause does not count, because it only delays writes.
+    """
     if master is None or master.replication is None:
         return ""
     wanted, good = master.number("min-replicas-to-write") or 0, master.replication.good_replicas

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a replica is eligible for promotion, and why not.
+"""Decides whether a replica is eligible for promotion, and collects the reasons if it is not.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -28,15 +28,19 @@ SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS = 5_000
 """The same limit while that Sentinel sees the master down."""
 
 REFUSES_WRITES = "target_refuses_writes"
-"""The code of a replica that has every write and should not be promoted, because as a master it would take no more."""
+"""The error code for a replica that is in sync, but would refuse writes once promoted."""
 CORDONED = "target_cordoned"
-"""The code of a replica that the operator has cordoned. Sentinel may still choose it, so a move waits for it like for any other."""
+"""The error code for a replica that the operator has cordoned (marked as not to be promoted).
+
+Sentinel may still choose it as a last resort, so a switchover waits for it to catch up like any other replica.
+"""
 NO_EVICTION = "noeviction"
 NEARLY_FULL = 0.9
-"""The part of ``maxmemory`` from which on a server without eviction will soon refuse writes."""
+"""Above this fraction of ``maxmemory``, a server without eviction will soon refuse writes."""
 
 SENTINEL_PING_MAX_AGE_MS = 5_000
-"""Sentinel promotes no replica whose last valid PONG is older than this: five periods of 1 s (``sentinelSelectSlave``)."""
+"""Sentinel promotes no replica whose last valid PONG is older than this: five periods of 1 s (``sentinelSelectSlave``).
+"""
 
 _CODES = {
     Condition.HELD: "node_held",
@@ -59,13 +63,14 @@ class Eligibility:
 
     Attributes:
         address: The address of the replica, as Sentinel shows it.
-        priority: Its ``replica-priority`` without what a move has added.
+        priority: Its ``replica-priority`` without a switchover's temporary increase.
         run_id: Its run id, by which Sentinel breaks a tie.
         lag_bytes: How far its applied offset was behind the master's; -1 if that is not known.
         sentinel_reasons: Why Sentinels would not choose it, as (code, text).
         own_reasons: Why this module would not promote it, as (code, text).
         electable: Whether at least one Sentinel could choose it.
-        hidden: Whether the master shows it and no Sentinel does. Sentinel may choose such a replica, but cannot be told to.
+        hidden: Whether the master lists it but no Sentinel does. Sentinel may choose such a replica, but cannot be told
+            to.
     """
 
     address: Address
@@ -79,12 +84,15 @@ class Eligibility:
 
     @property
     def eligible(self) -> bool:
-        """Whether it may be the replica to promote."""
+        """Whether a switchover may choose this replica as the new master."""
         return not self.reasons and not self.hidden
 
     @property
     def in_sync(self) -> bool:
-        """Whether a move can wait for it: nothing speaks against it, or only what concerns its time as a master."""
+        """Whether the replica is healthy enough for a switchover to wait until it has caught up.
+
+        This includes replicas that are ineligible only because they are cordoned, or would refuse writes as a master.
+        """
         return not self.sentinel_reasons and all(code in (REFUSES_WRITES, CORDONED) for code, _text in self.own_reasons)
 
     @property
@@ -102,7 +110,10 @@ class Eligibility:
 
 
 def reason_remedy(snapshot: Snapshot, address: Address, code: str, max_lag_bytes: int) -> str:
-    """What to do about one reason against a replica. If the reason is the state of the node, it is the remedy of that state."""
+    """Return the remedy for the error code that makes a replica ineligible.
+
+    If the code reflects the node's state, the specific remedy for that state replaces the code's general one.
+    """
     state = node_state(snapshot, address, max_lag_bytes)
     if code == "target_down" and (remedy := protected_mode_remedy(snapshot, address)):
         return remedy
@@ -110,7 +121,10 @@ def reason_remedy(snapshot: Snapshot, address: Address, code: str, max_lag_bytes
 
 
 def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]:
-    """Assess every replica of this deployment that a Sentinel knows, in the order in which Sentinel prefers replicas with equal offsets."""
+    """Return the eligibility of every replica of this deployment, including those that Sentinel does not list.
+
+    They are sorted by priority and run id, which is how Sentinel ranks replicas with equal offsets.
+    """
     foreign = {snapshot.identity(node.address) for node in foreign_nodes(snapshot)}
     known: dict[Address, Address] = {}
     for view in snapshot.monitoring_sentinels:
@@ -152,7 +166,10 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
     for code, text in (reason for of_one in reasons for reason in of_one):
         by_sentinel.setdefault(code, text)
     if all(_is_stale_while_down(view.master, entry) for view, entry in entries):
-        text = f"while the master is down, the Sentinels need an INFO reply from the last {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
+        text = (
+            "while the master is down, the Sentinels need an INFO reply from the last "
+            f"{SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
+        )
         by_sentinel.setdefault("target_stale", text)
     own, lag_bytes = _own_reasons(snapshot, node, max_lag_bytes)
     if any(code == "target_link_down" for code, _text in own):
@@ -173,14 +190,18 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
 
 
 def _is_stale_while_down(master: MasterEntry | None, entry: ReplicaEntry) -> bool:
-    """Whether a Sentinel would answer NOGOODSLAVE. Once a quorum calls the master down, it asks the replicas every second, so that passes at once."""
+    """Return whether a Sentinel sees the master down, and its INFO of this replica is too old for a promotion.
+
+    SENTINEL FAILOVER then fails with NOGOODSLAVE. This ends as soon as a quorum sees the master down, because Sentinel
+    then polls the replicas every second.
+    """
     if master is None or "s_down" not in master.flags or master.objectively_down:
         return False
     return entry.info_age_ms > SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS
 
 
 def sentinel_reasons(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms: int) -> list[tuple[str, str]]:
-    """Why a Sentinel would not choose the replica that it shows in this entry, as (code, text) (``sentinelSelectSlave``)."""
+    """Return the (code, text) reasons why this Sentinel would not promote a replica (``sentinelSelectSlave``)."""
     reasons = []
     if entry.down:
         reasons.append(("target_down", f"Sentinel {sentinel} sees it down ({','.join(sorted(entry.flags))})"))
@@ -216,7 +237,10 @@ def _own_reasons(snapshot: Snapshot, node: NodeView | None, max_lag_bytes: int) 
 
 
 def _size_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
-    """Whether the data of the master fit into a replica. A replica ignores its ``maxmemory`` until it is a master."""
+    """Return a (code, text) reason if the master's data exceeds the replica's ``maxmemory``.
+
+    Replication does not reveal this, because a replica ignores ``maxmemory`` until it is promoted.
+    """
     limit, used = node.number("maxmemory"), master.info.get("used_memory", "") if master is not None else ""
     if not limit or master is None or not used.isdigit():
         return []
@@ -233,7 +257,7 @@ def _size_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, st
 
 
 def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, str]]:
-    """Why a replica would refuse writes as soon as it is a master, although it takes all of them from its master."""
+    """Return the (code, text) reasons why a replica that replicates normally would refuse writes once promoted."""
     if master is None or not master.reachable:
         return []  # Such a master is better than none.
     found = [why] if (why := why_cannot_save(node)) else []
@@ -244,21 +268,21 @@ def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str,
 
 
 def evicts_less(node: NodeView, master: NodeView) -> bool:
-    """Whether a replica would refuse writes where its master evicts keys."""
+    """Return whether a replica would refuse writes where its master evicts keys."""
     ours, masters = (it.info.get("maxmemory_policy", NO_EVICTION) for it in (node, master))
     return ours == NO_EVICTION != masters
 
 
 def skipped_writes(node: NodeView | None) -> str:
-    """Say that a replica has answered commands of its master with errors. Empty if it has not.
+    """Say how many replicated commands have failed on a replica. Return an empty string if none has.
 
-    It skips such a command and counts its bytes all the same, so its offset does not show that it lacks something. ``INFO`` has counted these answers
-    since Redis 6.0, from the start of the process or the last ``CONFIG RESETSTAT`` on.
+    The replica skips such a command but still advances its offset, so the offset hides the missing write. From Redis
+    6.0 on, ``INFO`` counts these errors since the start of the process or the last ``CONFIG RESETSTAT``.
     """
     number = node.info.get("unexpected_error_replies", "0") if node is not None else "0"
     return "" if number == "0" else f"it could not run commands of its master ({number} so far), and skipped them"
 
 
 def last_info(age_ms: int) -> str:
-    """When a Sentinel read a replica's INFO, in words that follow the Sentinel."""
+    """Say when a Sentinel last read a replica's INFO, as the rest of a sentence that begins "Sentinel X"."""
     return "has never read its INFO" if age_ms >= NEVER_MS else f"last read its INFO {age_ms} ms ago"

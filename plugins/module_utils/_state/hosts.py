@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the hosts that a caller names have a server.
+"""Finds the nodes and Sentinels on the hosts that the user names.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -14,20 +14,26 @@ from .._model.address import Address
 from .._model.finding import CRITICAL, Check, refuse
 from .._model.snapshot import Snapshot
 
-NAME_THE_HOST = "Name the host as Sentinel shows it, or use a host of the inventory (-i) whose ansible_host or redis_ha_address is among these."
+NAME_THE_HOST = (
+    "Name the host as Sentinel shows it, or use a host of the inventory (-i) whose ansible_host or redis_ha_address "
+    "is among these."
+)
 
 
 def servers_on(snapshot: Snapshot, hosts: Iterable[str]) -> list[Address]:
-    """The nodes and Sentinels of a master that are on one of these hosts."""
+    """Return the nodes and Sentinels of a master that are on one of these hosts."""
     wanted = tuple(hosts)
     return [address for address in snapshot.servers if snapshot.on_host(address, wanted)]
 
 
 def require_known_hosts(snapshots: Collection[Snapshot], hosts: Sequence[str], option: str) -> tuple[str, ...]:
-    """Return the hosts of an option that have no server. The caller may give all addresses of one host, so it is enough if one has a server.
+    """Require a server on at least one of ``hosts``, and return the hosts that have none.
+
+    One match is enough, because the caller may pass all addresses of a single host. ``option`` is the name to show in
+    the error.
 
     Raises:
-        RefusedError: No host has one. After a typo the caller might take down a host that no master has left.
+        RefusedError: No host has a server. After a typo, the user might otherwise shut down an undrained host.
     """
     unknown = tuple(host for host in hosts if not any(servers_on(snapshot, (host,)) for snapshot in snapshots))
     if not snapshots or not hosts or len(unknown) < len(hosts):

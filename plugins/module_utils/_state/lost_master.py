@@ -18,20 +18,20 @@ from .eligibility import assess_replicas
 from .node_state import DEAD_AFTER_MS, is_loading, is_unlinked_since_start
 
 OVERDUE_MS = 10_000
-"""Sentinels that see the master down agree and elect a leader within about two seconds."""
+"""A failover is overdue once the master has been down this long. An election normally takes about two seconds."""
 
 
 def can_sentinels_elect(snapshot: Snapshot) -> bool:
-    """Whether enough Sentinels answer, and reach each other, for quorum and majority."""
+    """Return whether enough Sentinels answer, and reach each other, for quorum and majority."""
     views = snapshot.monitoring_sentinels
     has_quorum = any(view.quorum_ok and view.master and view.master.quorum <= len(views) for view in views)
     return has_quorum and 2 * len(views) > len(snapshot.sentinels)
 
 
 def cut_off_before_s(snapshot: Snapshot, replica: NodeView) -> int:
-    """For how long a replica had been without a link when the Sentinels last heard the master. 0 if it had one until then.
+    """Return how many seconds before the master's last reply to Sentinel a replica lost its link, or 0 if it did not.
 
-    What the Sentinels know of the link may be ten seconds old, so the replica's own count is read, too.
+    Sentinel's view of the link may be ten seconds old, so the replica's own counter is also used.
     """
     earlier_ms = max(_cut_off_by_sentinels_ms(snapshot, replica), _cut_off_by_own_count_ms(snapshot, replica))
     return earlier_ms // 1000 if earlier_ms > DEAD_AFTER_MS else 0
@@ -62,18 +62,27 @@ def _cut_off_by_own_count_ms(snapshot: Snapshot, replica: NodeView) -> int:
 
 
 def _is_since_start(replica: NodeView, link_down_ms: int) -> bool:
-    """Whether a link was lost while the replica ran. One that has had none counts from 1970, or says -1."""
+    """Return whether the downtime of a link lies within the replica's uptime.
+
+    A replica that never had a link reports -1, or the time since 1970.
+    """
     return 0 < link_down_ms <= 1000 * ((replica.uptime_s or 0) + 1)
 
 
 def is_stalled(snapshot: Snapshot, address: Address | None) -> bool:
-    """Whether a master accepts connections without answering, while no Sentinel sees it down. It may go on taking writes at any moment."""
+    """Return whether a master accepts connections but does not reply, while no Sentinel sees it down.
+
+    Such a master may resume and accept writes at any moment.
+    """
     node = snapshot.node(address)
     return node is not None and node.error_kind == ErrorKind.NO_REPLY and may_still_take_writes(snapshot, address)
 
 
 def may_still_take_writes(snapshot: Snapshot, address: Address | None) -> bool:
-    """Whether a master is stalled or cut off, while no Sentinel sees it down. One that refuses connections takes none."""
+    """Return whether an unreachable master may only be stalled or cut off, and no Sentinel sees it down.
+
+    Promoting a replica now could cause a split brain. A master that refuses connections cannot accept writes.
+    """
     node = snapshot.node(address)
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     is_down = any("s_down" in entry.flags and snapshot.same(entry.address, address) for entry in entries)
@@ -81,9 +90,10 @@ def may_still_take_writes(snapshot: Snapshot, address: Address | None) -> bool:
 
 
 def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
-    """Why a failover could promote a replica with older data than another node has on disk.
+    """Explain why a failover could promote a replica with older data than another node has on disk.
 
-    Empty if only ordinary replication lag would be lost.
+    For example, a replica boots from yesterday's RDB file while the master is still down. Promoting it would discard
+    today's writes. Return an empty string if only ordinary replication lag would be lost.
     """
     master = snapshot.node(snapshot.master_address)
     if master is None or (master.reachable and not is_loading(master)):
@@ -106,7 +116,10 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
 
 
 def _promotion_candidates(snapshot: Snapshot, request: Request) -> list[NodeView]:
-    """The replicas among which Sentinel would choose by offset. If none is eligible, all that answer."""
+    """Return the eligible replicas with the best priority, or all reachable replicas if none is eligible.
+
+    Sentinel would choose among these by offset.
+    """
     answering = [
         (replica, node)
         for replica in assess_replicas(snapshot, request.max_lag_bytes)

@@ -1,7 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The values by which this collection recognises its own settings: raised priorities, cordons, and the fence of old servers.
+"""Recognizes the large numbers that this collection adds to a node's settings, and recovers the original values.
+
+A priority override steers Sentinel away from a replica during one switchover, and a cordon does so until it is lifted.
+A fence makes a master refuse writes on servers that cannot pause them.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -14,10 +17,13 @@ from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot
 
 OVERRIDE_PRIORITY = 1_000_000_000
-"""Added to the ``replica-priority`` of replicas that Sentinel must not choose. The old value can be read off the sum."""
+"""Added to the ``replica-priority`` of replicas that Sentinel must not choose. Subtract it to get the old value."""
 
 CORDON_PRIORITY = 2_000_000_000
-"""A cordon adds this to ``replica-priority``. The sum is above every raised priority, so Sentinel chooses the replica last, and no move has to raise it."""
+"""Added to the ``replica-priority`` of a cordoned node.
+
+The sum exceeds every override, so Sentinel chooses this replica last, and a switchover need not raise it further.
+"""
 
 HIGHEST_PRIORITY = 2**31 - 1
 """A server takes no higher ``replica-priority`` (``INT_MAX``, ``config.c``)."""
@@ -30,22 +36,28 @@ FENCE_MAX_LAG = 1_000_000_000
 
 
 def is_cordon(priority: int | None) -> bool:
-    """Whether a ``replica-priority`` is that of a cordoned node. 0 is never cordoned, so the sum is above ``CORDON_PRIORITY``."""
+    """Return whether a ``replica-priority`` marks a cordoned node.
+
+    A node with priority 0 is never cordoned, so the value is strictly above ``CORDON_PRIORITY``.
+    """
     return priority is not None and priority > CORDON_PRIORITY
 
 
 def without_override(priority: int) -> int:
-    """The ``replica-priority`` that a node has between moves. A cordon is a part of it."""
+    """Remove a switchover's temporary increase from a ``replica-priority``, but keep that of a cordon."""
     return priority - OVERRIDE_PRIORITY if priority >= OVERRIDE_PRIORITY and not is_cordon(priority) else priority
 
 
 def plain_priority(priority: int) -> int:
-    """The ``replica-priority`` that the operator has set, without what a move or a cordon has added."""
+    """Return the ``replica-priority`` that the operator set, without the increase of a switchover or a cordon."""
     return priority - CORDON_PRIORITY if is_cordon(priority) else without_override(priority)
 
 
 def own_priority(node: NodeView | None) -> int | None:
-    """The ``replica-priority`` that a node reports; ``None`` if it does not. A master has it only among its settings."""
+    """Return the ``replica-priority`` that a node itself reports, or ``None`` if it is unknown.
+
+    A master reports it only in ``CONFIG GET``, not in ``INFO``.
+    """
     if node is None:
         return None
     if node.replication is not None and node.replication.priority >= 0 and "replica-priority" not in node.config:
@@ -54,20 +66,26 @@ def own_priority(node: NodeView | None) -> int | None:
 
 
 def is_cordoned(snapshot: Snapshot, address: Address) -> bool | None:
-    """Whether a node is cordoned. If it does not report it, the Sentinels' last reading counts; ``None`` if there is none."""
+    """Return whether a node's priority marks it as cordoned, or ``None`` if the priority is unknown.
+
+    If the node does not report its priority, the value that the Sentinels last read is used.
+    """
     own = own_priority(snapshot.node(address))
     known = [entry.priority for _view, entry in snapshot.rows(address) if entry.run_id] if own is None else [own]
     return any(map(is_cordon, known)) if known else None
 
 
 def overridden_nodes(snapshot: Snapshot) -> dict[Address, int]:
-    """Nodes on which an interrupted run left a raised ``replica-priority``, with the value to restore."""
+    """Return the original ``replica-priority`` of each node on which an interrupted run left it raised."""
     priorities = ((node.address, own_priority(node)) for node in own_nodes(snapshot) if not is_held(node))
     return {address: without_override(it) for address, it in priorities if it and it != without_override(it)}
 
 
 def fenced_nodes(snapshot: Snapshot) -> dict[Address, tuple[int, int]]:
-    """Nodes on which an interrupted run left its fence, with the values of ``min-replicas-to-write`` and ``min-replicas-max-lag`` to restore."""
+    """Return the nodes on which an interrupted run left writes blocked.
+
+    Each maps to its original ``min-replicas-to-write`` and ``min-replicas-max-lag``.
+    """
     found = {}
     for node in own_nodes(snapshot):
         count, lag = node.number("min-replicas-to-write"), node.number("min-replicas-max-lag")
@@ -77,7 +95,7 @@ def fenced_nodes(snapshot: Snapshot) -> dict[Address, tuple[int, int]]:
 
 
 def wanted_replicas(node: NodeView) -> int:
-    """``min-replicas-to-write`` without our fence; 0 if it is switched off."""
+    """Return the ``min-replicas-to-write`` that the operator set, ignoring our fence, or 0 if it is disabled."""
     count, lag = node.number("min-replicas-to-write") or 0, node.number("min-replicas-max-lag") or 0
     if count >= FENCE_MIN_REPLICAS:
         count, lag = count - FENCE_MIN_REPLICAS, lag - FENCE_MAX_LAG if lag >= FENCE_MAX_LAG else lag

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The commands that remedies print, with every option that they need. A secret is named, and never printed.
+"""Builds the complete commands that remedies suggest. Secrets appear by name, never by value.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -17,7 +17,7 @@ from .._model.snapshot import Snapshot
 
 
 def failover_command(snapshot: Snapshot, request: Request, strategy: str = "") -> str:
-    """The command that moves the reported master as ``request`` asks, with the Sentinels that answer."""
+    """Return the ``failover`` command to suggest for ``request``, using only the reachable Sentinels."""
     answering = [view.address for view in snapshot.reachable_sentinels]
     return _command(
         snapshot,
@@ -34,11 +34,10 @@ def failover_command(snapshot: Snapshot, request: Request, strategy: str = "") -
 
 
 def recover_command(snapshot: Snapshot, answering: Sequence[Address] = (), **options: object) -> str:
-    """The ``recover`` command to suggest in a remedy.
+    """Return the ``recover`` command to suggest in a remedy.
 
-    It accepts no loss unless ``options`` do, so ``recover`` first shows what would be lost.
-
-    ``answering`` has the Sentinels that answer, if that is known from a later poll.
+    Unless ``options`` say otherwise, the command accepts no data loss, so it first shows what would be lost. Pass
+    ``answering`` if you have a newer list of reachable Sentinels than the snapshot.
     """
     sentinels = answering or [view.address for view in snapshot.monitoring_sentinels]
     words = [_command(snapshot, "recover", sentinels, **options)]
@@ -53,7 +52,7 @@ def recover_command(snapshot: Snapshot, answering: Sequence[Address] = (), **opt
 
 
 def forget_command(snapshot: Snapshot) -> str:
-    """The ``forget`` command that removes the second address of each server that the Sentinels list twice."""
+    """Return the ``forget`` command that removes the second address of each server that the Sentinels list twice."""
     return _command(snapshot, "forget", [view.address for view in snapshot.monitoring_sentinels])
 
 

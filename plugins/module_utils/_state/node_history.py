@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a node has done since it started, as far as ``INFO`` shows it.
+"""Infers from ``INFO`` what a node has done since it started.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -22,7 +22,7 @@ DELETING_COMMANDS = frozenset(
     | {"renamenx", "move", "migrate", "swapdb", "smove", "hgetdel", "delex", "delifeq", "json.del", "json.forget"}
     | {"expire", "pexpire", "expireat", "pexpireat", "getex", "hexpire", "hpexpire", "hexpireat", "hpexpireat"}
 )
-"""Commands that can remove a key. A list, set or hash goes with its last element."""
+"""Commands that can remove a key. Removing the last element of a list, set or hash also removes its key."""
 WRITING_COMMANDS = (
     DELETING_COMMANDS
     | {"set", "setex", "psetex", "setnx", "setrange", "mset", "append", "incr", "incrby", "decr", "decrby", "hset"}
@@ -31,18 +31,21 @@ WRITING_COMMANDS = (
     | {"restore", "bitfield", "copy", "persist", "xack", "xdel", "xtrim", "xreadgroup", "json.set", "ts.add"}
     | {"bf.add", "vadd"}
 )
-"""Common write commands, looked up in ``INFO commandstats``. A master that has run none of them may still have been written to."""
+"""Common write commands, looked up in ``INFO commandstats``.
+
+A master that has run none of them may still have been written to.
+"""
 
 
 def replication_of(node: NodeView) -> Replication:
-    """``INFO replication`` of a node that has answered."""
+    """Return a node's parsed ``INFO replication``. Raise ``ValueError`` if the node did not answer."""
     if node.replication is None:
         raise ValueError(f"{node.address} has not answered")
     return node.replication
 
 
 def has_run(node: NodeView, commands: frozenset[str]) -> bool:
-    """Whether a node is known to have run one of these commands since it started."""
+    """Return whether a node is known to have run one of these commands since it started."""
     return node.profile is not None and not node.profile.commands.isdisjoint(commands)
 
 
@@ -51,14 +54,15 @@ def write_count(node: NodeView) -> int:
 
 
 def was_promoted(node: NodeView) -> bool:
-    """Whether a node became a master by ``REPLICAOF NO ONE``, rather than starting as one."""
+    """Return whether a node became a master by ``REPLICAOF NO ONE``, rather than starting as one."""
     return node.is_master and has_run(node, ROLE_COMMANDS)
 
 
 def has_had_no_link(node: NodeView) -> bool:
-    """Whether a node has followed no master since it started, even if it was promoted and has served a replica since.
+    """Return whether a node has never replicated from a master since it started.
 
-    A replica with a link has a backlog, which reaches back beyond its promotion. Without one it forgets its earlier id.
+    This also works after the node was promoted and has served a replica. If it ever had a link, its backlog begins
+    before the promotion. Without a backlog, it forgets its previous replication id.
     """
     own = replication_of(node)
     had_no_backlog = own.second_offset <= 0 or own.backlog_first_offset == own.second_offset
@@ -66,7 +70,7 @@ def has_had_no_link(node: NodeView) -> bool:
 
 
 def has_taken_writes(node: NodeView) -> bool:
-    """Whether a node that is or just was a master has run writes since it started. Those that it replicated earlier count, too."""
+    """Return whether a current or recent master has run writes since it started, including replicated ones."""
     return has_run(node, WRITING_COMMANDS) and not is_unwritten(node)
 
 
@@ -75,13 +79,16 @@ def may_have_removed_keys(node: NodeView) -> bool:
 
 
 def removed_key_count(master: NodeView) -> int:
-    """How many keys a master may have removed since it started or saved. Replaying an append-only file counts as changes."""
+    """Estimate how many keys a master may have removed since it started or last saved.
+
+    The server also counts commands replayed from an append-only file as changes.
+    """
     has_deleted = has_run(master, DELETING_COMMANDS) or not holds_data(master)
     return _counted(master, "expired_keys", "evicted_keys", *["rdb_changes_since_last_save"] * has_deleted)
 
 
 def changed_key_count(master: NodeView) -> int:
-    """How many keys a master may have changed or removed since it started."""
+    """Return how many keys a master may have changed or removed since it started."""
     written = max(_counted(master, "rdb_changes_since_last_save"), write_count(master))
     return written + _counted(master, "expired_keys", "evicted_keys")
 
@@ -91,12 +98,18 @@ def _counted(node: NodeView, *names: str) -> int:
 
 
 def has_append_only_file(node: NodeView) -> bool:
-    """Only ``recover`` reads the setting of a working master. ``INFO`` shows it, too, unless the node loads."""
+    """Return whether a node has AOF enabled, according to either ``CONFIG GET`` or ``INFO``.
+
+    Both are needed: only ``recover`` reads the setting of a working master, and ``INFO`` hides it during loading.
+    """
     return node.config.get("appendonly") == "yes" or node.info.get("aof_enabled") == "1"
 
 
 def has_loaded_nothing(master: NodeView) -> bool:
-    """Whether a master got no data from files or from another node. Before Redis 7.0 only its settings hint at a snapshot."""
+    """Return whether a master started empty, with no data from its files or from another node.
+
+    Before Redis 7.0, the ``save`` setting is the only hint that it loaded an RDB file.
+    """
     if was_promoted(master) and not has_had_no_link(master):
         return False
     if not holds_data(master) and not _counted(master, "rdb_changes_since_last_save", "rdb_last_load_keys_loaded"):
@@ -112,9 +125,10 @@ def has_loaded_nothing(master: NodeView) -> bool:
 
 
 def is_unwritten(node: NodeView) -> bool:
-    """Whether no key has changed since the node started. Its offset does not show that: pings and Sentinel's hellos count there, too.
+    """Return whether it is certain that no key has changed since the node started.
 
-    A save resets the count of changes, so there must have been none. Servers before 7.0 do not count their saves.
+    The offset cannot prove this, because pings and Sentinel's hello messages also advance it. The change counter can,
+    but only if no save has reset it. Servers before 7.0 do not count saves, so the result for them is false.
     """
     info = node.info
     if (info.get("rdb_changes_since_last_save"), info.get("rdb_saves")) != ("0", "0"):

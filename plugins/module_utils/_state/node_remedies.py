@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What helps for each state of a node.
+"""The remedy for each state of a node.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -24,27 +24,43 @@ from .node_state import SILENT, NodeState
 from .saving import how_to_save
 
 FIX_THE_DISK = "Fix its disk (its log has the error), and send it BGSAVE."
-_NO_LINK = "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked."
+_NO_LINK = (
+    "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is "
+    "blocked."
+)
 
 _REMEDIES = {
     Condition.CANNOT_SAVE: FIX_THE_DISK,
-    Condition.BEHIND: "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.",
+    Condition.BEHIND: (
+        "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT "
+        "UNPAUSE) or a slow command."
+    ),
     Condition.WAITING_FOR_SNAPSHOT: "Wait. If the master's save keeps failing, its log says why (memory, disk).",
-    Condition.SYNCING: "Wait. If it keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
+    Condition.SYNCING: (
+        "Wait. If it keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the "
+        "master."
+    ),
     Condition.LOADING: "Wait until it has loaded its data.",
     Condition.CONNECTING: _NO_LINK,
     Condition.LINK_DOWN: _NO_LINK,
     Condition.CANNOT_LOG_IN: "Send it CONFIG SET masterauth (and masteruser) with the master's login, and {save}.",
     Condition.CANNOT_READ_FORMAT: "Upgrade it to the master's version.",
-    Condition.FOLLOWS_ANOTHER: "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
-    "send it REPLICAOF {master} and {save}.",
-    Condition.DEMOTED: "Run redis_ha.sentinel.failover again: it finishes an interrupted switchover. Sentinel takes much longer.",
-    Condition.FOREIGN: "If its data matter, stop it now and save them: Sentinel makes it a replica, which empties it. Then run the playbook status.",
+    Condition.FOLLOWS_ANOTHER: (
+        "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: send "
+        "it REPLICAOF {master} and {save}."
+    ),
+    Condition.DEMOTED: (
+        "Run redis_ha.sentinel.failover again: it finishes an interrupted switchover. Sentinel takes much longer."
+    ),
+    Condition.FOREIGN: (
+        "If its data matter, stop it now and save them: Sentinel makes it a replica, which empties it. Then run the "
+        "playbook status."
+    ),
 }
 
 
 def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
-    """What to do about a node in this state; empty if nothing is wrong."""
+    """Return the remedy for a node in this state, or an empty string if nothing is wrong."""
     node = snapshot.node(state.address) or NodeView(state.address, error_code="unreachable")
     if state.condition in SILENT:
         return "" if state.in_sync else node_check(snapshot, node).remedy
@@ -79,9 +95,9 @@ def _remedy_by_condition(snapshot: Snapshot, node: NodeView, condition: Conditio
 
 
 def protected_mode_remedy(snapshot: Snapshot, address: Address) -> str:
-    """What to do about a node that protected mode shuts off from the Sentinels on other hosts; empty if nothing shows that.
+    """Return the remedy if a node's protected mode locks out remote Sentinels, otherwise an empty string.
 
-    Either it refuses this run, too, or the run is on its host and reads its settings.
+    We can tell if the node also refuses us, or if we run on its host and can read its settings.
     """
     node = snapshot.node(address)
     if node is None:
@@ -91,14 +107,14 @@ def protected_mode_remedy(snapshot: Snapshot, address: Address) -> str:
     if node.error_kind != ErrorKind.PROTECTED_MODE and not (is_protected and is_remote):
         return ""
     return (
-        f"{address} is in protected mode: without a password it serves only its own host. Give all nodes a password (docs/guides/configuration.md)."
-        " Or, if its network is trusted, send it CONFIG SET protected-mode no from its own host,"
-        f" and {how_to_save(node)}."
+        f"{address} is in protected mode: without a password it serves only its own host. Give all nodes a password "
+        "(docs/guides/configuration.md). Or, if its network is trusted, send it CONFIG SET protected-mode no from "
+        f"its own host, and {how_to_save(node)}."
     )
 
 
 def hold_remedy(snapshot: Snapshot) -> str:
-    """The ``recover`` command that lets the held nodes replicate again.
+    """Return the remedy for nodes on hold: the ``recover`` command that lets them replicate again.
 
     It overwrites their data only if a recovery has already chosen another master, and that master is still up.
     """
@@ -106,13 +122,18 @@ def hold_remedy(snapshot: Snapshot) -> str:
     if master is None or not master.is_master or master in held or not all(map(is_held_as_diverged, held)):
         return Remedy("Only recover ends a hold. To finish the recovery, run:", recover_command(snapshot))
     return Remedy(
-        f"Copy what you need from {joined(node.address for node in held)}. Then this overwrites those data, and ends the hold:",
+        f"Copy what you need from {joined(node.address for node in held)}. Then this overwrites those data, and ends "
+        "the hold:",
         recover_command(snapshot, target=master.address, accept_loss=True),
     )
 
 
 def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address], may_be_foreign: bool = False) -> str:
-    """What to do about further masters that have writes of their own. A master of another deployment must not be held."""
+    """Return the remedy for a split brain: run ``recover`` before Sentinel demotes these extra masters.
+
+    The demotion would discard the writes that only they have. With ``may_be_foreign``, the advice is conditional,
+    because a master of another deployment must not be put on hold.
+    """
     which = f"each of {joined(masters)}" if masters[1:] else masters[0]
     when = (
         f"If it is a node of {snapshot.master_name}"
@@ -120,13 +141,14 @@ def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address], may_be_
         else "To hold them, and to see what each node has"
     )
     return Remedy(
-        f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. {when}, run at once:",
+        f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. {when}, "
+        "run at once:",
         recover_command(snapshot),
     )
 
 
 def has_own_writes(snapshot: Snapshot, second: NodeView) -> bool:
-    """Whether a second master may have writes that the reported one lacks."""
+    """Return whether a second master may have writes that the reported one lacks."""
     master = snapshot.node(snapshot.master_address)
     if second.replication is None:
         return True
@@ -135,6 +157,6 @@ def has_own_writes(snapshot: Snapshot, second: NodeView) -> bool:
 
 
 def when_repointed(snapshot: Snapshot) -> str:
-    """When Sentinel corrects a replica that follows the wrong node (``+fix-slave-config``)."""
+    """Say when Sentinel will repoint a replica that follows the wrong node (``+fix-slave-config``)."""
     timeout_ms = min(view.master.failover_timeout_ms for view in snapshot.monitoring_sentinels if view.master)
     return f"about {timeout_ms // 1000} s after the switchover (failover-timeout)"

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The state of one node: what it does, why, and how far it has come. Checks, plans and waits present this state, and judge no node themselves.
+"""Classifies one node: its condition, the cause, and the progress of any resync.
+
+Checks, plans and waits all use this classification instead of judging nodes themselves.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -22,19 +24,22 @@ from .._model.versions import can_copy
 
 DEFAULT_MAX_LAG_BYTES = 10 * 1024 * 1024
 DEAD_AFTER_MS = 3_000
-"""A Sentinel pings each second. After three pings without an answer it no longer counts as hearing a node."""
+"""After this long without a reply (three of its pings), a Sentinel no longer counts as reaching a node."""
 _PING_OVERDUE_MS = 1_500
 """If the last answer is this old, a ping is unanswered."""
 CLOCK_SLACK_S = 2
-"""By how much two nodes' counts of whole seconds may differ."""
+"""The tolerance for comparing durations that two nodes report in whole seconds."""
 REPLICATION_PING_S = 10
 """An idle master sends its replicas a ping this often (``repl-ping-replica-period``)."""
 
 CALLED_DOWN = frozenset({"s_down", "o_down"})
-"""Flags by which a Sentinel calls a server down. ``disconnected`` alone means only that the Sentinel reconnects, as after each failover."""
+"""The flags with which a Sentinel marks a server as down.
+
+``disconnected`` is not one of them: it also appears while Sentinel reconnects after each failover.
+"""
 
 SILENT = frozenset({Condition.NO_ACCESS, Condition.UNREACHABLE, Condition.DEAD})
-"""The conditions of a node that could not be asked."""
+"""The conditions of a node that could not be queried."""
 WITHOUT_LINK = frozenset(
     {Condition.CONNECTING, Condition.LINK_DOWN, Condition.CANNOT_LOG_IN, Condition.CANNOT_READ_FORMAT}
 )
@@ -42,18 +47,18 @@ WITHOUT_LINK = frozenset(
 
 @dataclass(frozen=True)
 class NodeState:
-    """The state of one node. A number is ``None`` if no server tells it.
+    """The state of one node. A number is ``None`` if no server reports it.
 
     Attributes:
         address: The address of the node.
-        condition: What it does.
-        cause: The same in words that follow its address, for example ``is loading its data``.
+        condition: Its classification.
+        cause: The condition in words, to be printed after the address, for example ``is loading its data``.
         in_sync: Whether it follows the master directly, with its link up and little lag.
         is_linked: Whether it receives the writes of the node that it follows, however late.
         lag_bytes: How far it is behind the master.
-        received_bytes: How much of a full synchronization it has received or loaded.
-        total_bytes: How much that is in all.
-        activity: Changes with progress that no byte count shows.
+        received_bytes: How much of a full resync it has received or loaded.
+        total_bytes: The total size of that transfer.
+        activity: A text that changes when the node makes progress that the byte counts do not show.
     """
 
     address: Address
@@ -68,7 +73,10 @@ class NodeState:
 
     @property
     def progress(self) -> str:
-        """A text that changes when the node gets on, and not with time alone. Attempts to connect are no progress, nor is the lag of a node in sync."""
+        """A value that callers compare between polls to see whether the node is making progress.
+
+        Elapsed time, connection attempts and the lag of a node that is in sync do not change it.
+        """
         if self.in_sync or self.condition in WITHOUT_LINK:
             return str(self.in_sync)
         return f"{self.condition} {self.lag_bytes} {self.received_bytes} {self.activity}"
@@ -110,12 +118,12 @@ def _why_foreign(snapshot: Snapshot, node: NodeView) -> str:
 
 
 def is_loading(node: NodeView) -> bool:
-    """Whether a node loads its data, and refuses most commands meanwhile."""
+    """Return whether a node is loading its data. It refuses most commands until it has finished."""
     return node.info.get("loading", "0") != "0"
 
 
 def is_unlinked_since_start(node: NodeView) -> bool:
-    """Whether a node has had no replication link since it started. Its data may be of any age."""
+    """Return whether a node has had no replication link since it started. Its data may be of any age."""
     own = node.replication
     if own is None:
         return False
@@ -125,18 +133,21 @@ def is_unlinked_since_start(node: NodeView) -> bool:
 
 
 def key_count(node: NodeView) -> int:
-    """How many keys a node has in all its databases."""
+    """Return how many keys a node has in all its databases."""
     return sum(keys_by_database(node.info).values())
 
 
 def link_down_s(replica: NodeView) -> int:
-    """For how long a replica has had no link, at least."""
+    """Return how many seconds a replica's link has been down, capped at the replica's uptime."""
     down_s, uptime_s = replica.replication.link_down_s if replica.replication else -1, replica.uptime_s or 0
     return min(down_s, uptime_s) if down_s >= 0 else uptime_s
 
 
 def why_cannot_save(node: NodeView) -> str:
-    """Why a node answers writes and PING with ``-MISCONF``, or would as a master. Empty if it does not."""
+    """Describe the failed save that blocks a node's writes, or return an empty string if there is none.
+
+    Such a node answers writes and PING with ``-MISCONF``, or would do so as a master.
+    """
     if node.info.get("aof_enabled") == "1" and node.info.get("aof_last_write_status", "ok") != "ok":
         return "it cannot write its append-only file"
     stops = node.config.get("save", "by default") != "" and node.config.get("stop-writes-on-bgsave-error") != "no"
@@ -144,16 +155,17 @@ def why_cannot_save(node: NodeView) -> str:
     return "its last BGSAVE has failed" if stops and failed else ""
 
 
-# ---- a node that does not answer ---------------------------------------------------------------------------------------
+# ---- a node that does not answer
+# ---------------------------------------------------------------------------------------
 
 
 def silence_ms(snapshot: Snapshot, address: Address) -> int | None:
-    """How long ago any Sentinel last had a valid answer of a node; ``None`` if no Sentinel lists it."""
+    """Return the time since any Sentinel last got a valid reply from a node, or ``None`` if no Sentinel lists it."""
     return min((age_ms for _sentinel, age_ms, _flags in _pings(snapshot, address)), default=None)
 
 
 def heard_by(snapshot: Snapshot, address: Address) -> str:
-    """A Sentinel or a node that still hears the node at an address, in words. Empty if there is none."""
+    """Name a server that still reaches this node, such as "Sentinel HOST:PORT". Return an empty string if none does."""
     for sentinel, age_ms, flags in _pings(snapshot, address):
         if age_ms < DEAD_AFTER_MS and not flags & {"s_down", "o_down", "disconnected"}:
             return f"Sentinel {sentinel}"
@@ -162,7 +174,7 @@ def heard_by(snapshot: Snapshot, address: Address) -> str:
 
 @once_per_snapshot
 def _heard_by_nodes(snapshot: Snapshot) -> dict[Address, str]:
-    """For each node that another node hears, by its identity: that other node."""
+    """Map each node with a live replication link to a description of the node at the other end."""
     found = {}
     for node in snapshot.nodes:
         link = node.replication
@@ -177,7 +189,7 @@ def _heard_by_nodes(snapshot: Snapshot) -> dict[Address, str]:
 
 
 def _pings(snapshot: Snapshot, address: Address) -> list[tuple[Address, int, frozenset[str]]]:
-    """For each Sentinel that lists a node: the age of the last valid answer to its ping, and the flags."""
+    """Return (Sentinel, ms since the last valid ping reply, flags) for each Sentinel that lists this node."""
     as_master = [
         (view.address, view.master.last_ok_ping_ms, view.master.flags)
         for view in snapshot.monitoring_sentinels
@@ -187,7 +199,10 @@ def _pings(snapshot: Snapshot, address: Address) -> list[tuple[Address, int, fro
 
 
 def _hears_its_master(node: NodeView, sentinels_silence_ms: int | None) -> bool:
-    """If packets are dropped, a link stays up until ``repl-timeout``. So only traffic counts that came after the Sentinels last heard the master."""
+    """Return whether a replica has recent traffic from its master, newer than the master's last reply to Sentinel.
+
+    The link status is not enough: if packets are dropped, the link stays up until ``repl-timeout``.
+    """
     seconds = node.info.get("master_last_io_seconds_ago", "")
     if node.replication is None or not node.replication.link_up or not seconds.isdecimal():
         return False
@@ -196,13 +211,16 @@ def _hears_its_master(node: NodeView, sentinels_silence_ms: int | None) -> bool:
 
 
 def _attached(snapshot: Snapshot, master: NodeView | None, address: Address) -> AttachedReplica | None:
-    """The line of a replica in the INFO of another node, if that calls it online."""
+    """Return a replica's entry in the master's ``INFO replication``, or ``None`` unless it is listed as online."""
     lines = master.replication.attached if master is not None and master.replication is not None else ()
     return next((it for it in lines if it.state == "online" and snapshot.same(it.address, address)), None)
 
 
 def _testimony(snapshot: Snapshot, node: NodeView, witness: str) -> str:
-    """What the server that counts as hearing a node really knows. It was asked first, so after a time-out its word is some seconds old."""
+    """Describe the last contact between ``witness``, a server named by ``heard_by``, and a node that we cannot reach.
+
+    The witness was queried first, so its information is some seconds old if our own attempt timed out.
+    """
     since_ms = silence_ms(snapshot, node.address) or 0
     if witness.startswith("Sentinel") and since_ms >= _PING_OVERDUE_MS:
         return f"and {witness} has had no answer from it for {since_ms // 1000} s or more, but does not see it down yet"
@@ -225,17 +243,19 @@ def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState
     if attached is None or master is None or master.replication is None:
         return state
     lag = max(0, master.replication.offset - attached.offset)
-    # A replica that froze a moment ago looks the same. So only one that is never promoted counts as in sync on the word of others.
+    # A replica that froze a moment ago looks the same. So we trust the other servers' view only for a replica that can
+    # never be promoted.
     rows = [row for _view, row in snapshot.rows(node.address)]
     is_trusted = bool(rows) and all(row.priority == 0 and not row.down for row in rows)
     return replace(state, lag_bytes=lag, in_sync=is_trusted and lag <= max_lag_bytes)
 
 
-# ---- a node that answers -----------------------------------------------------------------------------------------------
+# ---- a node that answers
+# -----------------------------------------------------------------------------------------------
 
 
 def hold_cause(node: NodeView) -> str:
-    """Why ``recover`` keeps a node from replicating, as the rest of a sentence that begins with its address."""
+    """Explain why ``recover`` keeps a node from replicating, as the rest of a sentence that begins with its address."""
     why = "with its own data beside the master" if is_held_as_diverged(node) else "until a recovery has finished"
     return f"is held {why}, and copies no master"
 
@@ -247,7 +267,10 @@ def _state_if_held(snapshot: Snapshot, node: NodeView) -> NodeState | None:
 
 
 def _unreadable(snapshot: Snapshot, node: NodeView, replication: Replication) -> NodeState | None:
-    """A replica that cannot read the master's format connects, copies and loads again and again. None of that is progress."""
+    """Return the state of a replica that cannot read its master's RDB format, or ``None`` for any other node.
+
+    Such a replica repeats the full resync forever, which must not be mistaken for progress.
+    """
     master = snapshot.node(replication.master)
     is_reported = snapshot.same(replication.master, snapshot.master_address)
     if master is None or not (is_reported and master.is_master) or is_loading(master) or can_copy(node, master):
@@ -293,7 +316,7 @@ def _replica(
         _linked(snapshot, node, replication, followed, max_lag_bytes, later), is_linked=True
     )
     if snapshot.master_address is not None and not snapshot.same(replication.master, snapshot.master_address):
-        # What it copies from the other node is progress all the same.
+        # Keep the byte counts: a resync from the wrong node still counts as progress.
         whom = "itself" if snapshot.same(replication.master, node.address) else replication.master
         which = "which this host cannot resolve" if is_unresolved(snapshot, replication.master) else "not the master"
         cause = f"follows {whom}, {which}" + ("" if state.in_sync else f", and {state.cause}")
@@ -306,9 +329,9 @@ def _replica(
 def link_fault(
     snapshot: Snapshot, node: NodeView, replication: Replication, master: NodeView | None
 ) -> NodeState | None:
-    """The state of a replica that does not receive the writes of the node that it follows; ``None`` if it does.
+    """Return the state of a replica whose link is down, stale or resyncing, or ``None`` if the link works.
 
-    A move passes its latest answers of both nodes, which are newer than the snapshot.
+    A switchover passes in its latest replies from both nodes, which are newer than the snapshot.
     """
     if replication.sync_in_progress or not replication.link_up:
         return _unlinked(snapshot, node, replication, master)
@@ -347,7 +370,7 @@ def _linked(
 def _why_behind(
     snapshot: Snapshot, node: NodeView, replica: Replication, master: Replication, later: Replication | None
 ) -> str:
-    """What shows, over time, that a replica does not keep up."""
+    """Describe how successive samples show that a replica is not keeping up. Return an empty string if they do not."""
     if later is not None and later.applied_offset < master.offset and later.applied_offset <= replica.applied_offset:
         return f"is stuck at offset {later.applied_offset}, the master was at {master.offset}"
     seen = (text for address, text in snapshot.stuck.items() if snapshot.same(address, node.address))
@@ -374,7 +397,7 @@ def _syncing(snapshot: Snapshot, node: NodeView, replication: Replication, maste
     # In a diskless synchronization the master sends while it saves, and shows ``wait_bgsave`` until all is sent.
     if saving and master is not None and replication.sync_read_bytes <= 0:
         cause = "waits until the master has saved its data" + (keys and f": {keys}")
-        # If the server tells nothing of a save but its duration, the save counts as moving for as long as it lasts.
+        # Some servers report only the duration of a save, so a running save always counts as progress.
         activity = f"{keys}/{master.info.get('rdb_current_bgsave_time_sec', '')}"
         return NodeState(node.address, Condition.WAITING_FOR_SNAPSHOT, cause, activity=activity)
     # In a diskless synchronization nobody knows the size beforehand. The server then says 0.

@@ -1,7 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a master has restarted, and has come back without its data. ``status`` and ``recover`` share these rules.
+"""Detects a master that has restarted without all of its data. ``status`` and ``recover`` share these rules.
+
+For example, a master without persistence crashes, and systemd restarts it before Sentinel fails over. Its replicas then
+resync from the empty master, and the data is gone.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -25,20 +28,24 @@ from .node_history import (
 from .node_state import CLOCK_SLACK_S, is_loading, is_unlinked_since_start, key_count, link_down_s
 
 RECENT_RESTART_S = 900
-"""For how long a restart of the master is named."""
+"""A restart of the master is reported for this long."""
 
 
 def key_counts_speak_against(master: NodeView, node: NodeView) -> bool:
-    """Whether it is a sign of loss that ``node`` has more keys than the master.
+    """Return whether a higher key count on ``node`` would be evidence that the master has lost data.
 
-    A node that has restarted may be of any age, and have keys that were deleted long ago, such as finished jobs.
+    It may not be if ``node`` has restarted from an old file, which can have keys that were deliberately deleted long
+    ago, such as finished jobs.
     """
     is_untried = was_promoted(master) and has_had_no_link(master) and not has_run(master, WRITING_COMMANDS)
     return has_loaded_nothing(master) or is_untried or not is_unlinked_since_start(node)
 
 
 def is_emptied(master: NodeView, node: NodeView) -> bool:
-    """Whether a restarted or promoted master has under half the keys of ``node``, and has not removed them itself."""
+    """Return whether a restarted or promoted master appears to have lost most of its data.
+
+    That is the case if it has under half as many keys as ``node``, even counting those that it removed itself.
+    """
     own, theirs = replication_of(master), replication_of(node)
     has_kept_running = own.second_offset <= 0 and own.replid in (theirs.replid, theirs.replid2)
     if is_loading(master) or (has_kept_running and holds_data(master)) or has_run(master, FLUSHING_COMMANDS):
@@ -51,13 +58,13 @@ def is_emptied(master: NodeView, node: NodeView) -> bool:
 
 
 def _lost_link_before_start(node: NodeView, master: NodeView) -> bool:
-    """Whether a replica had a link, and has had none since the master's process started."""
+    """Return whether a replica had a link, and has had none since the master's process started."""
     had_link = not (node.is_master or replication_of(node).link_up or is_unlinked_since_start(node))
     return had_link and master.uptime_s is not None and link_down_s(node) >= master.uptime_s
 
 
 def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
-    """How long ago the master restarted, if that was recently, and a replica has outlived it. Otherwise ``None``."""
+    """Return the master's uptime if it restarted recently while a replica kept running, otherwise ``None``."""
     age_s = master.uptime_s
     if age_s is None or age_s > RECENT_RESTART_S or was_promoted(master):
         return None
@@ -65,7 +72,7 @@ def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
         node
         for node in snapshot.nodes
         if node.replication and (node.uptime_s or 0) > age_s
-        # A recovery lets replicas follow themselves.
+        # ``recover`` points replicas at themselves to stop them from resyncing.
         if any(snapshot.same(node.replication.master, it) for it in (master.address, node.address))
     ]
     # When a deployment is first started, its replicas may be older than its master, too.
@@ -79,18 +86,24 @@ def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
 
 
 def why_restart_lost_writes(snapshot: Snapshot, master: NodeView) -> str:
-    """Say that replicas have copied a master which has restarted without an append-only file. Empty if none has."""
+    """Warn that a master restarted without an append-only file, and that a replica has already resynced from it.
+
+    Return an empty string if that has not happened.
+    """
     age_s, (full_syncs, _partial) = restart_age_s(snapshot, master), master.sync_counters
     has_empty_file = master.info.get("aof_base_size") == "0" and has_loaded_nothing(master)
     has_its_writes = has_append_only_file(master) and not has_empty_file
     is_copied = full_syncs and any(replica.state == "online" for replica in replication_of(master).attached)
     if age_s is None or has_its_writes or not is_copied:
         return ""
-    return f"{master.address} restarted {age_s} s ago, and a replica has copied it: the master lacks any write that it had not saved"
+    return (
+        f"{master.address} restarted {age_s} s ago, and a replica has copied it: the master lacks any write that it "
+        "had not saved"
+    )
 
 
 def may_have_restarted_cleanly(master: NodeView) -> bool:
-    """Whether a full resync after the master's restart is no sign of lost writes.
+    """Return whether a master may have kept all its writes, even though its restart caused a full resync.
 
     Before Redis 7.0, a master does not restore its replication id from a snapshot. Its replicas then need a full resync
     even if it saved every write when it shut down.
@@ -99,9 +112,11 @@ def may_have_restarted_cleanly(master: NodeView) -> bool:
 
 
 def replicas_to_be_overwritten(snapshot: Snapshot, master: NodeView) -> list[NodeView]:
-    """The replicas that wait to copy a master which has restarted, and that may have writes which it lacks.
+    """Return the replicas that are about to resync from a restarted master, and may lose writes by doing so.
 
-    An append-only file has those writes, unless the master is emptied. Replicas that have restarted, too, count only then.
+    For example, the master returns with an hour-old RDB file, and only the replicas have the last hour's writes. If the
+    master has an append-only file, or the replica has also restarted, the replica counts only if the master has lost
+    most of its keys (``is_emptied``).
     """
     own = master.replication
     if own is None:

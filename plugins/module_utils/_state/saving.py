@@ -13,12 +13,12 @@ from .._model.wording import joined
 
 
 def lacks_config_file(node: NodeView | None) -> bool:
-    """Whether a node reports that it was started without a configuration file."""
+    """Return whether a node reports that it was started without a configuration file."""
     return node is not None and node.info.get("config_file") == ""
 
 
 def how_to_save(*nodes: NodeView | None) -> str:
-    """The last step of a remedy that changes these nodes, worded to follow "and" or "then".
+    """Return the last step of a remedy that changes these nodes, worded to follow "and" or "then".
 
     That is usually ``CONFIG REWRITE``, but the command fails on a node that has no configuration file.
     """

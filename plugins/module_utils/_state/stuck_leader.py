@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds a Sentinel that waits for replicas to follow a promoted node that has died.
+"""Finds a Sentinel whose failover is stuck because the node that it promoted has died.
 
-Its failover does not end while that node is down (``sentinelFailoverDetectEnd``). Until then it watches the old master, so it does not help the other
-Sentinels to declare the new one down. Pure. This module is private to the collection redis_ha.sentinel.
+The failover does not end while that node is down (``sentinelFailoverDetectEnd``). Meanwhile the Sentinel still monitors
+the old master, so it does not help the others to declare the new one down.
+
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -20,7 +22,9 @@ from .next_commands import recover_command
 
 
 def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry, Address | None]]) -> Check | None:
-    """The failed check if such a Sentinel leaves the others without a quorum; otherwise ``None``.
+    """Return a critical finding if a promoted node has died and Sentinel cannot replace it, otherwise ``None``.
+
+    This happens if the failover's leader keeps waiting for that node, and the other Sentinels lack a quorum.
 
     Args:
         snapshot: Tells which addresses are one server.
@@ -33,11 +37,11 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
         if _are_too_few(list(others.values())):
             return refusal(
                 "no_failover",
-                f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state reconf_slaves until it is back."
-                " Without this Sentinel the others are too few to replace it",
+                f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state "
+                "reconf_slaves until it is back. Without this Sentinel the others are too few to replace it",
                 Remedy(
-                    "Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. To promote the node with the newest"
-                    " data, run:",
+                    "Waiting does not help, and do not start it yet: the replicas would copy what it had saved last. "
+                    "To promote the node with the newest data, run:",
                     recover_command(snapshot, list(replies)),
                 ),
             )
@@ -45,8 +49,9 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
 
 
 def _are_too_few(rows: Sequence[MasterEntry]) -> bool:
-    """Whether these Sentinels all see their master down, and are no quorum or no majority."""
-    # Sentinel also flags a master that answers, if it has long reported the role of a replica. Such a node has not died.
+    """Return whether these Sentinels all see their master down, but fall short of the quorum or of a majority."""
+    # Sentinel also flags a master that answers, if it has long reported the role of a replica. Such a node has not
+    # died.
     if not rows or not all("s_down" in row.flags and row.last_ok_ping_ms >= row.down_after_ms for row in rows):
         return False
     if len(rows) < rows[0].quorum:
@@ -56,6 +61,6 @@ def _are_too_few(rows: Sequence[MasterEntry]) -> bool:
 
 
 def stuck_leader_in(snapshot: Snapshot) -> Check | None:
-    """As :func:`stuck_leader`, by the Sentinels' replies in a snapshot."""
+    """Return a critical finding if the snapshot shows a failover stuck on a dead new master, otherwise ``None``."""
     views = snapshot.monitoring_sentinels
     return stuck_leader(snapshot, {view.address: (view.master, view.current) for view in views if view.master})

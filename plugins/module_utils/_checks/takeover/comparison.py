@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a replica can take over from the master: one comparison of data, users, replication, modules and settings.
+"""Compares a replica's data, users, replication, modules and settings with the master's, to see if it can take over.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -29,12 +29,12 @@ from .users import USERS, compare_users
 
 
 class Aspect(NamedTuple):
-    """What one of the checks ``takeover_*`` compares.
+    """The definition of one ``takeover_*`` check.
 
     Attributes:
         compare: Finds the differences.
         text: What docs/reference/checks.md says of the check.
-        alike: Its detail if there is no difference.
+        alike: The message if there is no difference.
         needs: The part of a profile that it compares, and the command that shows it, if that can be refused.
     """
 
@@ -47,7 +47,8 @@ class Aspect(NamedTuple):
 ASPECTS = {
     DATA: Aspect(
         compare_data,
-        "Each replica has [the master's data](#the-comparison-with-the-master), and no keys of its own. A warning if the master has more loaded scripts.",
+        "Each replica has [the master's data](#the-comparison-with-the-master), and no keys of its own. A warning if "
+        "the master has more loaded scripts.",
         "no difference was found between the data of the replicas and the master",
     ),
     USERS: Aspect(
@@ -58,9 +59,9 @@ ASPECTS = {
     ),
     REPLICATION: Aspect(
         compare_replication,
-        "The master could follow each replica: `tls-replication` fits its port, and before Redis 7.0 neither has `replica-serve-stale-data no`"
-        " (on 6.0 a warning). A warning if the old master would be listed at a second address (`replica-announce-ip`, `replica-announce-port`)."
-        " Host names are not compared.",
+        "The master could follow each replica: `tls-replication` fits its port, and before Redis 7.0 neither has "
+        "`replica-serve-stale-data no` (on 6.0 a warning). A warning if the old master would be listed at a second "
+        "address (`replica-announce-ip`, `replica-announce-port`). Host names are not compared.",
         "the master could replicate from each replica after a switchover",
     ),
     MODULES: Aspect(
@@ -77,17 +78,17 @@ ASPECTS = {
         ("settings", "CONFIG GET"),
     ),
 }
-"""The name of each check, which is also the code of its refusal -> what it compares."""
+"""The ``takeover_*`` checks by name. The name is also the error code if the check blocks a switchover."""
 
 
 class Comparison(NamedTuple):
-    """A replica beside the master.
+    """The result of comparing one replica with the master.
 
     Attributes:
         address: The replica.
-        differences: The differences, the heaviest first.
+        differences: The differences, the most severe first.
         unread: For each check that could not compare: why not.
-        made: Whether both nodes could be asked. If not, nothing is known.
+        made: Whether both nodes could be queried. If not, nothing is known.
         early_expiry: Why it would delete keys too early as the master; empty if it would not.
     """
 
@@ -102,17 +103,23 @@ class Comparison(NamedTuple):
 
     @property
     def harm(self) -> tuple[int, ...]:
-        """How bad it would be as a master, for sorting. Slight differences do not count."""
+        """A sort key that puts the replica with the fewest serious differences first.
+
+        Slight differences are ignored.
+        """
         return tuple(len(self.at_least(it)) for it in (Weight.LOSS, Weight.CRITICAL, Weight.HARMFUL))
 
     @property
     def loss(self) -> str:
-        """Why a move to it is not lossless; empty if no reason is known."""
+        """The reason why promoting this replica loses data, or an empty string if none is known."""
         lost = self.at_least(Weight.LOSS)
         return f"{self.address} lacked data before the move: {described(lost)}" if lost else self.early_expiry
 
     def obstacles(self, waivers: Collection[str] = (), accept_loss: bool = False) -> list[Check]:
-        """The failed checks that keep it from being promoted. No waiver accepts a loss."""
+        """Return the critical findings that block this replica's promotion.
+
+        Missing data can only be overridden with ``accept_loss``, never with a waiver.
+        """
         standing = [
             it
             for it in self.at_least(Weight.CRITICAL)
@@ -122,19 +129,22 @@ class Comparison(NamedTuple):
 
 
 def by_check(differences: Collection[Difference]) -> list[list[Difference]]:
-    """The differences of each check that has some."""
+    """Group differences by the ``takeover_*`` check that reports them, omitting empty groups."""
     return [rows for name in ASPECTS if (rows := [it for it in differences if it.check == name])]
 
 
 def how_to_override(differences: list[Difference]) -> str:
-    """How to move in spite of the critical differences of one check."""
+    """Tell the user which option allows a switchover despite these critical differences of one check."""
     if differences[0].weight == Weight.LOSS:
         return "Only if these data do not matter, set accept_loss to true."
     return f"To move anyway, add {differences[0].check} to waivers."
 
 
 def compare(snapshot: Snapshot, address: Address) -> Comparison:
-    """Compare a replica with the master. Nothing is compared with a master that is down: any replica is better than none."""
+    """Compare a replica with the master.
+
+    The comparison is empty if the master is down, because promoting any replica is then better than having no master.
+    """
     master, replica = snapshot.node(snapshot.master_address), snapshot.node(address)
     if master is None or replica is None or master.profile is None or replica.profile is None:
         return Comparison(address)
@@ -143,7 +153,7 @@ def compare(snapshot: Snapshot, address: Address) -> Comparison:
     pair = Pair(master, replica, master.profile, replica.profile)
     comparisons = (*(aspect.compare for aspect in ASPECTS.values()), compare_clocks)
     found = sorted((row for find in comparisons for row in find(pair)), key=lambda row: -row.weight)
-    # A setting that two comparisons name stands once, with the greater weight.
+    # If two comparisons report the same setting, keep the more severe difference.
     heaviest: dict[str, Difference] = {}
     for difference in found:
         heaviest.setdefault(difference.setting, difference)
@@ -160,7 +170,10 @@ def _unread(pair: Pair) -> Iterable[tuple[str, str]]:
 
 @once_per_context
 def _compare_all(context: CheckContext) -> tuple[list[Comparison], list[Check]]:
-    """The comparisons that could be made, and their findings. These are critical only if no replica will do, and only for the one that lacks the least."""
+    """Compare the replicas with the master, and return the completed comparisons and their findings.
+
+    Only the best eligible replica can get critical findings, so the checks fail only if no replica could take over.
+    """
     replicas = [
         it
         for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes)
@@ -192,7 +205,7 @@ def _check_aspect(name: str, context: CheckContext) -> list[Check]:
 
 
 def _declare_aspects() -> None:
-    # Once one of these checks is critical, they have said of every replica why it is not promoted.
+    # If one of these checks is critical, their findings already explain why no replica can be promoted.
     codes = (*ASPECTS, "no_suitable_replica")
     for place, (name, aspect) in enumerate(ASPECTS.items(), 250):
         spec = CheckSpec(

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The check ``takeover_data``: the data of a replica beside those of the master, as far as ``INFO`` shows them. Equal offsets do not mean equal data.
+"""The ``takeover_data`` check, which compares the data of a replica and its master as far as ``INFO`` allows.
+
+Equal offsets do not prove equal data: a replica may have skipped commands or evicted keys.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,20 +22,20 @@ from ..difference import Difference, Pair, Weight, counter
 DATA = "takeover_data"
 
 LEAST_BYTES_OF_A_KEY = 7
-"""What the shortest key adds to the replication stream."""
+"""The fewest bytes that one key can add to the replication stream."""
 
 COPY_AGAIN = "force a full sync: stop it, remove its data files, start it as a replica"
 
 
 def compare_data(pair: Pair) -> Iterator[Difference]:
-    """What the replica lacks of the master's data, and what it has of its own."""
+    """Yield a difference for data that the replica lacks, and for keys that only the replica has."""
     yield from _version_differences(pair)
     yield from list(_databases(pair)) or _keys(pair)
     yield from _scripts(pair)
 
 
 def databases_beyond(master: NodeView, databases: str) -> dict[int, int]:
-    """The number of keys in each database of a master that a server with this setting ``databases`` lacks."""
+    """Return the key count of each database on the master whose number is too high for this ``databases`` setting."""
     in_use = keys_by_database(master.info)
     return {number: keys for number, keys in in_use.items() if databases.isdecimal() and number >= int(databases)}
 
@@ -88,8 +90,11 @@ def _keys(pair: Pair) -> Iterator[Difference]:
 
 
 def _lacking(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
-    """Weight, consequence and the setting at fault, if the replica is shown to lack keys."""
-    # The counter also has what a node evicted as a master, so alone it shows nothing.
+    """Return (severity, consequence, setting at fault) if the replica provably lacks keys, otherwise ``None``.
+
+    ``apart_bytes`` is the gap between the two offsets, which can explain a small difference in key counts.
+    """
+    # The counter includes evictions from the node's time as a master, so it proves nothing by itself.
     evicted = counter(pair.replica, "evicted_keys")
     if missing > 0 and evicted and pair.values("replica-ignore-maxmemory")[1] == "no":
         text = f"it has evicted {evicted} keys by itself (replica-ignore-maxmemory no), and what it lacks would be lost"
@@ -101,7 +106,7 @@ def _lacking(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weight, str, s
 
 
 def _its_own(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
-    """Weight, consequence and the setting at fault, if the replica is shown to have keys that the master has not."""
+    """Return (severity, consequence, setting at fault) if the replica provably has extra keys, otherwise ``None``."""
     writable = pair.values("replica-read-only")[1] == "no"
     if surplus > apart_bytes // LEAST_BYTES_OF_A_KEY and (writable or not apart_bytes):
         text = "it has keys of its own, which applications would see and no other node has"
@@ -110,7 +115,10 @@ def _its_own(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight, str, s
 
 
 def _scripts(pair: Pair) -> Iterator[Difference]:
-    """Scripts are not replicated from Redis 7.0 on. A client that sends EVAL needs no cache, so only SCRIPT LOAD counts."""
+    """Yield a difference if the replica lacks scripts that clients loaded on the master with SCRIPT LOAD.
+
+    From Redis 7.0 on, scripts are not replicated. Clients that send EVAL do not depend on the script cache.
+    """
     master, replica = (counter(it, "number_of_cached_scripts") for it in (pair.master, pair.replica))
     if master > replica and "script|load" in pair.of_master.commands:
         yield Difference(
@@ -120,5 +128,6 @@ def _scripts(pair: Pair) -> Iterator[Difference]:
             str(master),
             str(replica),
             "EVALSHA would get NOSCRIPT until the client loads the script again",
-            f"Most client libraries do that by themselves. For others, send SCRIPT LOAD to {pair.replica.address}, too.",
+            f"Most client libraries do that by themselves. For others, send SCRIPT LOAD to {pair.replica.address}, "
+            "too.",
         )

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The check ``takeover_modules``: the modules of a replica beside those of the master.
+"""The ``takeover_modules`` check, which compares the modules of a replica and its master.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -25,13 +25,13 @@ COMMANDS_OF_MODULES = {
     "timeseries": ("ts.",),
     "vectorset": ("vadd", "vsim"),
 }
-"""How the commands of a module begin, if not with its name and a dot."""
+"""The command prefixes of modules whose commands do not all begin with the module's name and a dot."""
 
 SAME_COMMANDS = {"rejson": "json", "json": "rejson", "search": "searchlight", "searchlight": "search"}
 
 
 def compare_modules(pair: Pair) -> Iterator[Difference]:
-    """The modules that only one of the nodes has, or that have different versions."""
+    """Yield a difference for each module that only one node has, or whose versions differ."""
     ours, theirs = pair.of_master.modules, pair.of_replica.modules
     if ours is None or theirs is None:
         return

@@ -19,7 +19,7 @@ REPLICATION = "takeover_replication"
 
 
 def compare_replication(pair: Pair) -> Iterator[Difference]:
-    """Why the master could not follow this replica."""
+    """Yield the settings that would disrupt the old master's replication from this replica, or change its address."""
     master, replica = pair.master.address, pair.replica.address
     uses_tls, follows_by_tls = pair.values("tls-replication")
     # A replica announces its tls-port if it has tls-replication, unless replica-announce-port names the other one.
@@ -32,14 +32,16 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             "tls-replication",
             shown(uses_tls or "no"),
             shown(follows_by_tls or "no"),
-            f"the old master could not follow it, because its port {replica.port} speaks {'only' if needed == 'yes' else 'no'} TLS",
+            f"the old master could not follow it, because its port {replica.port} speaks "
+            f"{'only' if needed == 'yes' else 'no'} TLS",
             f"On {master}: CONFIG SET tls-replication {shown(needed)}, and {how_to_save(pair.master)}.",
         )
     else:
         yield from _announced_port(pair)
     yield from _announced_host(pair)
     serves = pair.values("replica-serve-stale-data")
-    # Before 7.0 a demoted master drops its replicas. Until the promotion no node has a link, and one with this setting answers PSYNC with MASTERDOWN.
+    # Before 7.0 a demoted master drops its replicas. Until the promotion no node has a link, and one with this setting
+    # answers PSYNC with MASTERDOWN.
     if "no" in serves and pair.master.compatible_version < (7, 0, 0):
         strict = (address for address, value in zip((master, replica), serves) if value == "no")
         yield Difference(
@@ -57,7 +59,10 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
 
 
 def _announced_host(pair: Pair) -> Iterator[Difference]:
-    """A new master lists the old one at its ``replica-announce-ip``, or else at the source address of its connection."""
+    """Yield a difference if the demoted master would be listed under a different host than Sentinel monitors.
+
+    The new master lists it at its ``replica-announce-ip``, or else at the source address of its connection.
+    """
     if not (pair.of_master.settings and pair.of_replica.settings):
         return
     monitored, (own, replicas) = pair.master.address, pair.values("replica-announce-ip")
@@ -66,12 +71,13 @@ def _announced_host(pair: Pair) -> Iterator[Difference]:
         if _ip(host) != _ip(monitored.host):
             yield _listed_twice(pair, "replica-announce-ip", monitored.host, f"would be listed at {shown(host)}")
     elif replicas and not own and replicas not in (clients.replica_hosts if clients else ()):
-        # No setting shows its source address. Where a replica connects from another address than it announces, the master usually does, too.
+        # No setting shows its source address. Where a replica connects from another address than it announces, the
+        # master usually does, too.
         yield _listed_twice(pair, "replica-announce-ip", monitored.host, "may be listed at its outgoing address")
 
 
 def _ip(host: str) -> str:
-    """An IP address in its one spelling; empty for a host name, which only Sentinel's host can resolve."""
+    """Normalize an IP address. Return an empty string for a host name, which only Sentinel's host can resolve."""
     try:
         return ip_address(host).compressed
     except ValueError:
@@ -79,7 +85,7 @@ def _ip(host: str) -> str:
 
 
 def _source_host(pair: Pair) -> str:
-    """The address from which the master would connect to the replica; empty if the routing table decides."""
+    """Return the address from which the master would connect to the replica; empty if the routing table decides."""
     settings = pair.of_master.settings or {}
     # Before Redis 7.0 a server connects from the first address of ``bind``.
     host = settings.get("bind-source-addr", settings.get("bind", "").partition(" ")[0].lstrip("-"))

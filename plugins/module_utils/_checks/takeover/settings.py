@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The check ``takeover_settings``: the settings of a replica beside those of the master.
+"""The ``takeover_settings`` check, which compares the settings of a replica and its master.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -32,11 +32,11 @@ SETTINGS = "takeover_settings"
 FENCED_BY = {"min-replicas-to-write": FENCE_MIN_REPLICAS, "min-replicas-max-lag": FENCE_MAX_LAG}
 
 NEEDED_TO_FOLLOW = ("masterauth", "masteruser", "tls-replication")
-"""Settings that a master works without. Taken from a replica, they would cut its link."""
+"""Settings that only a replica needs. Clearing them to match the master would break replication."""
 
 
 def compare_settings(pair: Pair) -> Iterator[Difference]:
-    """The settings that both nodes have, and that differ."""
+    """Yield a difference for each relevant setting that both nodes have, but with different values."""
     ours, theirs = pair.of_master.settings or {}, pair.of_replica.settings or {}
     if is_held(pair.master):
         ours = {name: value for name, value in ours.items() if name not in NEEDED_TO_FOLLOW}
@@ -49,13 +49,13 @@ def compare_settings(pair: Pair) -> Iterator[Difference]:
 
 
 def _unfenced(name: str, value: str) -> str:
-    """A value without the fence that an interrupted run has left."""
+    """Return a setting's value without the amount that an interrupted run added to block writes."""
     added = FENCED_BY.get(name)
     return str(int(value) - added) if added and value.isdecimal() and int(value) >= added else value
 
 
 def _compared(name: str, value: str) -> str:
-    """What counts of a value."""
+    """Normalize a setting's value, so that irrelevant differences compare as equal."""
     if name in ON_OR_OFF:
         return "no" if value in ("", "0") else "yes"
     if name == "notify-keyspace-events":
@@ -71,7 +71,7 @@ def _shown_values(name: str, pair: Pair) -> tuple[str, str]:
 
 
 def _weighed(pair: Pair, name: str, master: str, replica: str) -> tuple[Weight | None, str]:
-    """The weight and the consequence of a difference; no weight if it does not count."""
+    """Return the severity and consequence of a differing setting. The severity is ``None`` if it does not matter."""
     setting = MATTERS.get(name)
     if setting is None:
         if MAY_DIFFER.fullmatch(name) or not pair.same_series:
@@ -92,7 +92,7 @@ def _weighed(pair: Pair, name: str, master: str, replica: str) -> tuple[Weight |
 
 
 def _has_no_effect(pair: Pair, name: str) -> bool:
-    """Whether another setting takes the harm out of this one."""
+    """Return whether another setting makes this one harmless, as ``appendonly no`` does for ``appendfsync``."""
     if name == "appendfsync":
         return pair.values("appendonly") != ("yes", "yes")
     if name == "save":
@@ -101,7 +101,7 @@ def _has_no_effect(pair: Pair, name: str) -> bool:
 
 
 def _evidence(pair: Pair, name: str) -> str:
-    """What shows that the master carries more now than this setting of the replica allows. Empty if nothing does."""
+    """Describe how the master's current load exceeds this setting of the replica, or return an empty string."""
     master, clients = pair.master, pair.of_master.clients
     if name == "maxmemory-policy":
         limit = pair.replica.number("maxmemory")
@@ -124,7 +124,7 @@ def _evidence(pair: Pair, name: str) -> str:
 
 
 def _remedy(pair: Pair, name: str) -> str:
-    """How to make a setting equal. The node that is worse off gets the value of the other, so no remedy takes anything away."""
+    """Explain how to make a setting equal on both nodes, by changing the node that has the worse value."""
     if name in ("port", "tls-port"):
         return f"Give both nodes a {name}, or neither."
     master, replica = (_unfenced(name, it) for it in pair.values(name))
@@ -142,7 +142,7 @@ def _remedy(pair: Pair, name: str) -> str:
 
 
 def _master_lacks(name: str, master: str, replica: str) -> bool:
-    """Whether it is the master that should change."""
+    """Return whether the master has the worse value of a setting, and should adopt the replica's."""
     if name in NEEDED_TO_FOLLOW:
         return master in ("", "no")
     setting = MATTERS.get(name)
@@ -151,7 +151,7 @@ def _master_lacks(name: str, master: str, replica: str) -> bool:
 
 
 def _as_called(node: NodeView, name: str) -> str:
-    """The name of a setting that a node understands."""
+    """Translate a setting's name into the one that this node's version understands."""
     if node.compatible_version >= (7, 0, 0):
         return name
     return "lua-time-limit" if name == "busy-reply-threshold" else name.replace("listpack", "ziplist")

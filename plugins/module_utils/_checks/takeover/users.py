@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The check ``takeover_users``: the users of a replica beside those of the master. Passwords are compared by their fingerprints, and never shown.
+"""The ``takeover_users`` check, which compares the ACL users of a replica and its master.
+
+Passwords are compared by their fingerprints, and never shown.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -18,14 +20,17 @@ from ..difference import Difference, Pair, Weight, shown
 USERS = "takeover_users"
 
 RULES_AS_GIVEN = (7, 2, 0)
-"""From this version on, a server shows the rules for commands as they were given. Older ones make up rules from the commands of their version."""
+"""From this version on, ``ACL LIST`` shows command rules as they were entered.
+
+Older servers reconstruct the rules from their own command table, so the text differs between versions.
+"""
 
 Finding = tuple[bool, str, str, str]
-"""Whether the replica gives less, what differs, how it is on the master, and how on the replica."""
+"""A tuple of: whether the replica permits less, the attribute that differs, the master's value, the replica's value."""
 
 
 def compare_users(pair: Pair) -> Iterator[Difference]:
-    """The users that differ. If the users cannot be read, ``requirepass`` stands for the user ``default``."""
+    """Yield the differences between the two nodes' ACL users. If those cannot be read, compare ``requirepass``."""
     ours, theirs = pair.of_master.users, pair.of_replica.users
     if ours is None or theirs is None:
         master, replica = pair.values("requirepass")
@@ -56,7 +61,8 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
     elif connections:
         weight, consequence = Weight.CRITICAL, f"{consequence}, and has connections to the master now"
     remedy = (
-        f"On {pair.replica.address}: ACL SETUSER {user} reset, followed by the rules that ACL LIST shows for it on the master"
+        f"On {pair.replica.address}: ACL SETUSER {user} reset, followed by the rules that ACL LIST shows for it on "
+        "the master"
         if master != "missing"
         else f"Create the user on the master, too. Or on {pair.replica.address}: ACL DELUSER {user}"
     )
@@ -76,7 +82,7 @@ def _findings(pair: Pair, name: str, master: User | None, replica: User | None) 
         yield _passwords(name, master.passwords, replica.passwords)
     yield from _patterns("keys", master.keys, replica.keys, "~*")
     subscribes = pair.of_master.clients is not None and name in pair.of_master.clients.subscribers
-    # Redis 7.0 took the channels from users that name none, so between versions they count only for a user that needs them.
+    # From Redis 7.0 on, users get no channels by default. Across versions, compare them only for subscribers.
     if pair.same_series or subscribes:
         ours, theirs = (frozenset({"&*"}) if it.channels is None else it.channels for it in (master, replica))
         yield from _patterns("channels", ours, theirs, "&*")
@@ -108,7 +114,10 @@ def _patterns(what: str, master: frozenset[str], replica: frozenset[str], everyt
 
 
 def _covers(pattern: str, wanted: str) -> bool:
-    """Whether a pattern certainly matches all that another one does: it is the same, or a beginning of it and a star."""
+    """Return whether an ACL pattern certainly matches everything that ``wanted`` matches.
+
+    Only two cases are recognized: the same pattern, and a prefix of ``wanted`` followed by ``*``.
+    """
     if pattern.startswith("~") and wanted.startswith("%"):
         wanted = wanted[wanted.find("~") :]
     plain_prefix = pattern.endswith("*") and not set(pattern[:-1]) & set("[\\?")
@@ -127,9 +136,12 @@ def _commands(pair: Pair, master: tuple[str, ...], replica: tuple[str, ...]) -> 
 
 
 def _in_order(rules: Iterable[str]) -> tuple[str, ...]:
-    """The rules in one order, with the same effect. Before Redis 7.2, each process lists single commands in an order of its own.
+    """Sort ACL command rules into a canonical order without changing their effect.
 
-    Between two categories, rules for different commands do not affect each other. A subcommand keeps its place before or after its command.
+    Before Redis 7.2, each process lists individual commands in a different order.
+
+    Between two categories, rules for different commands do not affect each other. A subcommand keeps its place before
+    or after its command.
     """
     seen: Counter[str] = Counter()
     keyed = []
@@ -143,7 +155,7 @@ def _in_order(rules: Iterable[str]) -> tuple[str, ...]:
 
 
 def _selector_in_order(rule: str) -> str:
-    """A selector with its commands in one order. Any other rule stays as it is."""
+    """Sort the command rules inside an ACL selector. Return any other rule unchanged."""
     if not rule.startswith("("):
         return rule
     words = rule[1:-1].split()
@@ -152,7 +164,7 @@ def _selector_in_order(rule: str) -> str:
 
 
 def _runs(rules: Iterable[str]) -> list[set[str]]:
-    """The rules in groups of one sign. The order within such a group has no effect."""
+    """Group consecutive ACL rules that have the same sign (+ or -). The order within a group has no effect."""
     groups: list[set[str]] = []
     sign = ""
     for rule in rules:
@@ -168,11 +180,12 @@ def _granted(rules: Iterable[str]) -> set[str]:
 
 
 def _permits_as_much(master: tuple[str, ...], replica: tuple[str, ...]) -> bool:
-    """Whether the rules of the replica are certainly no stricter: they only add grants to those of the master, or leave denials out."""
+    """Return whether the replica's command rules only add grants to the master's, or omit denials."""
     denials = [rule for position, rule in enumerate(replica) if rule.startswith("-") and _granted(replica[:position])]
     if "+@all" not in replica and not _granted(master) <= _granted(replica):
         return False
-    # A denial takes nothing away if the master has it, too, and grants nothing after it that the replica does not grant after it.
+    # A denial takes nothing away if the master has it, too, and grants nothing after it that the replica does not grant
+    # after it.
     return all(
         rule in master and _granted(master[master.index(rule) :]) <= _granted(replica[replica.index(rule) :])
         for rule in denials
@@ -184,7 +197,10 @@ def _allows_everything(user: User) -> bool:
 
 
 def _more_is_less(master: User, replica: User) -> bool:
-    """A selector only adds to what a user may do. Any other rule that is not known here may take something away."""
+    """Return whether a user's selectors and unrecognized rules may permit less on the replica than on the master.
+
+    An extra selector only adds permissions, but an extra rule that we do not recognize may remove some.
+    """
     return bool(master.more - replica.more) or any(not it.startswith("(") for it in replica.more - master.more)
 
 
