@@ -35,7 +35,7 @@ from .._state.node_state import NodeState, is_loading, key_count, node_state, wh
 from .._state.restarted_master import replicas_to_be_overwritten
 from .._state.stuck_leader import stuck_leader_in
 from .master import has_restarted_as_replica
-from .sentinel_links import has_never_answered, locked_out, login_of_master, never_answered
+from .sentinel_links import has_never_answered, locked_out, master_login_failure, never_answered
 from .sentinel_votes import prevents_failover, refused_votes
 
 _OF_SENTINELS = {
@@ -125,7 +125,7 @@ def _if_restarted(snapshot: Snapshot, address: Address) -> Diagnosis | None:
 def _if_locked_out(snapshot: Snapshot, master: Address) -> Diagnosis | None:
     if not locked_out(snapshot, master):
         return None
-    check = login_of_master(snapshot)
+    check = master_login_failure(snapshot)
     return Diagnosis(check.detail, check.remedy, _WITHOUT_LOGIN)
 
 

@@ -18,10 +18,10 @@ from .._model.finding import Check, Status
 from .._model.profile import Profile
 from .._model.snapshot import NodeView
 
-LONGEST_TEXT = 120
-MOST_NAMED = 5
-"""A message names at most this many differences. The finding's table lists up to ``MOST_ROWS``."""
-MOST_ROWS = 50
+MAX_TEXT_LENGTH = 120
+MAX_NAMED = 5
+"""A message names at most this many differences. The finding's table lists up to ``MAX_ROWS``."""
+MAX_ROWS = 50
 
 
 class Weight(IntEnum):
@@ -80,13 +80,13 @@ def counter(node: NodeView, name: str) -> int:
 
 def shown(text: str) -> str:
     """Make a server's text safe for a message: truncate it, replace unprintable characters, and quote it if empty."""
-    printable = "".join(letter if letter.isprintable() else "?" for letter in text[:LONGEST_TEXT])
-    return (printable + "..." if len(text) > LONGEST_TEXT else printable) or '""'
+    printable = "".join(letter if letter.isprintable() else "?" for letter in text[:MAX_TEXT_LENGTH])
+    return (printable + "..." if len(text) > MAX_TEXT_LENGTH else printable) or '""'
 
 
 def described(differences: Sequence[Difference]) -> str:
     """List the first few differences for use in a message."""
-    return abridged(differences, MOST_NAMED, "; ")
+    return abridged(differences, MAX_NAMED, "; ")
 
 
 def as_check(replica: Address, differences: Sequence[Difference], status: Status, override: str = "") -> Check:
@@ -94,7 +94,7 @@ def as_check(replica: Address, differences: Sequence[Difference], status: Status
 
     ``override`` is appended to the remedy, and tells the user how to switch over anyway.
     """
-    remedies = dict.fromkeys(it.remedy for it in differences[:MOST_NAMED])
+    remedies = dict.fromkeys(it.remedy for it in differences[:MAX_NAMED])
     # A setting can also be wrong on both nodes.
     verb = "has a problem with" if all(it.master == it.replica for it in differences) else "differs from the master in"
     return Check(
@@ -104,6 +104,6 @@ def as_check(replica: Address, differences: Sequence[Difference], status: Status
         " ".join([*remedies, override]).strip(),
         tuple(
             {"setting": it.setting, "master": it.master, "replica": it.replica, "consequence": it.consequence}
-            for it in differences[:MOST_ROWS]
+            for it in differences[:MAX_ROWS]
         ),
     ).about(replica)

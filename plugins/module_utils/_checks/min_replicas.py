@@ -37,16 +37,20 @@ from .spec import CheckSpec
 def check_min_replicas(context: CheckContext) -> list[Check]:
     checks = _check_writes_now(context.master)
     if context.phase == AFTER:
-        return [] if context.master is None else checks or [_met([context.master], "min-replicas-to-write is met")]
+        return (
+            []
+            if context.master is None
+            else checks or [_passing_finding([context.master], "min-replicas-to-write is met")]
+        )
     candidates = [it for it in assess_replicas(context.snapshot, context.thresholds.max_lag_bytes) if it.electable]
     if short := [text for replica in candidates if (text := too_few_after(context.snapshot, replica.address))]:
         unmet = would_refuse_writes(context.snapshot, short)
         checks.append(unmet if len(short) == len(candidates) else replace(unmet, status=WARNING))
     nodes = [context.master, *(context.snapshot.node(replica.address) for replica in candidates)]
-    return checks or [_met(nodes, "min-replicas-to-write is met, and can be met after a move")]
+    return checks or [_passing_finding(nodes, "min-replicas-to-write is met, and can be met after a move")]
 
 
-def _met(nodes: Iterable[NodeView | None], detail: str) -> Check:
+def _passing_finding(nodes: Iterable[NodeView | None], detail: str) -> Check:
     """Return the passing finding, or "not known" if ``min-replicas-to-write`` could not be read on some node."""
     unread = [str(node.address) for node in nodes if node and node.number("min-replicas-to-write") is None]
     return not_known(f"min-replicas-to-write could not be read on {joined(unread)}") if unread else ok(detail)

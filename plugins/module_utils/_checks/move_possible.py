@@ -13,7 +13,7 @@ from typing import Any
 
 from .._model.command_line import Remedy
 from .._model.finding import CRITICAL, Check, critical, finding, ok
-from .._state.commands import is_asked
+from .._state.commands import is_reachable
 from .context import CheckContext
 from .spec import DECLARED, CheckSpec
 
@@ -49,5 +49,5 @@ def _is_reported(reason: Mapping[str, Any], context: CheckContext) -> bool:
     failed = critical(context.earlier)
     if any(reason["name"] in DECLARED[check.name].spec.codes or reason["detail"] in check.detail for check in failed):
         return True
-    unreachable = {str(it) for check in failed for it in check.servers if not is_asked(context.snapshot, it)}
+    unreachable = {str(it) for check in failed for it in check.servers if not is_reachable(context.snapshot, it)}
     return bool(reason["servers"]) and unreachable.issuperset(reason["servers"])

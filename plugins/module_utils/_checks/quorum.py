@@ -29,7 +29,7 @@ from .spec import CheckSpec, Required
 def check_quorum(snapshot: Snapshot) -> list[Check]:
     bad = [view for view in snapshot.monitoring_sentinels if not view.quorum_ok]
     if not bad:
-        return _without_reserve(snapshot) or [ok("every Sentinel sees quorum and majority")]
+        return _check_redundancy(snapshot) or [ok("every Sentinel sees quorum and majority")]
     return [
         refusal(
             "no_quorum",
@@ -45,7 +45,7 @@ def votes_needed(snapshot: Snapshot) -> int:
     return max(quorum, len(snapshot.sentinels) // 2 + 1)
 
 
-def _without_reserve(snapshot: Snapshot) -> list[Check]:
+def _check_redundancy(snapshot: Snapshot) -> list[Check]:
     """Warn if there are several Sentinels, but losing any one of them would prevent a failover."""
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     count = max((1 + entry.known_peers for entry in entries), default=0)

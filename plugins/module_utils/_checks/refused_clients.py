@@ -15,7 +15,7 @@ from .._model.wording import joined
 from .context import CheckContext
 from .spec import CheckSpec
 
-STILL_THERE_S = 10
+MAX_IDLE_S = 10
 """Connections that have been idle for longer than this are not reported."""
 
 
@@ -50,7 +50,7 @@ def _refused_writes(context: CheckContext, replica: NodeView) -> str:
     """Describe the clients whose writes a replica is refusing. Return an empty string if there is no sign of any."""
     now = context.probes.refusals.get(replica.address)
     count = now.since(parse_refusals(replica.info)).writes if now is not None else None
-    rows = [row for row in context.probes.clients.get(replica.address) or () if row.idle_s <= STILL_THERE_S]
+    rows = [row for row in context.probes.clients.get(replica.address) or () if row.idle_s <= MAX_IDLE_S]
     if found := writers(rows, MAY_WRITE if count else ()):
         return f"the writes of {clients_in_words(found)}"
     return f"writes ({count} during this check) of clients that its list does not show" if count else ""

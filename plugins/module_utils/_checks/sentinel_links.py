@@ -38,7 +38,7 @@ FIRST_TO_RECONNECT = (7, 0, 0)
 )
 def check_sentinel_links(context: CheckContext) -> list[Check]:
     snapshot, master = context.snapshot, context.snapshot.master_address
-    checks = [login_of_master(snapshot)] if master and locked_out(snapshot, master) else []
+    checks = [master_login_failure(snapshot)] if master and locked_out(snapshot, master) else []
     if not checks and master is not None and context.phase == AFTER:
         # ``master_seen`` names those that see it down.
         entries = _entries(snapshot, master)
@@ -69,7 +69,7 @@ def locked_out(snapshot: Snapshot, address: Address) -> list[Address]:
     return as_master + [view.address for view, row in snapshot.rows(address) if row.is_ping_refused]
 
 
-def login_of_master(snapshot: Snapshot) -> Check:
+def master_login_failure(snapshot: Snapshot) -> Check:
     """Return the critical finding that names the Sentinels which cannot log in to the master."""
     master = snapshot.master_address
     sentinels = locked_out(snapshot, master) if master else []
@@ -135,7 +135,7 @@ def why_not_monitored(snapshot: Snapshot) -> list[Check]:
     """
     master = snapshot.master_address
     return [
-        *([login_of_master(snapshot)] if master and locked_out(snapshot, master) else []),
+        *([master_login_failure(snapshot)] if master and locked_out(snapshot, master) else []),
         *([never_answered(snapshot)] if has_never_answered(snapshot) else []),
     ]
 

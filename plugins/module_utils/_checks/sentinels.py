@@ -26,7 +26,7 @@ from .spec import CheckSpec, Required
 HELLO_MAX_AGE_MS = 10_000
 """How old the last hello of a Sentinel may be. Each Sentinel publishes one every 2 s on the nodes."""
 
-MOST_NAMES_SHOWN = 10
+MAX_NAMES_SHOWN = 10
 
 DOWN_FLAGS = frozenset({"s_down", "o_down", "disconnected"})
 
@@ -45,7 +45,7 @@ def _check_reachable(context: CheckContext) -> list[Check]:
 
 def check_sentinels_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
     """Check that at least ``min_sentinels`` Sentinels are reachable. ``None`` requires all known Sentinels."""
-    found, unlisted = _enough_answer(snapshot, min_sentinels), check_unlisted_sentinels(snapshot)
+    found, unlisted = _check_enough_reachable(snapshot, min_sentinels), check_unlisted_sentinels(snapshot)
     return [*(it for it in found if it.status != OK), *unlisted] or found
 
 
@@ -62,7 +62,7 @@ def check_unlisted_sentinels(snapshot: Snapshot) -> list[Check]:
     ]
 
 
-def _enough_answer(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
+def _check_enough_reachable(snapshot: Snapshot, min_sentinels: int | None) -> list[Check]:
     missing = [view for view in snapshot.sentinels if not view.reachable]
     answering = len(snapshot.reachable_sentinels)
     wanted = sentinels_wanted(snapshot, min_sentinels)
@@ -170,7 +170,7 @@ def _names_to_use(snapshot: Snapshot) -> str:
     if not names:
         return "Use a name that `redis_ha.sentinel.topology_info` lists"
     names.sort(key=lambda name: -SequenceMatcher(None, name.lower(), snapshot.master_name.lower()).ratio())
-    return f"Use a name that exists ({abridged(map(repr, names), MOST_NAMES_SHOWN)})"
+    return f"Use a name that exists ({abridged(map(repr, names), MAX_NAMES_SHOWN)})"
 
 
 def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:

@@ -14,7 +14,7 @@ from .._model.wording import joined
 from .context import CheckContext
 from .spec import CheckSpec
 
-LEAST_DOWN_AFTER_MS = 2_000
+MIN_DOWN_AFTER_MS = 2_000
 """The lowest ``down-after-milliseconds`` that leaves time for the default ``catch_up_timeout`` of 1 s.
 
 The write pause may last only half of ``down-after-milliseconds``.
@@ -83,7 +83,7 @@ def check_pause_budget(context: CheckContext) -> list[Check]:
         return []
     down_after_ms = context.snapshot.down_after_ms
     budget_ms = down_after_ms // 2
-    if down_after_ms >= LEAST_DOWN_AFTER_MS:
+    if down_after_ms >= MIN_DOWN_AFTER_MS:
         return [
             ok(
                 f"the write pause may last {budget_ms} ms before Sentinel could see the master down",
@@ -93,7 +93,7 @@ def check_pause_budget(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"down-after-milliseconds is {down_after_ms}: the write pause may last {budget_ms} ms at most",
-            f"Raise it to {LEAST_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): a replica needs that time "
+            f"Raise it to {MIN_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): a replica needs that time "
             "to catch up under load.",
         )
     ]

@@ -17,7 +17,7 @@ from .._model.errors import AuthError, LinkError, ReplyError
 from .._model.hold import is_held
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
-from .._state.commands import is_asked
+from .._state.commands import is_reachable
 from .options import Access
 from .pool import ConnectionPool
 
@@ -119,7 +119,7 @@ def coordination_refused(
     """For each node and each user of the Sentinels: the commands of a ``COORDINATED`` failover that it may not send, as far as the node tells."""
     master = snapshot.node(snapshot.master_address)
     clients = master.profile.clients if master is not None and master.profile is not None else None
-    asked = [address for address in nodes if is_asked(snapshot, address)]
+    asked = [address for address in nodes if is_reachable(snapshot, address)]
     refused = {}
     for user in sorted(clients.of_sentinels) if clients else ():
         answers = pool.gather(asked, partial(dry_run, pool, user=user, commands=COORDINATED_COMMANDS))

@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from .._model.profile import Profile, parse_clients, parse_commands, parse_users
-from .._model.settings_table import HIDDEN, may_be_secret, one_name
+from .._model.settings_table import HIDDEN, canonical_name, may_be_secret
 
 _SALT = os.urandom(32)
 """With it a fingerprint is of no use outside this process, even if it should ever be printed."""
@@ -43,7 +43,7 @@ def _fingerprint(secret: str) -> str:
 
 
 def _settings(reply: list[Any]) -> dict[str, str]:
-    values = {one_name(str(name)): str(value or "") for name, value in zip(reply[::2], reply[1::2])}
+    values = {canonical_name(str(name)): str(value or "") for name, value in zip(reply[::2], reply[1::2])}
     return {name: _fingerprint(value) if may_be_secret(name, value) else value for name, value in values.items()}
 
 

@@ -25,7 +25,7 @@ from .._model.errors import LinkError, ServerError
 from .._model.replies import parse_role
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import joined
-from .._state.commands import PROBED_COMMANDS, is_asked
+from .._state.commands import PROBED_COMMANDS, is_reachable
 from .._state.markers import is_cordon
 from .plan import UNSAVED, UNSAVED_SETTING, CordonRequest, NodeChange, change_from, nodes_on, plan_cordon, plan_notes
 from .result import cordon_result
@@ -99,7 +99,7 @@ def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
     As in a switchover, a master that is down needs no lock.
     """
     master = snapshot.master_address
-    if master is None or not is_asked(snapshot, master):
+    if master is None or not is_reachable(snapshot, master):
         return ""
     try:
         holder = take_lock(pool.lock(master))

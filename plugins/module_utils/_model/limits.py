@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from .errors import RefusedError
 
-MOST_MASTERS = 2000
+MAX_MASTERS = 2000
 """The limit for one run. A run for a single master does not count the others."""
-MOST_REPLICAS = 500
-MOST_SENTINELS = 200
+MAX_REPLICAS = 500
+MAX_SENTINELS = 200
 """The limit per master, like that for replicas. Dead servers count as long as a Sentinel lists them."""
 
 
@@ -23,10 +23,10 @@ def require_few_masters(count: int) -> None:
     Raises:
         RefusedError: The limit is exceeded.
     """
-    if count > MOST_MASTERS:
+    if count > MAX_MASTERS:
         raise RefusedError(
             "too_many_servers",
-            f"{count} masters are more than the {MOST_MASTERS} that one run supports",
+            f"{count} masters are more than the {MAX_MASTERS} that one run supports",
             "Name the masters, or only the Sentinels that watch a part of them.",
             "check",
         )
@@ -38,10 +38,10 @@ def require_few_named_sentinels(count: int) -> None:
     Raises:
         RefusedError: The limit is exceeded.
     """
-    if count > MOST_SENTINELS:
+    if count > MAX_SENTINELS:
         raise RefusedError(
             "too_many_servers",
-            f"sentinels names {count} servers, and the limit is {MOST_SENTINELS}",
+            f"sentinels names {count} servers, and the limit is {MAX_SENTINELS}",
             "Name only a few Sentinels of one deployment. The run finds the others.",
             "check",
         )
@@ -53,7 +53,7 @@ def require_few_servers(master_name: str, replicas: int = 0, sentinels: int = 0)
     Raises:
         RefusedError: The limit is exceeded.
     """
-    for count, most, kind in ((replicas, MOST_REPLICAS, "replicas"), (sentinels, MOST_SENTINELS, "Sentinels")):
+    for count, most, kind in ((replicas, MAX_REPLICAS, "replicas"), (sentinels, MAX_SENTINELS, "Sentinels")):
         if count > most:
             raise RefusedError(
                 "too_many_servers",

@@ -182,7 +182,7 @@ HIDDEN = "\0"
 
 
 @lru_cache(maxsize=4096)
-def one_name(name: str) -> str:
+def canonical_name(name: str) -> str:
     """Return the canonical name of a setting that has aliases, such as ``replica-priority`` for ``slave-priority``."""
     for old, new in _OLD_WORDS:
         name = name.replace(old, new)

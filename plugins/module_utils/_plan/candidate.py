@@ -24,7 +24,7 @@ from .._model.notes import DIFFERS, warning
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot, runs_older_version
 from .._model.strategy import PromotedBy, Promoter
-from .._state.commands import SETTING_COMMANDS, is_asked, may
+from .._state.commands import SETTING_COMMANDS, is_reachable, may
 from .._state.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, reason_remedy, skipped_writes
 from .._state.hosts import require_known_hosts
 from .leader import eligible_leaders
@@ -78,7 +78,7 @@ class Move:
     def waited(self) -> tuple[Eligibility, ...]:
         """The electable replicas that are in sync and answer. A replica that does not answer cannot be waited for."""
         suited = (it for it in self.electable if it.address not in self.unsuited)
-        return tuple(it for it in suited if it.in_sync and is_asked(self.snapshot, it.address))
+        return tuple(it for it in suited if it.in_sync and is_reachable(self.snapshot, it.address))
 
     @cached_property
     def lagging(self) -> tuple[Address, ...]:

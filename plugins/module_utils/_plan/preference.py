@@ -17,13 +17,13 @@ from .._model.address import Address
 from .._model.notes import DIFFERS
 from .._model.request import Request
 from .._model.snapshot import Snapshot
-from .._state.commands import is_asked
+from .._state.commands import is_reachable
 from .._state.eligibility import Eligibility, skipped_writes
 
 
 def on_preferred_hosts(snapshot: Snapshot, request: Request, replicas: Sequence[Eligibility]) -> list[Eligibility]:
     """Those of these replicas that are on a preferred host. One that does not answer is left out if another does: a move to it would be refused."""
-    reachable = [it for it in replicas if is_asked(snapshot, it.address)] or replicas
+    reachable = [it for it in replicas if is_reachable(snapshot, it.address)] or replicas
     return [it for it in reachable if snapshot.on_host(it.address, request.prefer)]
 
 

@@ -28,7 +28,7 @@ from .._state.node_history import (
     was_promoted,
 )
 from .._state.node_state import is_loading, key_count, link_down_s
-from .._state.restarted_master import is_emptied, key_counts_speak_against
+from .._state.restarted_master import can_key_counts_show_loss, is_emptied
 from .comparison import Comparison, Difference
 from .history import Histories
 from .members import follows, follows_itself, has_fully_resynced, is_agreed_master, is_linked, is_loading_full_sync
@@ -221,7 +221,7 @@ class Evidence:
             return ""
         if self._has_client_writes(holder) and not other.is_master and not found.only_there:
             return f"it is the working master, and has every compared key of {other.address}"
-        is_authority = other is self.agreed_master and not key_counts_speak_against(other, holder)
+        is_authority = other is self.agreed_master and not can_key_counts_show_loss(other, holder)
         may_have_deleted = is_authority or has_run(other, DELETING_COMMANDS)
         against = found.only_there + found.different + found.unknown
         if may_have_deleted or found.only_here < max(1, LIKELY_KEY_RATIO * against):

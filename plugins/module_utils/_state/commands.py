@@ -59,7 +59,7 @@ PAUSE_COMMANDS = ("CLIENT PAUSE", "CLIENT UNPAUSE")
 SETTING_COMMANDS = ("CONFIG GET", "CONFIG SET", "CONFIG REWRITE")
 
 
-def is_asked(snapshot: Snapshot, address: Address) -> bool:
+def is_reachable(snapshot: Snapshot, address: Address) -> bool:
     """Return whether the node at this address was queried successfully."""
     node = snapshot.node(address)
     return node is not None and node.reachable

@@ -84,16 +84,16 @@ def removed_key_count(master: NodeView) -> int:
     The server also counts commands replayed from an append-only file as changes.
     """
     has_deleted = has_run(master, DELETING_COMMANDS) or not holds_data(master)
-    return _counted(master, "expired_keys", "evicted_keys", *["rdb_changes_since_last_save"] * has_deleted)
+    return _sum_counters(master, "expired_keys", "evicted_keys", *["rdb_changes_since_last_save"] * has_deleted)
 
 
 def changed_key_count(master: NodeView) -> int:
     """Return how many keys a master may have changed or removed since it started."""
-    written = max(_counted(master, "rdb_changes_since_last_save"), write_count(master))
-    return written + _counted(master, "expired_keys", "evicted_keys")
+    written = max(_sum_counters(master, "rdb_changes_since_last_save"), write_count(master))
+    return written + _sum_counters(master, "expired_keys", "evicted_keys")
 
 
-def _counted(node: NodeView, *names: str) -> int:
+def _sum_counters(node: NodeView, *names: str) -> int:
     return sum(int(node.info.get(name, 0)) for name in names)
 
 
@@ -112,7 +112,7 @@ def has_loaded_nothing(master: NodeView) -> bool:
     """
     if was_promoted(master) and not has_had_no_link(master):
         return False
-    if not holds_data(master) and not _counted(master, "rdb_changes_since_last_save", "rdb_last_load_keys_loaded"):
+    if not holds_data(master) and not _sum_counters(master, "rdb_changes_since_last_save", "rdb_last_load_keys_loaded"):
         return True
     if has_append_only_file(master):
         # Since Redis 7.0 this size leaves out the incremental files. Without a preamble, the base file of a node that

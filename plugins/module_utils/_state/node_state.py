@@ -97,11 +97,15 @@ def node_state(
     if is_foreign(snapshot, address):
         return NodeState(node.address, Condition.FOREIGN, _why_foreign(snapshot, node))
     if node.replication is None:
-        return _silent(snapshot, node, max_lag_bytes)
-    if state := _state_if_held(snapshot, node) or _unreadable(snapshot, node, node.replication) or _loading(node):
+        return _unreachable_state(snapshot, node, max_lag_bytes)
+    if (
+        state := _state_if_held(snapshot, node)
+        or _state_if_incompatible(snapshot, node, node.replication)
+        or _state_if_loading(node)
+    ):
         return state
     if snapshot.same(address, snapshot.master_address):
-        return _reported(node, node.replication)
+        return _reported_master_state(node, node.replication)
     if node.replication.is_master:
         return _second_master(snapshot, node, node.replication)
     return _replica(snapshot, node, node.replication, max_lag_bytes, later)
@@ -216,7 +220,7 @@ def _attached(snapshot: Snapshot, master: NodeView | None, address: Address) -> 
     return next((it for it in lines if it.state == "online" and snapshot.same(it.address, address)), None)
 
 
-def _testimony(snapshot: Snapshot, node: NodeView, witness: str) -> str:
+def _describe_last_contact(snapshot: Snapshot, node: NodeView, witness: str) -> str:
     """Describe the last contact between ``witness``, a server named by ``heard_by``, and a node that we cannot reach.
 
     The witness was queried first, so its information is some seconds old if our own attempt timed out.
@@ -228,7 +232,7 @@ def _testimony(snapshot: Snapshot, node: NodeView, witness: str) -> str:
     return f"but {witness} {'reached it just before' if has_timed_out else 'reaches it'}"
 
 
-def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState:
+def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState:
     if node.error_code not in ("", "unreachable") or node.error_kind == ErrorKind.PROTECTED_MODE:
         return NodeState(node.address, Condition.NO_ACCESS, f"cannot be queried: {node.error}")
     witness = heard_by(snapshot, node.address)
@@ -236,7 +240,7 @@ def _silent(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState
         since_ms = silence_ms(snapshot, node.address) or 0
         since = f", and no Sentinel has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""
         return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}")
-    cause = f"cannot be reached from here ({node.error}), {_testimony(snapshot, node, witness)}"
+    cause = f"cannot be reached from here ({node.error}), {_describe_last_contact(snapshot, node, witness)}"
     state = NodeState(node.address, Condition.UNREACHABLE, cause)
     master = snapshot.node(snapshot.master_address)
     attached = _attached(snapshot, master, node.address)
@@ -266,7 +270,7 @@ def _state_if_held(snapshot: Snapshot, node: NodeView) -> NodeState | None:
     return NodeState(node.address, Condition.HELD, hold_cause(node))
 
 
-def _unreadable(snapshot: Snapshot, node: NodeView, replication: Replication) -> NodeState | None:
+def _state_if_incompatible(snapshot: Snapshot, node: NodeView, replication: Replication) -> NodeState | None:
     """Return the state of a replica that cannot read its master's RDB format, or ``None`` for any other node.
 
     Such a replica repeats the full resync forever, which must not be mistaken for progress.
@@ -281,7 +285,7 @@ def _unreadable(snapshot: Snapshot, node: NodeView, replication: Replication) ->
     return NodeState(node.address, Condition.CANNOT_READ_FORMAT, f"has no link to {replication.master}: {versions}")
 
 
-def _loading(node: NodeView) -> NodeState | None:
+def _state_if_loading(node: NodeView) -> NodeState | None:
     if not is_loading(node) and node.info.get("async_loading") != "1":
         return None
     loaded, total = (_number(node, name) for name in ("loading_loaded_bytes", "loading_total_bytes"))
@@ -289,7 +293,7 @@ def _loading(node: NodeView) -> NodeState | None:
     return NodeState(node.address, Condition.LOADING, cause, received_bytes=loaded, total_bytes=total)
 
 
-def _reported(node: NodeView, replication: Replication) -> NodeState:
+def _reported_master_state(node: NodeView, replication: Replication) -> NodeState:
     if not replication.is_master:
         return NodeState(
             node.address, Condition.DEMOTED, f"is reported as master but is a replica of {replication.master}"

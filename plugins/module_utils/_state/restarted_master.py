@@ -31,7 +31,7 @@ RECENT_RESTART_S = 900
 """A restart of the master is reported for this long."""
 
 
-def key_counts_speak_against(master: NodeView, node: NodeView) -> bool:
+def can_key_counts_show_loss(master: NodeView, node: NodeView) -> bool:
     """Return whether a higher key count on ``node`` would be evidence that the master has lost data.
 
     It may not be if ``node`` has restarted from an old file, which can have keys that were deliberately deleted long
@@ -54,7 +54,7 @@ def is_emptied(master: NodeView, node: NodeView) -> bool:
     never_had_them = has_loaded_nothing(master) and _lost_link_before_start(node, master)
     removed = 0 if never_had_them else removed_key_count(master)
     has_under_half = 2 * (key_count(master) + removed) < key_count(node) + is_loading(node)
-    return has_under_half and key_counts_speak_against(master, node)
+    return has_under_half and can_key_counts_show_loss(master, node)
 
 
 def _lost_link_before_start(node: NodeView, master: NodeView) -> bool:

@@ -11,7 +11,7 @@ import subprocess
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.limits import MOST_REPLICAS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.limits import MAX_REPLICAS
 
 from lab import Deployment, broken
 from lab.adhoc import ad_hoc_command, read_results
@@ -192,11 +192,11 @@ def test_beyond_the_limit_on_replicas_every_module_refuses() -> None:
         sentinel.stop()
         with sentinel.config_path.open("a") as file:
             file.writelines(
-                f"sentinel known-replica mymaster 127.0.0.1 {ports.take()}\n" for _each in range(MOST_REPLICAS)
+                f"sentinel known-replica mymaster 127.0.0.1 {ports.take()}\n" for _each in range(MAX_REPLICAS)
             )
         sentinel.start()
         named = {"master_name": "mymaster"}
         for name, options in (("failover", named), ("health_check", named), ("status_info", {})):
             result = run_module(name, sentinels=small.sentinel_addresses, **options)
             assert (result["error"], result["changed"]) == ("too_many_servers", False), result
-            assert f"{MOST_REPLICAS + 1} replicas are listed for mymaster" in result["msg"]
+            assert f"{MAX_REPLICAS + 1} replicas are listed for mymaster" in result["msg"]

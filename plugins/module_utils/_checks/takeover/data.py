@@ -21,7 +21,7 @@ from ..difference import Difference, Pair, Weight, counter
 
 DATA = "takeover_data"
 
-LEAST_BYTES_OF_A_KEY = 7
+MIN_BYTES_PER_KEY = 7
 """The fewest bytes that one key can add to the replication stream."""
 
 COPY_AGAIN = "force a full sync: stop it, remove its data files, start it as a replica"
@@ -78,7 +78,9 @@ def _keys(pair: Pair) -> Iterator[Difference]:
     master, replica = (sum(keys_by_database(it.info).values()) for it in (pair.master, pair.replica))
     # The two nodes were not asked at the same instant.
     apart_bytes = abs(ours.offset - theirs.applied_offset)
-    found = _lacking(pair, master - replica, apart_bytes) or _its_own(pair, replica - master, apart_bytes)
+    found = _find_missing_keys(pair, master - replica, apart_bytes) or _find_extra_keys(
+        pair, replica - master, apart_bytes
+    )
     if found:
         weight, consequence, setting = found
         first = (
@@ -89,7 +91,7 @@ def _keys(pair: Pair) -> Iterator[Difference]:
         yield Difference(DATA, weight, "keys", str(master), str(replica), consequence, f"{first} {COPY_AGAIN}.")
 
 
-def _lacking(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
+def _find_missing_keys(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
     """Return (severity, consequence, setting at fault) if the replica provably lacks keys, otherwise ``None``.
 
     ``apart_bytes`` is the gap between the two offsets, which can explain a small difference in key counts.
@@ -100,15 +102,15 @@ def _lacking(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weight, str, s
         text = f"it has evicted {evicted} keys by itself (replica-ignore-maxmemory no), and what it lacks would be lost"
         return Weight.LOSS, text, "replica-ignore-maxmemory"
     skipped = skipped_writes(pair.replica)
-    if missing > apart_bytes // LEAST_BYTES_OF_A_KEY and (skipped or not apart_bytes):
+    if missing > apart_bytes // MIN_BYTES_PER_KEY and (skipped or not apart_bytes):
         return Weight.LOSS, f"{skipped or 'it has the offset of the master'}, and what it lacks would be lost", ""
     return None
 
 
-def _its_own(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
+def _find_extra_keys(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight, str, str] | None:
     """Return (severity, consequence, setting at fault) if the replica provably has extra keys, otherwise ``None``."""
     writable = pair.values("replica-read-only")[1] == "no"
-    if surplus > apart_bytes // LEAST_BYTES_OF_A_KEY and (writable or not apart_bytes):
+    if surplus > apart_bytes // MIN_BYTES_PER_KEY and (writable or not apart_bytes):
         text = "it has keys of its own, which applications would see and no other node has"
         return Weight.CRITICAL, text, "replica-read-only" if writable else ""
     return None

@@ -36,22 +36,22 @@ def compare_modules(pair: Pair) -> Iterator[Difference]:
     if ours is None or theirs is None:
         return
     for name in sorted({*ours, *theirs}):
-        weight, consequence = _module_weighed(pair, name, ours.get(name), theirs.get(name), {*ours} ^ {*theirs})
+        weight, consequence = _assess_module(pair, name, ours.get(name), theirs.get(name), {*ours} ^ {*theirs})
         if weight is not None:
             on_master, on_replica = (f"version {shown(it[name])}" if name in it else "missing" for it in (ours, theirs))
             remedy = f"Load the same modules on {pair.replica.address} as on the master (loadmodule)."
             yield Difference(MODULES, weight, f"module {shown(name)}", on_master, on_replica, consequence, remedy)
 
 
-def _module_weighed(
-    pair: Pair, name: str, master: str | None, replica: str | None, lonely: set[str]
+def _assess_module(
+    pair: Pair, name: str, master: str | None, replica: str | None, on_one_node: set[str]
 ) -> tuple[Weight | None, str]:
-    if master == replica or SAME_COMMANDS.get(name) in lonely:
+    if master == replica or SAME_COMMANDS.get(name) in on_one_node:
         return None, ""
     beginnings = COMMANDS_OF_MODULES.get(name, (f"{name}.",))
     if replica is None and any(command.startswith(beginnings) for command in pair.of_master.commands):
         return Weight.CRITICAL, "its commands would be unknown, and the master has run some"
-    if not pair.same_series and (name in BUILT_IN_MODULES or name not in lonely):
+    if not pair.same_series and (name in BUILT_IN_MODULES or name not in on_one_node):
         return None, ""
     if replica is None:
         return Weight.HARMFUL, "its commands would be unknown"

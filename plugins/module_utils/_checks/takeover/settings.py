@@ -41,8 +41,8 @@ def compare_settings(pair: Pair) -> Iterator[Difference]:
     if is_held(pair.master):
         ours = {name: value for name, value in ours.items() if name not in NEEDED_TO_FOLLOW}
     for name in sorted(name for name, value in ours.items() if theirs.get(name, value) != value):
-        master, replica = (_compared(name, it) for it in (ours[name], theirs[name]))
-        weight, consequence = _weighed(pair, name, master, replica) if master != replica else (None, "")
+        master, replica = (_normalize(name, it) for it in (ours[name], theirs[name]))
+        weight, consequence = _assess_setting(pair, name, master, replica) if master != replica else (None, "")
         if weight is not None:
             remedy = _remedy(pair, name)
             yield Difference(SETTINGS, weight, shown(name), *_shown_values(name, pair), consequence, remedy)
@@ -54,7 +54,7 @@ def _unfenced(name: str, value: str) -> str:
     return str(int(value) - added) if added and value.isdecimal() and int(value) >= added else value
 
 
-def _compared(name: str, value: str) -> str:
+def _normalize(name: str, value: str) -> str:
     """Normalize a setting's value, so that irrelevant differences compare as equal."""
     if name in ON_OR_OFF:
         return "no" if value in ("", "0") else "yes"
@@ -70,7 +70,7 @@ def _shown_values(name: str, pair: Pair) -> tuple[str, str]:
     return shown(master), "a hidden value" if replica.startswith(HIDDEN) else shown(replica)
 
 
-def _weighed(pair: Pair, name: str, master: str, replica: str) -> tuple[Weight | None, str]:
+def _assess_setting(pair: Pair, name: str, master: str, replica: str) -> tuple[Weight | None, str]:
     """Return the severity and consequence of a differing setting. The severity is ``None`` if it does not matter."""
     setting = MATTERS.get(name)
     if setting is None:
@@ -129,7 +129,9 @@ def _remedy(pair: Pair, name: str) -> str:
         return f"Give both nodes a {name}, or neither."
     master, replica = (_unfenced(name, it) for it in pair.values(name))
     node, value, whose = (
-        (pair.master, replica, "replica") if _master_lacks(name, master, replica) else (pair.replica, master, "master")
+        (pair.master, replica, "replica")
+        if _should_master_change(name, master, replica)
+        else (pair.replica, master, "master")
     )
     # A value that would need escapes is not put into a command.
     plain = re.fullmatch(r"[\w $%.:,+@!-]{0,120}", value, re.ASCII)
@@ -138,19 +140,19 @@ def _remedy(pair: Pair, name: str) -> str:
         when = ", and restart it" if node is pair.replica else "; restart it only once it is a replica"
         place = "start-up arguments" if lacks_config_file(node) else "configuration file"
         return f"Put {name} {word} into the {place} of {node.address}{when}."
-    return f"On {node.address}: CONFIG SET {shown(_as_called(node, name))} {word}, and {how_to_save(node)}."
+    return f"On {node.address}: CONFIG SET {shown(_name_for_version(node, name))} {word}, and {how_to_save(node)}."
 
 
-def _master_lacks(name: str, master: str, replica: str) -> bool:
+def _should_master_change(name: str, master: str, replica: str) -> bool:
     """Return whether the master has the worse value of a setting, and should adopt the replica's."""
     if name in NEEDED_TO_FOLLOW:
         return master in ("", "no")
     setting = MATTERS.get(name)
-    ours, theirs = _compared(name, master), _compared(name, replica)
+    ours, theirs = _normalize(name, master), _normalize(name, replica)
     return setting is not None and setting.harms(theirs, ours) and not setting.harms(ours, theirs)
 
 
-def _as_called(node: NodeView, name: str) -> str:
+def _name_for_version(node: NodeView, name: str) -> str:
     """Translate a setting's name into the one that this node's version understands."""
     if node.compatible_version >= (7, 0, 0):
         return name

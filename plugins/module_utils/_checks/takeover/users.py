@@ -87,10 +87,10 @@ def _findings(pair: Pair, name: str, master: User | None, replica: User | None) 
         ours, theirs = (frozenset({"&*"}) if it.channels is None else it.channels for it in (master, replica))
         yield from _patterns("channels", ours, theirs, "&*")
     yield from _commands(pair, master.commands, replica.commands)
-    master, replica = (it._replace(more=frozenset(map(_selector_in_order, it.more))) for it in (master, replica))
+    master, replica = (it._replace(more=frozenset(map(_sort_selector, it.more))) for it in (master, replica))
     if master.more != replica.more:
         yield (
-            not _allows_everything(replica) and _more_is_less(master, replica),
+            not _allows_everything(replica) and _other_rules_permit_less(master, replica),
             "rules",
             _listed(master.more),
             _listed(replica.more),
@@ -125,17 +125,17 @@ def _covers(pattern: str, wanted: str) -> bool:
 
 
 def _commands(pair: Pair, master: tuple[str, ...], replica: tuple[str, ...]) -> Iterator[Finding]:
-    if _runs(master) == _runs(replica):
+    if _group_by_sign(master) == _group_by_sign(replica):
         return
-    master, replica = _in_order(master), _in_order(replica)
-    ours, theirs = _runs(master), _runs(replica)
+    master, replica = _sort_rules(master), _sort_rules(replica)
+    ours, theirs = _group_by_sign(master), _group_by_sign(replica)
     as_given = min(pair.master.compatible_version, pair.replica.compatible_version) >= RULES_AS_GIVEN
     comparable = pair.same_series or as_given or ("+@all",) in (master, replica) or not _granted(replica)
     if ours != theirs and comparable:
         yield not _permits_as_much(master, replica), "commands", shown(" ".join(master)), shown(" ".join(replica))
 
 
-def _in_order(rules: Iterable[str]) -> tuple[str, ...]:
+def _sort_rules(rules: Iterable[str]) -> tuple[str, ...]:
     """Sort ACL command rules into a canonical order without changing their effect.
 
     Before Redis 7.2, each process lists individual commands in a different order.
@@ -154,16 +154,16 @@ def _in_order(rules: Iterable[str]) -> tuple[str, ...]:
     return tuple(rule for _key, rule in sorted(keyed))
 
 
-def _selector_in_order(rule: str) -> str:
+def _sort_selector(rule: str) -> str:
     """Sort the command rules inside an ACL selector. Return any other rule unchanged."""
     if not rule.startswith("("):
         return rule
     words = rule[1:-1].split()
     commands = [word for word in words if word[0] in "+-"]
-    return f"({' '.join([*(word for word in words if word[0] not in '+-'), *_in_order(commands)])})"
+    return f"({' '.join([*(word for word in words if word[0] not in '+-'), *_sort_rules(commands)])})"
 
 
-def _runs(rules: Iterable[str]) -> list[set[str]]:
+def _group_by_sign(rules: Iterable[str]) -> list[set[str]]:
     """Group consecutive ACL rules that have the same sign (+ or -). The order within a group has no effect."""
     groups: list[set[str]] = []
     sign = ""
@@ -196,7 +196,7 @@ def _allows_everything(user: User) -> bool:
     return user.commands == ("+@all",) and "~*" in user.keys and "&*" in (user.channels or ()) and not user.more
 
 
-def _more_is_less(master: User, replica: User) -> bool:
+def _other_rules_permit_less(master: User, replica: User) -> bool:
     """Return whether a user's selectors and unrecognized rules may permit less on the replica than on the master.
 
     An extra selector only adds permissions, but an extra rule that we do not recognize may remove some.

@@ -17,7 +17,7 @@ from ..._model.errors import ServerError
 from ..._model.identity import NO_REPLID, own_nodes
 from ..._model.replies import Replication, parse_info, parse_replication
 from ..._plan.plan import Plan
-from ..._state.commands import is_asked
+from ..._state.commands import is_reachable
 from ..context import Run
 from ..queries.crashes import why_data_are_in_doubt
 from ..queries.nodes import FAST_ANSWER_S, replication, replications, role
@@ -142,7 +142,7 @@ def _why_it_may_have_the_last_copy(run: Run, plan: Plan, master: Address) -> str
 
 def _has_changed(run: Run, address: Address, now: Replication) -> bool:
     """Whether a node did not answer when the run began, or is a master now. Then another server may have its address."""
-    return now.is_master or not is_asked(run.snapshot, address)
+    return now.is_master or not is_reachable(run.snapshot, address)
 
 
 def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> str:

@@ -13,7 +13,7 @@ from __future__ import annotations
 from ..._client.clients import point_to
 from ..._model.address import Address
 from ..._model.errors import FailoverError, ReplyError, ServerError, failure
-from ..._state.commands import is_asked
+from ..._state.commands import is_reachable
 from ..commands.config_files import rewrite
 from ..commands.disconnect_clients import close_connections
 from ..context import Run
@@ -65,7 +65,7 @@ def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
     if other is None or role(run, master) != "master" or role(run, other) != "master":
         return False
     restarted = has_restarted(run, other)
-    if restarted is None and is_asked(run.snapshot, other):
+    if restarted is None and is_reachable(run.snapshot, other):
         return False
     if restarted:
         run.note(

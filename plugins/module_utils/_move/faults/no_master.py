@@ -11,7 +11,7 @@ from __future__ import annotations
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
-from ..._state.commands import is_asked
+from ..._state.commands import is_reachable
 from ..commands.config_files import save_role
 from ..commands.promotion import make_master
 from ..context import Run
@@ -82,5 +82,5 @@ def _no_node_is_master(run: Run, named: Address) -> bool:
         return False
     roles = roles_of_all(run, named, [followed])
     silent = [address for address, it in roles.items() if it is None]
-    may_be_one = any(is_asked(run.snapshot, address) or run.same_now(address, followed) for address in silent)
+    may_be_one = any(is_reachable(run.snapshot, address) or run.same_now(address, followed) for address in silent)
     return "master" not in roles.values() and not may_be_one

@@ -18,7 +18,7 @@ from ..._model.replies import (
     parse_replication,
 )
 from ..._plan.plan import Plan
-from ..._state.commands import is_asked
+from ..._state.commands import is_reachable
 from ..context import Run
 from .nodes import FAST_ANSWER_S, replications
 
@@ -95,6 +95,6 @@ def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
             f"the new master {master} does not continue the writes of {plan.old_master}:"
             " it has restarted, perhaps without its data, or it has copied a node that has"
         )
-    if not is_asked(run.snapshot, master) and new.began_behind(old.replication):
+    if not is_reachable(run.snapshot, master) and new.began_behind(old.replication):
         return f"the new master {master} was away when this run began, and lacks earlier writes: it may have restarted with old data"
     return ""

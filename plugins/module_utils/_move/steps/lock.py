@@ -16,7 +16,7 @@ from ..._model.errors import ServerError, failure
 from ..._model.replies import ClientRow, Replication
 from ..._model.steps import LOCK
 from ..._plan.plan import Action, Plan
-from ..._state.commands import is_asked
+from ..._state.commands import is_reachable
 from ..._state.markers import is_cordon, is_cordoned
 from ..context import Run
 from ..queries.nodes import FAST_ANSWER_S, replications
@@ -45,7 +45,7 @@ def lock(run: Run, plan: Plan) -> None:
 def _refuse_new_cordon(run: Run, plan: Plan) -> None:
     """The snapshot of a drain may be older than a cordon. The move would promote that replica, or restore its priority without the cordon."""
     replicas = [
-        it for it in (plan.replica_to_promote, *plan.other_candidates, *plan.lagging) if is_asked(run.snapshot, it)
+        it for it in (plan.replica_to_promote, *plan.other_candidates, *plan.lagging) if is_reachable(run.snapshot, it)
     ]
     for address, reply in replications(run, replicas, FAST_ANSWER_S).items():
         if isinstance(reply, Replication) and is_cordon(reply.priority) and not is_cordoned(run.snapshot, address):
@@ -65,7 +65,7 @@ def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
 
 def lock_new_master(run: Run, master: Address) -> None:
     """Keep other runs away from the new master, too. They would take what this run has not restored yet for the remains of an interrupted run."""
-    if not is_asked(run.snapshot, master):
+    if not is_reachable(run.snapshot, master):
         return
     try:
         run.pool.lock(master).set_name(LOCK_NAME)

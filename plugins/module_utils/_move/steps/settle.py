@@ -19,7 +19,7 @@ from ..._model.errors import FailoverError
 from ..._model.steps import SETTLE
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Action, Plan
-from ..._state.commands import is_asked
+from ..._state.commands import is_reachable
 from ..commands.config_files import NOT_REWRITTEN, save_other_roles
 from ..commands.disconnect_clients import disconnect_stranded_if_due, wait_until_clients_left, watch_old_master
 from ..commands.replica_priority import PriorityOverrides
@@ -167,7 +167,7 @@ def _waiting(run: Run, plan: Plan, master: Address) -> _Settling:
     asked = tuple(
         it
         for it in (master, *wanted)
-        if it not in remote and (plan.strategy == Strategy.FENCED or is_asked(run.snapshot, it))
+        if it not in remote and (plan.strategy == Strategy.FENCED or is_reachable(run.snapshot, it))
     )
     return _Settling(
         wanted,

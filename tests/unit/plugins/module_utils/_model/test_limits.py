@@ -63,10 +63,10 @@ def test_ten_times_the_replicas_are_ten_times_the_work(name: str, are_dead: bool
 @pytest.mark.parametrize(
     ("require", "most"),
     [
-        (limits.require_few_masters, limits.MOST_MASTERS),
-        (lambda count: limits.require_few_servers(NAME, replicas=count), limits.MOST_REPLICAS),
-        (lambda count: limits.require_few_servers(NAME, sentinels=count), limits.MOST_SENTINELS),
-        (limits.require_few_named_sentinels, limits.MOST_SENTINELS),
+        (limits.require_few_masters, limits.MAX_MASTERS),
+        (lambda count: limits.require_few_servers(NAME, replicas=count), limits.MAX_REPLICAS),
+        (lambda count: limits.require_few_servers(NAME, sentinels=count), limits.MAX_SENTINELS),
+        (limits.require_few_named_sentinels, limits.MAX_SENTINELS),
     ],
     ids=["masters", "replicas", "Sentinels", "named Sentinels"],
 )
