@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Action plugin close_window: ends a maintenance window with its verdict, failback command, report, history and artifact."""
+"""Action plugin close_window: ends a role's run with its summary, failback command, report, history and artifact."""
 
 from __future__ import annotations
 
@@ -52,7 +52,10 @@ InterruptedRuns = list[tuple[list[Move], pending.Pending]]
 
 
 class ActionModule(WindowAction):
-    """Never fails, because Ansible drops the artifact of a task that fails. The result has the message with which the role is to fail."""
+    """Ends a role's run, and returns any error in ``failure`` for a later task to fail with.
+
+    This task itself never fails, because Ansible drops the artifacts of a failed task.
+    """
 
     _VALID_ARGS = frozenset({"window", "show"})
 
@@ -96,7 +99,10 @@ class ActionModule(WindowAction):
         }
 
     def _result_variable(self, of_the_move: Mapping[str, Any], failure: str) -> dict[str, Any]:
-        """The ``variable`` in which the role keeps its ``result``. A play that goes on after a failure asks that whether it ``is failed``."""
+        """Return the role's final ``result`` and the name of the ``variable`` to store it in.
+
+        The result has ``failed``, so a play that continues after a failure can test it with ``is failed``.
+        """
         role = self.author.role
         name = (
             result_variable(role)
@@ -129,7 +135,10 @@ class ActionModule(WindowAction):
         return "" if verdict.window.is_one_way else self.failback(verdict.moves_to_fail_back, is_single)
 
     def _result_with_failback(self, verdict: Verdict) -> dict[str, Any]:
-        """The result of a single-master run, with the playbook's failback command in place of the module's; empty for other runs."""
+        """Return the module's result with its failback command replaced by one that runs the playbook.
+
+        The result is empty for roles that act on several masters.
+        """
         if not self._has_one_master:
             return {}
         result = self.description["result"]
@@ -137,7 +146,10 @@ class ActionModule(WindowAction):
         return {**result, "way_back": verdict.failback or None, "notes": [*result.get("notes", ()), *earlier]}
 
     def _report_option(self, name: str, scope: Mapping[str, Any]) -> Any:
-        """A variable of the role report. It is read this late because it may be made of the variables in ``scope``."""
+        """Evaluate the variable ``report_NAME``, falling back on its default if it is empty or invalid.
+
+        This happens at the end of the run, because its template may refer to the results in ``scope``.
+        """
         if name in self.guard.get("report", {}):
             return self.guard["report"][name]
         variables = {**self.variables, **scope}
@@ -153,7 +165,7 @@ class ActionModule(WindowAction):
         return own_specs("report")[name]["default"] if value in (None, "") else value
 
     def _report_options(self, verdict: Verdict, result: Mapping[str, Any]) -> dict[str, Any]:
-        """The options of the report. Their templates see the variables that the role report would be given."""
+        """Return the options of the report. Their templates see the variables that the role report would be given."""
         defaults = {f"report_{name}": rules["default"] for name, rules in own_specs("report").items()}
         scope = {
             **{name: value for name, value in defaults.items() if name not in self.variables},
@@ -206,7 +218,7 @@ class ActionModule(WindowAction):
         )
 
     def _report_file_name(self, pages: Mapping[str, str], name: str, now: datetime) -> str:
-        """The report's file name without extension. In a fleet it includes the deployment's host."""
+        """Return the report's file name without extension. In a fleet it includes the deployment's host."""
         fleet_report_name, host = self.value_of("__report_name"), self.author.deployment
         about = "-".join(distinct(part) for part in (pages.get("master_name", self.author.role), host) if part)
         return file_name(wanted_name(str(fleet_report_name), host) if fleet_report_name else name, about, now)
@@ -223,14 +235,17 @@ class ActionModule(WindowAction):
         recorded = [move for move in verdict.window.recorded if move.id]
         failure = self.add_to_history([*earlier, *((move, self.author, files) for move in (*recorded, *own))])
         if not failure:
-            # What cannot be removed does no harm: the history takes no id twice.
+            # A pending record that cannot be removed is harmless, because the history never adds an id twice.
             with contextlib.suppress(OSError):
                 for left in (*(left for _moves, left in found), *self._unresolved_moves(verdict)):
                     pending.store(self.history, left)
         return failure
 
     def _unresolved_moves(self, verdict: Verdict) -> list[pending.Pending]:
-        """The moves of this run whose outcome is unknown. They stay in the pending file for a later run to resolve."""
+        """Return the moves of this run whose outcome is unknown.
+
+        They stay in the pending file for a later run to resolve.
+        """
         stored = pending.load(self.history).get(self.run_id)
         if stored is None:
             return []
@@ -240,7 +255,10 @@ class ActionModule(WindowAction):
         return [replace(stored, moves=tuple(move for move in intents if window.is_open_ended or move.name in unknown))]
 
     def _write_final_state(self) -> str:
-        """Write the final state file of a rolling maintenance, which must follow the report. Returns an error message, or an empty string."""
+        """Write the final state file of a rolling maintenance, which must follow the report.
+
+        Returns an error message, or an empty string.
+        """
         is_wanted = self.description.get("stores_state") and not self.guard.get("check_mode")
         return self.write_state(self.description["state"]) if is_wanted else ""
 
@@ -255,7 +273,10 @@ class ActionModule(WindowAction):
         return verdict_lines(verdict, with_masters=not self.description.get("has_shown_masters"))
 
     def _resume_command(self, verdict: Verdict, deadlines: Sequence[str]) -> str:
-        """The command that continues a rolling maintenance, or a run that has lost its delegate. A drill is never repeated."""
+        """Return the command that resumes a rolling maintenance or a run that lost its delegate; otherwise "".
+
+        ``deadlines`` names the expired variables to omit. A drill is never resumed.
+        """
         if self.description.get("can_resume"):
             return self.command(lambda run: resume(run, deadlines))
         if not (verdict.window.failure and failed_delegates()) or self.author.role == "drill":
@@ -293,7 +314,10 @@ class ActionModule(WindowAction):
         return {**own, **ending} if own else {}
 
     def _plan_artifact(self, verdict: Verdict) -> dict[str, Any]:
-        """The artifact with the plan that the next AWX job must follow. In a workflow it is exported even with ``set_stats=false``."""
+        """Return the artifact with the plan that the next AWX job must follow.
+
+        In a workflow it is exported even with ``set_stats=false``.
+        """
         if not self.awx_variable("workflow_job_id") and not self.options.get("set_stats", True):
             return {}
         moves = verdict.window.moves if self._has_one_master else concerned(verdict.window.moves)
@@ -304,7 +328,10 @@ class ActionModule(WindowAction):
 
     @property
     def _exports_precheck_artifacts(self) -> bool:
-        """Whether this is a dry run of the role failover in an AWX workflow. Later jobs expect the pre-check's artifacts from it."""
+        """Whether this is a dry run of the role failover in an AWX workflow.
+
+        Later jobs expect the pre-check's artifacts from it.
+        """
         is_dry_run = self.author.role == "failover" and self.guard.get("check_mode") and not self.author.deployment
         has_checked = self.guard.get("precheck") and "checks" in (self.description.get("before") or {})
         return bool(is_dry_run and has_checked and self.awx_variable("workflow_job_id"))
@@ -312,7 +339,7 @@ class ActionModule(WindowAction):
     def _stats(
         self, plan: Mapping[str, Any], artifact: Mapping[str, Any] | None, pages: Mapping[str, str]
     ) -> dict[str, Any]:
-        """What ``set_stats`` would return. AWX passes it to the next job of a workflow."""
+        """Return the ``ansible_stats`` result key, as ``set_stats`` would, with the artifacts for later AWX jobs."""
         data = dict(plan)
         if self.options.get("set_stats", True):
             data.update({f"redis_ha_{self.author.role}": artifact} if artifact is not None else {})

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Action plugin of drain: runs the module, shows each move when it has ended, and keeps the long result off the terminal."""
+"""Action plugin of drain: prints each finished switchover, and keeps the long result off the terminal."""
 
 from __future__ import annotations
 
@@ -15,5 +15,5 @@ class ActionModule(MoveAction):
     module_name = "redis_ha.sentinel.drain"
 
     def formatter(self) -> DrainFormatter:
-        """The object that turns the entries of the module into lines."""
+        """Return the formatter that prints one progress line for each finished switchover."""
         return DrainFormatter()

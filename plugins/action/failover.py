@@ -29,7 +29,10 @@ class ActionModule(MoveOnceAction):
     module_name = "redis_ha.sentinel.failover"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module. For the role failover, run it once more if its outcome is not known: the move may be half done, with no master at all."""
+        """Run the module. Within the role failover, run it once more if its outcome is unknown.
+
+        A module that was killed halfway through a switchover may have left the deployment without a master.
+        """
         task_vars = task_vars or {}
         first = super().run(tmp, task_vars)
         if BEFORE not in task_vars or self._task.check_mode or not parse(Switchover, first).has_unknown_outcome:
@@ -55,10 +58,10 @@ class ActionModule(MoveOnceAction):
         return quiet(finish(first, asked, before, look, move), self._display.verbosity)
 
     def formatter(self) -> MoveFormatter:
-        """The object that turns the entries of the module into lines."""
+        """Return the formatter that turns the switchover's progress events into terminal lines."""
         return MoveFormatter(boolean(self._task.args.get("brief", False), strict=False), self.shows_every_step)
 
     def ended(self, result: dict[str, Any]) -> str:
-        """The outcome, with the new master or with what went wrong."""
+        """Summarize the result in one line: the outcome, then the module's message or the new master's address."""
         said = result.get("msg") or f"the master is {address(result.get('new_master'))}"
         return f"{result.get('outcome', 'with an unknown outcome')}: {said}"

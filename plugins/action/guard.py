@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Action plugin guard: reads the options of a role, refuses what the run would not follow, and says whether to plan only."""
+"""Action plugin guard: reads a role's options, rejects invalid or ignored ones, and detects check mode."""
 
 from __future__ import annotations
 
@@ -37,17 +37,20 @@ from ..plugin_utils._guard.variables import Variables, evaluate
 from ..plugin_utils._roles.batch import refused
 
 ALL_MODULES = "group/redis_ha.sentinel.all"
-"""The key of ``module_defaults`` for all modules of this collection. The roles set it, too, which replaces what the play has set."""
+"""The key of ``module_defaults`` for all modules of this collection.
+
+The roles set it, too, which replaces what the play has set.
+"""
 FILTERS = "ansible_collections.redis_ha.sentinel.plugins.filter.main"
 BEGAN = "__redis_ha_began_s"
-"""The variable by which a role that runs others says when it began itself."""
+"""The variable in which a role passes its start time to the roles that it runs."""
 SHOW_THE_REQUEST = ("failover", "drain")
 HARMLESS_BESIDE_OTHERS = (*CHECK_ROLES, "cordon")
 """The roles that several hosts may run at once for one deployment."""
 
 
-# Ansible forks for each task, and what a task imports or caches is lost when it ends. These lines run once, in the parent process,
-# when Ansible loads this plugin, with which every role begins.
+# Ansible forks for each task, and what a task imports or caches is lost when it ends. These lines run once, in the
+# parent process, when Ansible loads this plugin, with which every role begins.
 importlib.import_module(FILTERS)
 all_names()
 defaults()
@@ -55,7 +58,7 @@ own_templates()
 
 
 def _has_moved_a_master(task_vars: Mapping[str, Any]) -> bool:
-    """Whether the role failover has already done so for a host of this play."""
+    """Return whether the role failover has already moved a master for any host of this play."""
     hosts = map(task_vars["hostvars"].raw_get, task_vars["ansible_play_hosts_all"])
     return any(variables.get("__failover_move", {}).get("changed") for variables in hosts)
 
@@ -67,7 +70,7 @@ class ActionModule(LocatingAction):
     _VALID_ARGS = frozenset({"role", "connection", "request", "waivers", "playbook", "enters", "selects"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Refuse the run, or return the options that it will use."""
+        """Validate the variables and return the role's options or an error. With ``selects``, resolve ``--limit``."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         task_vars = task_vars or {}
@@ -117,7 +120,10 @@ class ActionModule(LocatingAction):
         return found
 
     def _verify_limit_in_deployment(self, variables: Variables, task_vars: dict[str, Any]) -> None:
-        """Ask the Sentinels whether a host of ``--limit`` belongs to their deployment, unless the inventory shows it."""
+        """Raise :class:`GuardError` unless a host of ``--limit`` belongs to the deployment that the run would act on.
+
+        The Sentinels are queried only if the inventory does not already prove it.
+        """
         selection = selection_of(variables)
         if not selection or selection.is_proven:
             return
@@ -130,7 +136,10 @@ class ActionModule(LocatingAction):
     def _verify_own_deployment(
         self, variables: Variables, task_vars: dict[str, Any], entry: Entry, asked: Asked
     ) -> None:
-        """Refuse if another host, for which this one does not wait, acts on the same master. It could move that to a host which is going down."""
+        """Raise :class:`GuardError` if another host may run this role on the same master at the same time.
+
+        With the strategy ``free``, for example, db1 could move the master to db2 just as db2 is shut down.
+        """
         if not entry.is_free or asked.check_mode or asked.role in HARMLESS_BESIDE_OTHERS:
             return
         hosts = OtherHosts(self._task, self._templar, task_vars)
@@ -145,14 +154,18 @@ class ActionModule(LocatingAction):
         if rivals:
             raise GuardError(
                 "option_unsupported",
-                f"Nothing was changed: with the strategy {self._task.get_play().strategy} the hosts do not wait for each other, and {rivals[0]} "
+                f"Nothing was changed: with the strategy {self._task.get_play().strategy} the hosts do not wait for "
+                f"each other, and {rivals[0]} "
                 f"runs the role {asked.role} for the same deployment. Give the play strategy: linear, or serial: 1.",
             )
 
     def _verify_ignored_guards(
         self, variables: Variables, task_vars: dict[str, Any], admitted: Admitted, asked: Asked
     ) -> None:
-        """Refuse if ``-e`` gives a guard by a name that the role does not follow, and the run could break it."""
+        """Raise :class:`GuardError` if the run could violate a safety option given under a name the role ignores.
+
+        An example is ``-e avoid=db2`` in a user's play, where the role reads only ``failover_avoid``.
+        """
         options = admitted.roles.get("options", {})
         master_name = options.get("master_name", "")
 
@@ -207,14 +220,18 @@ class ActionModule(LocatingAction):
         )
 
     def _is_check_mode(self, variables: dict[str, Any]) -> bool:
-        """Whether the role may only plan.
+        """Return whether check mode is on, through ``--check`` or the keyword ``check_mode``.
 
-        The variable ``ansible_check_mode`` tells only of the command line. The task has inherited the keyword ``check_mode`` of its role, block or play.
+        ``ansible_check_mode`` reflects only the command line. The task inherits the keyword from its role, block or
+        play.
         """
         return bool(self._task.check_mode or variables.get("ansible_check_mode"))
 
     def _unused_module_defaults(self, variables: dict[str, Any]) -> set[str]:
-        """The options that the play sets for all modules of this collection, and that no variable gives to the roles."""
+        """Return the options in the play's ``module_defaults`` for our action group that the roles would ignore.
+
+        These are the options without a matching ``redis_ha_*`` variable.
+        """
         given = [values for defaults in self._task.module_defaults or () if (values := defaults.get(ALL_MODULES))]
         # The value may be one template for all options.
         given = [self._templar.template(values) if isinstance(values, str) else values for values in given]
@@ -222,7 +239,8 @@ class ActionModule(LocatingAction):
             name
             for values in given
             for name, value in values.items()
-            # What a role has set comes from these variables. Ansible up to 2.18 has already replaced a variable that is not set by its mark for that.
+            # The roles' own module_defaults come from these variables. Up to ansible-core 2.18, an unset one has
+            # already been replaced by the omit placeholder.
             if f"redis_ha_{name}" not in {*variables, *re.findall(r"\w+", str(value))}
             and not str(value).startswith("__omit_place_holder__")
         }

@@ -15,7 +15,7 @@ class ActionModule(ModuleAction):
     """Runs the module, which does the work."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module."""
+        """Run health_check. Within the role precheck, also warn if only one of several delegates is usable."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         result.update(self.run_module("redis_ha.sentinel.health_check", task_vars))

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Action plugin record_moves: stores the moves that are about to be made, or their results, so that an interrupted run leaves a record."""
+"""Action plugin record_moves: stores planned switchovers and their results, in case the run is interrupted."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class ActionModule(WindowAction):
     _VALID_ARGS = frozenset({"window", "planned", "results", "state"})
 
     def work(self) -> dict[str, Any]:
-        """Store what the task has."""
+        """Save the rolling ``state`` if given, otherwise the pending switchovers. Do nothing in check mode."""
         if self.guard.get("check_mode"):
             return {}
         if "state" in self._task.args:
@@ -49,5 +49,6 @@ class ActionModule(WindowAction):
             pending.store(self.history, stored.with_results(read_moves(self._task.args.get("results") or (), name)))
         except OSError as error:
             self._display.warning(
-                f"Cannot write to the folder of history_file ({error.strerror}). If this run is interrupted, the history will lack its moves."
+                f"Cannot write to the folder of history_file ({error.strerror}). If this run is interrupted, "
+                "the history will lack its moves."
             )

@@ -17,5 +17,5 @@ class ActionModule(LiveAction):
     module_name = "redis_ha.sentinel.recover"
 
     def ended(self, result: dict[str, Any]) -> str:
-        """The module's message without its long remedy, which the end of the run prints."""
+        """Return the module's message without its long remedy, which the end of the run prints."""
         return read_move(result).problem or super().ended(result)

@@ -27,7 +27,8 @@ _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 class ActionModule(WindowAction):
     """Runs the steps of a batch, once for all its hosts.
 
-    An error is returned in ``stop`` instead of failing the task, because each host must fail by itself to enter the ``rescue`` block.
+    An error is returned in ``stop`` instead of failing the task, because each host must fail by itself to enter the
+    ``rescue`` block.
     """
 
     _VALID_ARGS = frozenset({"window", "batch", "steps"})
@@ -35,7 +36,11 @@ class ActionModule(WindowAction):
     _module_warnings_and_diff: dict[str, Any]
 
     def work(self) -> dict[str, Any]:
-        """Run the steps until one fails, or until the role has to run a hook or make calls."""
+        """Run the requested maintenance steps until one fails, or until control must return to the role.
+
+        The role takes over to run a user's hook, or the ``calls`` that a step has queued. ``left`` in the result lists
+        the remaining steps.
+        """
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         batch, guard = self._task.args["batch"], self.variables[GUARD]
         seen = self._batch_fields(batch, is_first="copy_to_finish" in wanted)
@@ -66,7 +71,7 @@ class ActionModule(WindowAction):
         return {**self._module_warnings_and_diff, **due, "goes_on": any(due.values()), "seen": results, "end": end}
 
     def _batch_fields(self, batch: Mapping[str, Any], is_first: bool) -> dict[str, Any]:
-        """Build the fields of the dataclass ``Batch`` from this task's arguments, earlier steps' results, and the hosts that have failed."""
+        """Build the fields of ``Batch`` from this task's arguments, earlier steps' results, and the failed hosts."""
         alive, hostvars = list(self.variables["ansible_play_batch"]), self.variables["hostvars"]
         earlier = {"batch": alive, "began_at": batch["now"]} if is_first else self.variables[PREVIOUS_RESULT]["seen"]
         hosts = earlier["batch"]
@@ -79,7 +84,7 @@ class ActionModule(WindowAction):
         }
 
     def _has_hook_after(self, step: str) -> bool:
-        """Whether any host of the batch has a task file to run after this step."""
+        """Return whether any host of the batch has a task file to run after this step."""
         guards = (self.variables["hostvars"].raw_get(host)[GUARD] for host in self.variables["ansible_play_batch"])
         return step in _HOOK_OPTION_BY_PRECEDING_STEP and any(
             guard["options"][_HOOK_OPTION_BY_PRECEDING_STEP[step]] for guard in guards

@@ -20,14 +20,14 @@ _FAILS_AS_JSON = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
 
 
 class ActionModule(ActionBase):
-    """Unlike debug and assert, it prints no JSON: a command in a line can be pasted, and a failure is its message alone."""
+    """Prints plain text instead of the JSON of debug and assert, so that commands can be pasted from it."""
 
     TRANSFERS_FILES = False
     _requires_connection = False
     _VALID_ARGS = frozenset({"lines", "warning", "failure", "error", "remedy", "is_said_later"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Show the lines, and end."""
+        """Print the task's ``lines`` and ``warning``, then fail the task if ``failure`` has a message."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]

@@ -20,7 +20,7 @@ from ..plugin_utils._terminal.status import status_lines
 
 
 def _workflow_lines(masters: Mapping[str, Any]) -> list[str]:
-    """For each master with an outage, what to launch in place of the printed command."""
+    """Return a line for each master with an outage, saying what to launch in AWX instead of the shell command."""
     advice = {
         name: workflow_advice(
             list(dict.fromkeys(line for check in row["findings"] for line in check.get("remedy_commands", ())))

@@ -22,8 +22,9 @@ class ActionModule(PollingAction):
     gave_up = staticmethod(gave_up)
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
-        """Whether to stop polling: the first poll has failed, or the module could not poll at all.
+        """Return whether to stop polling, because the first poll failed or the module could not poll at all.
 
-        Sentinels that fall silent later may come back. Nothing moves until then, so ``stall_timeout`` limits the wait.
+        Sentinels that become unreachable later may come back. There is no progress until then, so ``stall_timeout``
+        limits the wait.
         """
         return "mark" not in seen or (first and bool(seen.get("failed")))

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Action plugin write_report: the report on one failover or on many deployments, made and written on the controller in one step."""
+"""Action plugin write_report: renders and writes the report on a failover or a fleet, on the controller."""
 
 from __future__ import annotations
 
@@ -33,7 +33,10 @@ OPTIONS: dict[str, dict[str, Any]] = {
 
 
 class ActionModule(ActionBase):
-    """Writes a report. The module ``copy`` would start Python four times for two files, and render the pages anew each time."""
+    """Writes a report.
+
+    The module ``copy`` would start Python four times for two files, and render the pages anew each time.
+    """
 
     TRANSFERS_FILES = False
     _requires_connection = False

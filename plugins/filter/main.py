@@ -78,14 +78,14 @@ def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[
 
 
 def result_lines(result: Result, module: str, master_name: str = "") -> list[str]:
-    """The result of the module ``drain`` or ``failover`` as lines for the terminal."""
+    """Return the result of the module ``drain`` or ``failover`` as lines for the terminal."""
     if module == "drain":
         return drain_lines(parse(Drain, result))
     return failover_lines(parse(Switchover, result), master_name)
 
 
 def history_lines(path: str, master_name: str = "", is_whole: bool = True) -> list[str]:
-    """A header and a row for each move in a history file, the newest first."""
+    """Format a history file as a table with one row for each switchover, newest first."""
     try:
         return table(read_text(str(path or "")), str(master_name or "").strip(), is_whole)
     except ValueError as error:
@@ -96,18 +96,22 @@ def report(result: Any, *args: Any, **more: Any) -> dict[str, str]:
     """Render the report for one result of the module ``failover``."""
     if not isinstance(result, dict):
         raise AnsibleFilterError(
-            f"redis_ha.sentinel.report: what redis_ha.sentinel.failover returned is a dictionary, not {type(result).__name__}"
+            "redis_ha.sentinel.report: what redis_ha.sentinel.failover returned is a dictionary, "
+            f"not {type(result).__name__}"
         )
     return make_report(result, *args, **more)
 
 
 def switch(value: Any) -> bool:
-    """Convert a value to a boolean as argument validation does. Ansible's filter ``bool`` takes ``y`` and ``t`` for false."""
+    """Convert a value to a boolean as argument validation does.
+
+    Ansible's filter ``bool`` takes ``y`` and ``t`` for false.
+    """
     return bool(boolean(value, strict=False))
 
 
 def as_text(value: Any) -> str:
-    """The value as a string without terminal control characters."""
+    """Return the value as a string without terminal control characters."""
     return printable(str(value))
 
 
@@ -120,7 +124,7 @@ class FilterModule:
     """Registers the filters with Ansible."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """The filters by their names."""
+        """Return the filters by their names."""
         return {
             "check_lines": check_lines,
             "decide": decide,

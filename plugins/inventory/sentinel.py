@@ -150,9 +150,9 @@ def _untrusted(variables: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _digest(deployments: Mapping[str, Mapping[str, Any]], master_names: object) -> str:
-    """A short text that changes if the source asks for other servers. It is part of the key in the cache.
+    """Hash the connection options and master names for the cache key, so that changing them invalidates the cache.
 
-    The values count, whether a template or the environment gives them. No secret goes into it, because it could be guessed from a hash.
+    Values from templates and the environment are included. Secrets are not, because they could be guessed from a hash.
     """
     secret = {name for name, rules in CONNECTION.items() if rules.get("no_log")}
     variables = [
@@ -167,16 +167,16 @@ def _digest(deployments: Mapping[str, Mapping[str, Any]], master_names: object) 
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
-    """Asks the servers, and gives the hosts to Ansible."""
+    """Builds an Ansible inventory by querying the Sentinels and their nodes."""
 
     NAME = "redis_ha.sentinel.sentinel"
 
     def verify_file(self, path: str) -> bool:
-        """Whether the file has the name of a source for this plugin."""
+        """Return whether ``path`` is a readable file whose name ends in ``sentinel.yml`` or ``sentinel.yaml``."""
         return bool(super().verify_file(path)) and path.lower().endswith(ENDINGS)
 
     def parse(self, inventory: Any, loader: Any, path: str, cache: bool = True) -> None:
-        """Fill the inventory.
+        """Read the inventory source at ``path``, query the servers or the cache, and add the hosts and groups.
 
         Raises:
             AnsibleParserError: An option cannot be used, or a deployment cannot be asked.
@@ -190,12 +190,16 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             )
         except GroupNameTakenError as error:
             raise AnsibleParserError(
-                f"{error}. Set group_prefix, rename the deployments, or put the two into separate inventory sources with master_names."
+                f"{error}. Set group_prefix, rename the deployments, "
+                "or put the two into separate inventory sources with master_names."
             ) from error
         self._fill(found)
 
     def _refuse_unknown_keys(self) -> None:
-        """Ansible ignores such a key. The environment would then stand in for a misspelt option, and may name another deployment."""
+        """Raise ``AnsibleParserError`` if the inventory source has an unknown key, which Ansible would ignore.
+
+        A misspelt option would otherwise fall back on the environment, which may point to another deployment.
+        """
         known = set(self.option_definitions)
         faults = [
             f"There is no option {key!r}" + (f"; did you mean {meant}?" if meant else ".")
@@ -229,7 +233,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         return rows
 
     def _deployments(self) -> dict[str, dict[str, Any]]:
-        """Name of a deployment -> how it is reached. If there is only one, its name is empty."""
+        """Map each deployment's name to its connection options. Without ``deployments``, the only name is ""."""
         options = {name: self._option(name) for name in CONNECTION}
         found: dict[str, dict[str, Any]] = {}
         for deployment in self.get_option("deployments"):
@@ -241,12 +245,15 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         return found or {"": options}
 
     def _option(self, name: str) -> Any:
-        """An option beside the deployments. Only the source may hold templates: a password from the environment may have braces of its own."""
+        """Return a top-level option of the inventory source with its templates evaluated; ``None`` if it is unset.
+
+        The environment is not read here, because a password from there may contain braces that are not a template.
+        """
         # Not get_option: Ansible would read an empty environment variable as the path of the current directory.
         return self._evaluated(name, self._written.get(name))
 
     def _evaluated(self, name: str, value: Any, deployment: str = "") -> Any:
-        """A value of the source, with its templates evaluated.
+        """Evaluate the templates in an option's ``value``. ``name`` and ``deployment`` are for the error message.
 
         Raises:
             AnsibleParserError: It cannot be evaluated.
@@ -261,7 +268,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         except Exception as error:
             if not CONNECTION.get(name, {}).get("no_log"):
                 raise AnsibleParserError(f"{label}: {error}") from error
-        # The error quotes the value. Raised within the block above, this one would carry it along.
+        # Raise outside the except block: the original error quotes the secret, and would be chained to this one.
         raise AnsibleParserError(f"{label}. The reason is not shown, because it could hold the secret. {BRACES}")
 
     def _rows_of(self, deployment: str, options: Mapping[str, Any]) -> list[ServerRow]:
@@ -277,7 +284,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         return rows
 
     def _wanted_masters(self, pool: ConnectionPool) -> list[str]:
-        """The masters of this deployment to look at."""
+        """Return the names of the masters that the Sentinels monitor, filtered by ``master_names`` if it is set."""
         wanted = self.get_option("master_names")
         return [name for name in watched_masters(pool) if not wanted or name in wanted]
 

@@ -58,7 +58,7 @@ class LookupModule(LookupBase):
     """Collects the variables of the connection."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
-        """The options that are set."""
+        """Return the connection options as one dictionary, or with the term ``secrets`` the strings to mask."""
         del options
         try:
             resolver = resolver_of(Variables(self._templar, variables))

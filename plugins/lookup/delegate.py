@@ -50,7 +50,7 @@ class LookupModule(LookupBase):
     """Chooses the host for a task's ``delegate_to``."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
-        """The preferred delegate host, or its Python interpreter with the term ``python``."""
+        """Return the preferred delegate host, or its Python interpreter with the term ``python``."""
         del options
         try:
             host = delegates_of(self._templar, variables)[0]

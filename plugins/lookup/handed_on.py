@@ -50,10 +50,13 @@ from ..plugin_utils._roles.batch import giver, results
 
 
 class LookupModule(LookupBase):
-    """Reads the variables of the host that has acted."""
+    """Reads the results and hook variables of the host that ran a role on behalf of this one."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
-        """The names or the values."""
+        """Return the values of the variables to copy from the host that ran the role on behalf of this one.
+
+        With the term ``names``, return their names in the same order.
+        """
         del options
         batch = variables["__window_batch"]
         leader = giver(batch, variables["inventory_hostname"])

@@ -89,7 +89,7 @@ class LookupModule(LookupBase):
     """Asks the Sentinels, and returns what a majority of them says."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
-        """The address of each master.
+        """Return the address that a majority of the Sentinels reports for each master name in ``terms``.
 
         Raises:
             AnsibleError: No majority of the Sentinels reports one master, or an option cannot be used.
@@ -113,7 +113,11 @@ class LookupModule(LookupBase):
         return [voted.master.as_result() if parts else str(voted.master) for voted in found if voted.master]
 
     def _of_variables(self, variables: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:
-        """The options that the ``redis_ha_`` variables give, where neither an option nor the environment does."""
+        """Return the connection options from ``redis_ha_*`` variables that are not in ``given`` or the environment.
+
+        The result is empty if the caller names Sentinels, and the variables are meant for other Sentinels or for a
+        delegate host.
+        """
         if "hostvars" not in variables:
             return {}
         exported = {name: value for name, it in OPTIONS.items() if (value := os.environ.get(it.environment or ""))}
@@ -126,7 +130,7 @@ class LookupModule(LookupBase):
             if spoken.get("sentinels"):
                 return {}
             raise AnsibleError(f"{error}.") from None
-        # Other Sentinels must not get these passwords, and the files of a delegate are not here.
+        # Do not send these passwords to other Sentinels. And a delegate's TLS files do not exist on the controller.
         named, of_roles = (set(entries_in(it.get("sentinels") or "")) for it in (spoken, {**exported, **found}))
         if named and (is_delegated or not named & of_roles):
             return {}

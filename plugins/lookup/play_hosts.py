@@ -58,7 +58,11 @@ class LookupModule(LookupBase):
     """Chooses the hosts of a play according to ``--limit``."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
-        """The hosts of the play."""
+        """Return the host patterns for a play of our playbooks, according to ``--limit``.
+
+        The term ``all`` gives all candidates instead of the chosen hosts. The terms ``hosts`` and ``serial`` give those
+        play keywords for a planned rolling maintenance.
+        """
         if terms and terms[0] in ("hosts", "serial"):
             return rolling_plan(variables)[terms[0]]
         if (
@@ -68,5 +72,6 @@ class LookupModule(LookupBase):
         ):
             return hosts
         raise AnsibleLookupError(
-            "No server was contacted: --limit selects no deployment. Name the inventory with -i, and one of its groups with --limit."
+            "No server was contacted: --limit selects no deployment. Name the inventory with -i, "
+            "and one of its groups with --limit."
         )

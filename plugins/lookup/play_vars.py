@@ -42,6 +42,6 @@ class LookupModule(LookupBase):
     """Names the file for a play's ``vars_files``."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
-        """The path of the file."""
+        """Return the path of the variables file that the play loads for the current host."""
         del terms, options
         return [str(file_of(variables))]

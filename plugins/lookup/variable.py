@@ -56,10 +56,14 @@ from ..plugin_utils._guard.variables import Variables, evaluate
 
 
 class LookupModule(LookupBase):
-    """Asks the resolver."""
+    """Looks up a role's variable under its full or its short name."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
-        """The values of the variables."""
+        """Return the value or the default of each variable in ``terms``, whether set by its full or its short name.
+
+        With ``borrowed``, a list of indexes, return that nested element of a variable inherited from localhost; the
+        result is empty if it is undefined.
+        """
         found = Variables(self._templar, variables)
         if "borrowed" in options:
             try:

@@ -171,7 +171,7 @@ from ..module_utils._input.addresses import hosts as read_hosts
 
 
 def set_state(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Cordon the nodes, or lift their cordon."""
+    """Exclude the nodes on ``hosts`` from promotion (cordon them), or undo that if ``state`` is ``absent``."""
     params = module.params
     hosts = read("hosts", read_hosts, params["hosts"])
     if not hosts:

@@ -304,12 +304,15 @@ from ..module_utils._input.addresses import hosts as read_hosts
 from ..module_utils._input.lists import names, require_entries, trimmed
 
 SWITCH_INTERVAL_S = 0.0005
-"""How long a thread may compute before another one gets its turn, in seconds. Python's default of 5 ms is a large part of a write pause, and the thread
-that has stopped writes would wait that long at each answer."""
+"""Python's thread switch interval, in seconds.
+
+With the default of 5 ms, the thread that has paused writes could wait that long after each reply, which is a large part
+of the write pause.
+"""
 
 
 def drain_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServer | None = None) -> DrainRequest:
-    """Read the options of the group DRAIN.
+    """Validate the module's parameters and convert them to a :class:`DrainRequest`.
 
     Args:
         params: The parameters of the module.

@@ -511,7 +511,7 @@ from ..module_utils._move.result import nothing_done
 
 
 def move(module: AnsibleModule, pool: ConnectionPool) -> dict[str, object]:
-    """Move one master."""
+    """Run the switchover of one master, or only plan it in check mode, and return the module's result."""
     clock = Clock()
     request = failover_request(module.params, clock.wall_s(), functools.partial(find_server, pool))
     asked = {name: module.params[name] for name in FAILOVER}

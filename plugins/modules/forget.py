@@ -129,7 +129,7 @@ from ..module_utils._membership.module import run_job, selection_of
 
 
 def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Read the options, and forget."""
+    """Make the Sentinels forget the dead replicas and Sentinels selected by ``servers`` or ``dead_for``."""
     params = module.params
     name = "" if params["master_name"] is None else master_name(params)
     entries = read("servers", servers_or_hosts, params["servers"] or [])

@@ -361,7 +361,7 @@ from ..module_utils._recover.result import empty_result
 
 
 def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Read the options, and recover."""
+    """Validate the parameters, make the best surviving node (or ``target``) the only master, and return the result."""
     params = module.params
     check_ranges(params)
     nodes = read("nodes", addresses.servers_or_hosts, [it for it in params["nodes"] if not is_blank(it)])

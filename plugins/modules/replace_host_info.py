@@ -192,7 +192,7 @@ def _one_host(params: Mapping[str, Any], option: str) -> str:
 
 
 def replace_request(params: Mapping[str, Any]) -> ReplaceRequest:
-    """Read the options.
+    """Validate the module's parameters and convert them to a :class:`ReplaceRequest`.
 
     Raises:
         RefusedError: A value cannot be used.
@@ -211,7 +211,7 @@ def replace_request(params: Mapping[str, Any]) -> ReplaceRequest:
 
 
 def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Read the options, and ask the servers."""
+    """Query the servers and return the work that remains to replace the old host. Nothing is changed."""
     params, clock = module.params, Clock()
     request = replace_request(params)
     not_after_s = read("not_after", deadline_s, params["not_after"], clock.wall_s())

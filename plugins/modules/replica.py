@@ -165,7 +165,7 @@ from ..module_utils._membership.module import run_job, selection_of
 
 
 def run(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Read the options, and attach or remove."""
+    """Attach the server at ``address`` to the master as a replica, or remove it if ``state`` is ``absent``."""
     params = module.params
     entry = read("address", addresses.one, params["address"])
     if entry is None:

@@ -151,7 +151,7 @@ NOTHING: dict[str, Any] = {"arrived": False, "key": None, "master": None, "repli
 
 
 def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Write the key on the master, and wait until every replica has it."""
+    """Write a random, expiring key on the master, and wait until every replica that is not excused has it."""
     params = module.params
     if params["ttl"] <= params["timeout"]:
         raise invalid(f"ttl={params['ttl']} must be longer than timeout={params['timeout']:g}")

@@ -45,7 +45,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 
 class _WithoutOptions(AnsibleModule):
-    """Never reads the options of the task. They belong to the other module, and only that one knows which are secret."""
+    """Never reads the options of the task.
+
+    They belong to the other module, and only that one knows which are secret.
+    """
 
     def _load_params(self) -> None:
         self.params: dict[str, object] = {}
@@ -63,7 +66,7 @@ def _load(path: str) -> ModuleType:
 
 
 def main() -> None:
-    """Run the module that the environment names."""
+    """Run the module whose path is in ``REDIS_HA_MODULE_FILE``; report ``not_installed`` if it cannot be imported."""
     try:
         module = _load(os.environ["REDIS_HA_MODULE_FILE"])
     except (AttributeError, ImportError, LookupError, OSError, RuntimeError, SyntaxError, TypeError, ValueError):

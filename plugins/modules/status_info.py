@@ -194,7 +194,7 @@ OPTIONS = {
 
 
 def status(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Check one master, or all."""
+    """Run the health checks for ``master_name``, or for all masters if it is empty, and return one row for each."""
     params = module.params
     name = trimmed(params["master_name"])
     thresholds = Thresholds(min_sentinels=params["min_sentinels"], max_lag_bytes=params["max_lag_bytes"])

@@ -424,7 +424,7 @@ from ..module_utils._info.output import deployment_view, require_master
 
 
 def show(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """What every server says about one master, or about all masters."""
+    """Return what each Sentinel and node reports about ``master_name``, or about all masters if it is empty."""
     wanted = module.params["master_name"]
     if wanted:
         snapshot = take_snapshot(pool, wanted)

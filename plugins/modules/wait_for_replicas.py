@@ -202,7 +202,7 @@ from ..module_utils._wait.replicas import replication_progress, unknown_master_r
 
 
 def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Poll once. The action plugin runs the module as often as it is needed."""
+    """Check once whether the replicas have caught up. The action plugin repeats the module until they have."""
     excused = addresses("excused", module.params["excused"])
     snapshot = take_snapshot(pool, master_name(module.params), also=excused)
     progress = replication_progress(snapshot, module.params["max_lag_bytes"], excused)

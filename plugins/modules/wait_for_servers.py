@@ -157,7 +157,7 @@ from ..module_utils._wait.second_masters import CHANGES_OF_ROLE, second_masters
 from ..module_utils._wait.servers import TIME, Expected, Missing, everything, missing, no_sentinel, progress_token
 
 PASSING = ("unreachable", "clients")
-"""Why a Sentinel cannot be asked, where that may end by itself. A refused login does not."""
+"""The error codes of Sentinel connections that may clear up without help, unlike a refused login."""
 
 NOTHING: dict[str, Any] = {
     "settled": False,
@@ -172,7 +172,7 @@ NOTHING: dict[str, Any] = {
 
 
 def expected_servers(masters: Mapping[str, Any]) -> dict[str, Expected]:
-    """Read the option ``expected``.
+    """Parse the option ``expected`` into the nodes and Sentinels to wait for, by master name.
 
     Raises:
         RefusedError: The option does not have the required form.
@@ -187,7 +187,10 @@ def expected_servers(masters: Mapping[str, Any]) -> dict[str, Expected]:
 
 
 def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Poll once. The action plugin runs the module as often as it is needed."""
+    """Check once which expected servers are not ready yet. The action plugin repeats the module.
+
+    With ``demote``, a node that has come back as a second master is made a replica.
+    """
     expected = expected_servers(module.params["expected"])
     try:
         names = list(expected) or watched_masters(pool)
@@ -217,7 +220,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
 
 
 def seen(snapshots: Mapping[str, Snapshot], rows: list[Missing]) -> dict[str, Any]:
-    """The result of one poll."""
+    """Build the module's result for one poll. ``rows`` lists the servers that are not ready yet."""
     return {
         **NOTHING,
         "changed": False,

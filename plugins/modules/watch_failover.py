@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 
-"""Ansible module: watch how Sentinel fails over a master that has fallen silent, and time each part of it."""
+"""Ansible module: watch Sentinel fail over an unreachable master, and time each phase."""
 
 from __future__ import annotations
 
@@ -242,7 +242,7 @@ def _failed(error: str, message: str, remedy: str) -> dict[str, Any]:
 
 
 def master_to_watch(snapshot: Snapshot, expected: tuple[Address, ...]) -> Address:
-    """The master that all Sentinels report.
+    """Return the master that all Sentinels report.
 
     Raises:
         RefusedError: The Sentinels do not agree on a master, or it is not the one that the caller expects.
@@ -261,7 +261,10 @@ def master_to_watch(snapshot: Snapshot, expected: tuple[Address, ...]) -> Addres
 
 
 def shown(seen: Watched, later: Watched) -> dict[str, Any]:
-    """What was seen until the end of the failover, and ``later`` until the end of the write pause, in the form of the result."""
+    """Build the module's result, with the timings and the timeline of the observed failover.
+
+    ``seen`` has the observations up to the end of the failover, and ``later`` those up to the end of the write pause.
+    """
     new = new_master(seen)
     result = {**NOTHING, "changed": False, "old_master": seen.old_master.as_result()}
     result["new_master"] = new.as_result() if new else None
@@ -280,7 +283,7 @@ def shown(seen: Watched, later: Watched) -> dict[str, Any]:
 
 
 def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any]:
-    """The error of a watch that did not see the end of a failover; empty if it did."""
+    """Return the error keys of the result for a watch that ended in state ``how``; empty if the failover completed."""
     if how == WatchState.DONE:
         return {}
     if how == WatchState.NOT_STOPPED:
@@ -304,7 +307,10 @@ def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any
 
 @contextlib.contextmanager
 def telling(path: str | None) -> Iterator[Any]:
-    """Write to a file when the watch has begun, and when it is over."""
+    """Yield a function that appends "watching" to the file at ``path``, and append "over" when the block ends.
+
+    This tells the caller when to stop and restart the master. Without a path, nothing is written.
+    """
 
     def say(word: str) -> None:
         if path:
@@ -322,7 +328,10 @@ def telling(path: str | None) -> Iterator[Any]:
 
 
 def watch_write_pause(poller: Poller, seen: Watched, timeout_s: float) -> Watched:
-    """Watch on after a complete failover while the new master lacks replicas, and return all that was seen."""
+    """Keep polling after a failover while the new master lacks the replicas that it needs to accept writes.
+
+    Return all observations, including those in ``seen``.
+    """
     new, later = new_master(seen), seen
     for waited_s in polling_loop(Clock(), POLL_S, deadline_s=(stopped_s(seen) or seen.began_s) + timeout_s):
         later = poller.watched()
@@ -332,7 +341,7 @@ def watch_write_pause(poller: Poller, seen: Watched, timeout_s: float) -> Watche
 
 
 def watch(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Watch until the failover is complete, or until it is clear that it will not be."""
+    """Watch Sentinel's automatic failover until it completes or clearly will not, and return its timings."""
     params = module.params
     with contextlib.ExitStack() as until_over:
         say_ready = until_over.enter_context(telling(None if module.check_mode else params["ready_file"]))

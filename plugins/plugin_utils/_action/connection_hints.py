@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Adds hints to connection errors: on which host the module ran, and why a variable or environment variable did not reach it.
+"""Adds hints to connection errors: where the module ran, and why a variable did not reach it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -46,7 +46,7 @@ class ModuleContext:
 
 
 def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
-    """Sentences that explain why a module could not reach the servers or log in; none if it could."""
+    """Return hints on why a module could not reach the servers or log in; an empty list if there are none."""
     codes = _error_codes(result)
     missing = [
         option for code, option in _OPTION_NAME_BY_ERROR_CODE.items() if code in codes and option not in context.given
@@ -56,7 +56,8 @@ def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
         return found
     if "sentinels" in missing and not context.is_remote and OPTIONS["sentinels"].environment not in context.exported:
         return [
-            "No Sentinel was named. Give sentinels with -e or in the survey, or set redis_ha_sentinels in the inventory."
+            "No Sentinel was named. Give sentinels with -e or in the survey, "
+            "or set redis_ha_sentinels in the inventory."
         ]
     if context.is_remote:
         return [f"The module ran on {context.host} (redis_ha_delegate_to), which must reach every Sentinel and node."]
@@ -66,14 +67,17 @@ def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
 
 
 def with_hints(result: dict[str, Any], sentences: Sequence[str]) -> dict[str, Any]:
-    """A failed result with the sentences at the end of its message."""
+    """Return ``result`` with ``sentences`` appended to its ``msg`` if it failed, and unchanged otherwise."""
     if not sentences or not result.get("failed"):
         return result
     return {**result, "msg": " ".join([f"{str(result.get('msg', '')).rstrip('.')}.", *sentences])}
 
 
 def _error_codes(result: Mapping[str, Any]) -> set[str]:
-    """The error codes of a result and of each server in it. ``sentinel_unreachable`` is dropped if another Sentinel has reported the master."""
+    """Return the error codes of a result and of each server in it.
+
+    ``sentinel_unreachable`` is dropped if another Sentinel has reported the master.
+    """
     masters = result.get("masters")
     parts = [result, *(masters.values() if isinstance(masters, Mapping) else ())]
     views = [part.get("snapshot") or (part.get("details") or {}).get("topology") or part for part in parts]
@@ -89,7 +93,7 @@ def _error_codes(result: Mapping[str, Any]) -> set[str]:
 
 
 def _server_rows(value: Any) -> list[Mapping[str, Any]]:
-    """The dictionaries in a result's ``nodes`` or ``sentinels``; none if the module returns a count or plain addresses there."""
+    """Return the dictionaries in a result's ``nodes`` or ``sentinels``; ``[]`` if it has a count or plain addresses."""
     return [row for row in value if isinstance(row, Mapping)] if isinstance(value, list) else []
 
 
@@ -105,15 +109,19 @@ def _missing_option_hint(option: str, context: ModuleContext) -> str:
         )
     if not context.reads_variables:
         name = next((name for name in (variable, option) if name in context.variables), "")
-        return (
-            name
-            and f"{name} is set, but a module reads no variables. Pass it as a template in the option {option}, or use a playbook."
+        return name and (
+            f"{name} is set, but a module reads no variables. Pass it as a template in the option {option}, "
+            "or use a playbook."
         )
     if groups := context.owners((variable, option)):
-        return f"{variable} is set for the hosts of {abridged(groups)}, but not for this run. Select them, as with --limit {groups[0]}."
+        return (
+            f"{variable} is set for the hosts of {abridged(groups)}, but not for this run. Select them, "
+            f"as with --limit {groups[0]}."
+        )
     if option.endswith("password") and "redis_ha_playbook" in context.variables:
         return (
-            f"{variable} is not set for this run. The playbook reads the variables of the group all, or of the hosts that --limit selects. "
+            f"{variable} is not set for this run. The playbook reads the variables of the group all, "
+            "or of the hosts that --limit selects. "
             "It finds group_vars beside the inventory, but not beside a playbook that imports it."
         )
     return ""

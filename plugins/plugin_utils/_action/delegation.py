@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs the modules of the roles and playbooks on the first delegate host that is reachable and has Python and redis-py.
+"""Runs the modules of roles and playbooks on the first delegate host that is reachable and has Python and redis-py.
 
-A task is delegated to the host that the lookup ``delegate`` names. Only if that host fails is a connection to another one made here.
-This module is private to the collection redis_ha.sentinel.
+A task is delegated to the host that the lookup ``delegate`` names. Only if that host fails is a connection to another
+one made here. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -58,13 +58,16 @@ Run = Callable[[], "dict[str, Any]"]
 
 
 class DelegatingAction(ActionBase):
-    """Falls back to the next delegate host if one fails. This applies only to the collection's own tasks, never to the user's."""
+    """Falls back to the next delegate host if one fails.
+
+    This applies only to the collection's own tasks, never to the user's.
+    """
 
     _connection: Any
     _is_delegate_chosen = False
 
     def on_delegate(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Call ``run``, which executes a module, and return its result with the suggested commands rewritten for this run.
+        """Call ``run`` to execute a module, and return its result with suggested commands adapted to this run.
 
         The collection's own tasks retry on the next delegate if one is unusable.
         """
@@ -91,7 +94,11 @@ class DelegatingAction(ActionBase):
         return result
 
     def _run_for_user(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Run a task of the user. In a hook of a playbook, a module on the controller gets the Python that the playbook's own modules get."""
+        """Call ``run`` for a task that the user wrote, without falling back to other delegates.
+
+        In a hook of one of our playbooks, a module on the controller uses the same Python as the playbook's own
+        modules.
+        """
         if task_vars.get(ON_THE_CONTROLLER) and self._task.delegate_to == CONTROLLER:
             is_given = _PYTHON_INTERPRETER_VARIABLE in {*self._task.vars, *Inventory(task_vars).extra}
             python = {} if is_given else {_PYTHON_INTERPRETER_VARIABLE: task_vars["ansible_playbook_python"]}
@@ -119,7 +126,7 @@ class DelegatingAction(ActionBase):
         return render_or_warn(write, result, self._display)
 
     def _show_remedy(self, result: Mapping[str, Any]) -> None:
-        """Print a remedy that contains commands as plain lines, because they cannot be pasted from Ansible's JSON output.
+        """Print a result's remedy as plain lines if it has commands, which cannot be pasted from Ansible's JSON.
 
         Results with ``checks`` or ``masters`` are skipped: their remedies are printed with each check or master.
         """
@@ -141,11 +148,15 @@ class DelegatingAction(ActionBase):
             self._task.delegate_to, self._connection = serving, connection
         if faults:
             self._display.warning(
-                f"Only {serving} can run the modules, so the run stops if it is lost. {_describe_unusable_delegates(faults)}"
+                f"Only {serving} can run the modules, so the run stops if it is lost. "
+                f"{_describe_unusable_delegates(faults)}"
             )
 
     def _is_collection_task(self) -> bool:
-        """Whether the task is defined in this collection's roles or playbooks. The path decides, because a user's hook inherits the role's name."""
+        """Return whether the task is defined in this collection's roles or playbooks.
+
+        The path decides, because a user's hook inherits the role's name.
+        """
         folders = Path(self._task.get_path().rpartition(":")[0]).resolve().parents
         return COLLECTION / "roles" in folders or COLLECTION / "playbooks" in folders
 
@@ -169,7 +180,10 @@ class DelegatingAction(ActionBase):
         return _no_delegate_result(faults)
 
     def _try_delegate(self, host: str, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Run a module on one delegate. A lost connection is reported as ``unreachable`` only if a retry on another host is safe."""
+        """Run a module on one delegate.
+
+        A lost connection is reported as ``unreachable`` only if a retry on another host is safe.
+        """
         name = self._task.action.rpartition(".")[2]
         is_repeatable = name in SAFE_TO_RETRY or bool(self._task.check_mode)
         may_have_begun = False
@@ -189,7 +203,10 @@ class DelegatingAction(ActionBase):
             return {"unreachable": True, "msg": _last_line(error)}
 
     def _probe_connection(self) -> None:
-        """Test the connection before a module that changes something, while falling back is still safe. Also turns off SSH retries."""
+        """Test the connection and turn off SSH retries before running a module that changes servers.
+
+        At this point it is still safe to fall back to another delegate.
+        """
         self._low_level_execute_command("true", sudoable=False)
         if self._connection.transport == "ssh":
             # After a lost connection Ansible would send the module again, and the master would move twice.
@@ -231,7 +248,7 @@ class DelegatingAction(ActionBase):
 
 
 def delegates_of(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:
-    """The delegates of the role that a task belongs to, in the order in which they are tried.
+    """Return the delegates of the role that a task belongs to, in the order in which they are tried.
 
     Raises:
         OptionError: The variable names no host.
@@ -241,9 +258,10 @@ def delegates_of(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:
 
 
 def interpreter_of(host: str, templar: Any, task_vars: Mapping[str, Any]) -> Any:
-    """The Python interpreter for modules on a delegate; ``None`` for interpreter discovery.
+    """Return the Python interpreter for modules on a delegate; ``None`` for interpreter discovery.
 
-    The play's interpreter is ignored, as it is meant for the play's hosts. localhost uses Ansible's own, since the system's may lack redis-py.
+    The play's interpreter is ignored, as it is meant for the play's hosts. localhost uses Ansible's own, since the
+    system's may lack redis-py.
     """
     variables = Variables(templar, task_vars)
     if _PYTHON_INTERPRETER_VARIABLE in variables.extra:
@@ -256,9 +274,9 @@ def interpreter_of(host: str, templar: Any, task_vars: Mapping[str, Any]) -> Any
 
 
 def _reworded(said: object, result: dict[str, Any]) -> dict[str, Any]:
-    """The result, without the module's own error if the message is no longer what the module has ``said``.
+    """Return ``result`` without its ``exception`` if its ``msg`` differs from ``said``, the module's original message.
 
-    ansible-core 2.19 prints ``exception`` as the line [ERROR]. That would show commands that were not written for this run.
+    ansible-core 2.19 prints ``exception`` as the [ERROR] line, which would show commands not yet adapted to this run.
     """
     return result if result.get("msg") == said else {key: value for key, value in result.items() if key != "exception"}
 
@@ -268,7 +286,10 @@ def _role_name(task_vars: Mapping[str, Any]) -> str:
 
 
 def _entered_role(templar: Any, task_vars: Mapping[str, Any]) -> str:
-    """The role that the play has called. The checks that it imports run where it runs."""
+    """Return the name of the role that the play called, even from inside a check role that it imports.
+
+    The imported checks use that role's delegates.
+    """
     return str((evaluate(templar, task_vars.get(GUARD)) or {}).get("role") or _role_name(task_vars))
 
 
@@ -277,7 +298,7 @@ def _last_line(error: Exception) -> str:
 
 
 def _why_delegate_unusable(result: Mapping[str, Any]) -> str:
-    """Why a host could not run a module; empty if it could."""
+    """Return why a delegate host could not run a module, such as "lacks redis-py"; an empty string if it could."""
     if result.get("unreachable"):
         return f"does not answer ({result['msg']})"
     if result.get("error") in _REDIS_PY_ERROR_CODES:
@@ -295,13 +316,19 @@ def _describe_unusable_delegates(faults: Mapping[str, Mapping[str, Any]]) -> str
 
 
 def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """The failed result when no delegate can run the module. If one lacks a usable redis-py, that result's keys and error code are kept."""
+    """Return the failed result when no delegate can run the module.
+
+    If one lacks a usable redis-py, that result's keys and error code are kept.
+    """
     unreachable = {
         "changed": False,
         "failed": True,
         "outcome": "refused",
         "error": "delegate_unavailable",
-        "remedy": "Make one of them reachable, or name other hosts or a group of the inventory in redis_ha_delegate_to. Then run it again.",
+        "remedy": (
+            "Make one of them reachable, or name other hosts or a group of the inventory in redis_ha_delegate_to. "
+            "Then run it again."
+        ),
     }
     result = next((result for result in faults.values() if result.get("error") in _REDIS_PY_ERROR_CODES), unreachable)
     return {
@@ -311,11 +338,17 @@ def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, An
 
 
 def _connection_lost_result(host: str, cause: str) -> dict[str, Any]:
-    """The failed result when the connection broke while the module may have been changing servers. It has no ``outcome``."""
+    """Return the failed result when the connection broke while the module may have been changing servers.
+
+    It has no ``outcome``.
+    """
     return {
         "changed": True,
         "failed": True,
         "error": "delegate_lost",
-        "msg": f"The connection to {host} was lost while the module ran there ({cause}). It may have finished, or may still be running.",
+        "msg": (
+            f"The connection to {host} was lost while the module ran there ({cause}). It may have finished, "
+            "or may still be running."
+        ),
         "remedy": "Run it again: the run finishes what was begun.",
     }

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The base of the action plugins that run their module themselves. On the controller it runs from the installed files, which saves seconds.
+"""The base of the action plugins that run their module themselves.
+
+On the controller it runs from the installed files, which saves seconds.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -37,7 +39,10 @@ class ModuleAction(NamingAction):
         return result
 
     def _can_run_installed(self) -> bool:
-        """Whether the module can run from its installed files: the connection is local, and no strategy such as Mitogen replaces module execution."""
+        """Return whether the module can run straight from its installed files, without Ansible packaging it.
+
+        That needs a local connection, and no strategy such as Mitogen that replaces module execution.
+        """
         return self._connection.transport == "local" and type(self)._execute_module is ActionBase._execute_module
 
     def _run_installed(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:

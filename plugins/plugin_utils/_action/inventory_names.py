@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The base of the action plugins of all public modules. It hands the module the names of the inventory that its options use.
+"""The base of the action plugins of all public modules.
+
+It hands the module the names of the inventory that its options use.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -27,7 +29,7 @@ class NamingAction(DelegatingAction):
     """Lets the options of a module name hosts and groups of the inventory."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Put the names into the environment of the module."""
+        """Resolve the inventory hosts and groups named in the options, and pass them in the module's environment."""
         self._export_names(task_vars or {})
         result: dict[str, Any] = super().run(tmp, task_vars)
         return result
@@ -40,7 +42,7 @@ class NamingAction(DelegatingAction):
             self._task.environment = [*(self._task.environment or []), {INVENTORY_VARIABLE: text}]
 
     def _hosts_in_options(self) -> set[str]:
-        """The names of hosts and groups that appear in the module's options. IP addresses are left out."""
+        """Return the names of hosts and groups that appear in the module's options. IP addresses are left out."""
         options = {"sentinels": os.environ.get(OPTIONS["sentinels"].environment), **self._task.args}
         values = [options[name] for name in options.keys() & NAMING_OPTIONS]
         if isinstance(targets := options.get("targets"), Mapping):

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads how Ansible was started, for the commands that a run prints.
+"""Reads how Ansible was started, so that printed commands (failback, resume) use the same inventory and options.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -38,7 +38,10 @@ from .._guard.variables import borrows, evaluate
 from .._roles.commands import NOT_INHERITED, Invocation, PlaybookVariables
 
 RUNNER = "AWX_ISOLATED_DATA_DIR"
-"""The environment variable that ansible-runner sets. Its inventory and its files of variables are deleted with the job."""
+"""The environment variable that ansible-runner sets.
+
+Its inventory and its files of variables are deleted with the job.
+"""
 
 _PASSWORD_PROMPT_CLI_FLAGS = {
     "ask_vault_pass": "--ask-vault-pass",
@@ -98,7 +101,7 @@ def render_or_warn(write: Callable[[], _RenderResultT], fallback: _RenderResultT
 
 @functools.cache
 def names_of(playbook: str) -> PlaybookVariables:
-    """The variable names that a playbook accepts for each option. The playbook must be named after its role."""
+    """Return the variable names that a playbook accepts for each option. The playbook must be named after its role."""
     short = catalog.short_names(playbook)
     spellings: dict[str, list[str]] = {}
     for variable in sorted(set(catalog.followed(playbook) or ()) - set(short.values()), key=_variable_sort_key):
@@ -115,9 +118,10 @@ def _collection_variable_names() -> frozenset[str]:
 
 
 def _variable_sort_key(variable: str) -> tuple[bool, str]:
-    """Sort key for the variables that set one option: ``redis_ha_*`` first, then the role's own variable.
+    """Return a sort key that puts an option's ``redis_ha_*`` variable before the role's own variable.
 
-    For delegation options the order is reversed, because a role variable in the inventory would override ``redis_ha_*``.
+    For delegation options the order is reversed, because a role variable in the inventory would override
+    ``redis_ha_*``.
     """
     return variable.startswith("redis_ha_") == variable.endswith(_DELEGATION_OPTIONS), variable
 
@@ -139,7 +143,10 @@ class InvocationReader:
     connection: Result
 
     def of_role(self, role: str, options: Result) -> Invocation:
-        """Describe how a role or playbook of this collection was started. ``options`` are copied into the commands that it prints."""
+        """Describe how a role or playbook of this collection was started.
+
+        ``options`` are copied into the commands that it prints.
+        """
         run, playbook = self._invocation_from_command_line(), self._evaluate_variable("redis_ha_playbook")
         is_limited = bool(run.limit) and playbook in catalog.PLAYBOOKS and playbook != "fleet"
         selection = selection_in(self.variables)
@@ -182,7 +189,7 @@ class InvocationReader:
         )
 
     def of_module(self, host: str, becomes: bool) -> Invocation:
-        """The invocation of a module that the user has called on ``host``, ad hoc or in a task."""
+        """Describe how the user called a module on ``host``, ad hoc or in a task, for building commands to paste."""
         run, text = self._invocation_from_command_line(), context.CLIARGS.get("module_args") or ""
         typed = _parse_extra_vars(self.loader, text) if text else {}
         references = {
@@ -208,7 +215,10 @@ class InvocationReader:
 
     @property
     def _sentinel_address_cache_file(self) -> Path:
-        """The cache file of resolved Sentinel addresses. It is in Ansible's temporary directory, which all tasks of a run share."""
+        """The cache file of resolved Sentinel addresses.
+
+        It is in Ansible's temporary directory, which all tasks of a run share.
+        """
         key = hashlib.sha256(repr([self._inventory_hostname, self.connection.get("sentinels")]).encode()).hexdigest()
         return Path(constants.DEFAULT_LOCAL_TMP) / f"redis_ha_sentinels_{key}"
 
@@ -241,7 +251,10 @@ class InvocationReader:
         return replace(run, withheld=tuple(name for name in run.withheld if name not in unused))
 
     def _hostvars_templates_for_secrets(self, secrets: Iterable[str]) -> dict[str, Expression]:
-        """A ``hostvars`` template for each secret that comes from the inventory, so that a printed command need not contain its value."""
+        """Map each secret option that comes from the inventory to a ``hostvars`` template that refers to it.
+
+        A printed command can then use the template instead of the secret.
+        """
         hosts = ["localhost"] * borrows(self.variables) + [self._inventory_hostname]
         return {
             name: Expression(f"{{{{ hostvars[{json.dumps(host, ensure_ascii=False)}].{variable} }}}}")
@@ -260,7 +273,11 @@ class InvocationReader:
 
 
 def _read_command_line(loader: Any, connection: Result, own: Collection[str]) -> Invocation:
-    """Read the command line of this run. A variable that is not among ``own`` may hold a secret, so only its name is kept."""
+    """Parse Ansible's command line into an :class:`Invocation`, from which commands to paste are built.
+
+    Extra variables not listed in ``own`` may hold secrets, so only their names are kept. The same applies to values
+    that contain a password from ``connection``.
+    """
     cli_args, is_shell = context.CLIARGS, RUNNER not in os.environ
     files: list[str] = []
     in_files: set[str] = set()
@@ -295,7 +312,10 @@ def _read_command_line(loader: Any, connection: Result, own: Collection[str]) ->
 
 
 def _is_free_of_secrets(name: str, value: Any, passwords: Iterable[str]) -> bool:
-    """Whether an extra variable is safe to print. A password or a shell command is safe only as a plain ``{{ variable }}`` reference."""
+    """Return whether an extra variable is safe to print.
+
+    A password or a shell command is safe only as a plain ``{{ variable }}`` reference.
+    """
     if is_secret(name) or name.endswith("_command"):
         return isinstance(value, Expression) and bool(_JINJA_VARIABLE_REGEX.fullmatch(value))
     return value is not _ENCRYPTED_VALUE_PLACEHOLDER and not any(password in str(value) for password in passwords)
@@ -317,7 +337,10 @@ def _parse_extra_vars(loader: Any, text: str) -> dict[str, Any]:
 
 
 def _awx_survey_answers(variables: Result) -> dict[str, Any]:
-    """The non-empty extra variables of an AWX job that belong to this collection. The others come from AWX or its credentials."""
+    """Return the non-empty extra variables of an AWX job that belong to this collection.
+
+    The others come from AWX or its credentials.
+    """
     return {
         name: value
         for name, value in variables.items()
@@ -326,7 +349,7 @@ def _awx_survey_answers(variables: Result) -> dict[str, Any]:
 
 
 def _absolute_if_path(word: str) -> str:
-    """The absolute path if the argument names an existing file or directory; otherwise the argument unchanged."""
+    """Return ``word`` as an absolute path if that file or directory exists, and unchanged otherwise."""
     return os.path.abspath(os.path.expanduser(word)) if os.path.exists(os.path.expanduser(word)) else word
 
 
@@ -355,7 +378,7 @@ def _inventory_and_login_arguments(cli_args: Result) -> Iterator[str]:
 
 
 def failback_options(role: str, options: Result) -> dict[str, Any]:
-    """The options of a role to copy into its failback command. Options at their default are left out."""
+    """Return the options of a role to copy into its failback command. Options at their default are left out."""
     specs, move = catalog.own_specs("failover"), catalog.ROLES[role].move
     own = options.keys() - {*NOT_INHERITED, *move, "master_name"} if role == "failover" else ("history_file", "confirm")
     found = {
@@ -368,13 +391,16 @@ def failback_options(role: str, options: Result) -> dict[str, Any]:
     }
     if found.get("history_file"):
         found["history_file"] = os.path.abspath(os.path.expanduser(found["history_file"]))
-    # The inventory may name the host that the master is to return to.
+    # Clear avoid, because the inventory's value may name the host that the master is to return to.
     cleared: dict[str, Any] = {"avoid": []} if role == "failover" and options.get("avoid") else {}
     return {**{name: _join_if_list(value) for name, value in found.items()}, **cleared}
 
 
 def _options_from_environment() -> dict[str, str]:
-    """The connection options set by environment variables. A printed command spells them out, as it may be pasted into another shell."""
+    """Return the connection options set by environment variables.
+
+    A printed command spells them out, as it may be pasted into another shell.
+    """
     return {name: value for name, option in OPTIONS.items() if (value := os.environ.get(option.environment))}
 
 
@@ -383,7 +409,10 @@ def _join_if_list(value: Any) -> Any:
 
 
 def _non_secret_connection_options(connection: Result, overridden: Collection[str]) -> Iterator[tuple[str, Any]]:
-    """The connection options that are not secret. Those at their default are left out, unless their variable is in ``overridden``."""
+    """Return the connection options that are not secret.
+
+    Those at their default are left out, unless their variable is in ``overridden``.
+    """
     for name, value in connection.items():
         option = OPTIONS.get(name)
         usual = connection.get(option.follows, False) if option and option.follows else option and option.default

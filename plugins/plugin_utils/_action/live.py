@@ -24,7 +24,7 @@ from .progress import LineFormatter, ProgressFormatter, ProgressPrinter
 from .terminal import Terminal
 
 ONLY_EVENTS = "__redis_ha_only_events"
-"""The variable by which a role asks for what has happened, without the beginning of each step. With -v the steps are shown, too."""
+"""The variable by which a role hides the line that announces each step, leaving only events. -v overrides it."""
 
 
 class LiveAction(ModuleAction):
@@ -35,15 +35,15 @@ class LiveAction(ModuleAction):
     _terminal: Terminal
 
     def formatter(self) -> ProgressFormatter:
-        """The object that turns the entries of the module into lines."""
+        """Return the formatter that turns the module's progress events into terminal lines."""
         return LineFormatter()
 
     def ended(self, result: dict[str, Any]) -> str:
-        """How the run ended, in a few words."""
+        """Summarize the module's result for the line that is printed when a run on a remote host ends."""
         return str(result.get("msg") or "with an unknown outcome")
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module, and show what it does."""
+        """Run the module, print its progress while it runs, and return its result."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         self._terminal = Terminal(self._display, self._task, self._templar, task_vars or {})
@@ -62,7 +62,10 @@ class LiveAction(ModuleAction):
             return self.run_module(self.module_name, task_vars)
 
     def _run_remotely(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Run the module on another host. Its file of entries cannot be read from here, so only the beginning and the end are shown."""
+        """Run the module on a remote host, and print its steps afterwards.
+
+        Live progress is not possible, because the controller cannot read the progress file there.
+        """
         where = self._module_host(task_vars)
         self._terminal.show(f"The run is on {where}. Its result is shown when it has finished.")
         with ProgressPrinter(self._terminal.show, where, None, self.formatter()):
@@ -74,7 +77,10 @@ class LiveAction(ModuleAction):
 
     @contextmanager
     def _entries_file(self) -> Iterator[Path]:
-        """Make the file that the module writes its entries to. Only this user can read it. The module finds its path in the environment."""
+        """Create a temporary file for the module's progress events, yield its path, and remove it afterwards.
+
+        Only this user can read it. The module gets the path through an environment variable.
+        """
         before = self._task.environment
         # Ansible removes DEFAULT_LOCAL_TMP when it ends, even if it ends this process before the cleanup below.
         folder = Path(tempfile.mkdtemp(prefix="redis_ha_", dir=constants.DEFAULT_LOCAL_TMP))

@@ -21,7 +21,7 @@ from .installed import ModuleAction
 
 
 def cause_of(answer: Mapping[str, Any]) -> str:
-    """Why the Sentinels could not be asked."""
+    """Return the error message and the remedy of a failed ``locate_hosts`` result as one string."""
     return f"{answer.get('msg', '')} {answer.get('remedy', '')}".strip()
 
 
@@ -31,7 +31,10 @@ class LocatingAction(ModuleAction):
     def servers_on(
         self, variables: Variables, task_vars: dict[str, Any], master_name: str, hosts: Sequence[str]
     ) -> list[dict[str, Any]]:
-        """The servers of a master on some hosts or groups. Each has the names of the hosts by which it was ``asked`` for."""
+        """Return the nodes and Sentinels of ``master_name`` that run on the given inventory hosts or groups.
+
+        Each server's key ``asked`` lists the hosts that matched it. Raises :class:`GuardError` if the query fails.
+        """
         hosts = [member for host in hosts for member in task_vars["groups"].get(host) or [host]]
         answer = self.locate(variables, task_vars, hosts, master_name)
         if answer.get("failed"):
@@ -49,7 +52,7 @@ class LocatingAction(ModuleAction):
     def locate(
         self, variables: Variables, task_vars: dict[str, Any], hosts: Sequence[str], master_name: str
     ) -> dict[str, Any]:
-        """Ask the Sentinels for the servers on some hosts."""
+        """Run the module ``locate_hosts`` to find the servers on ``hosts``, and return its result even if it failed."""
         own_args = self._task.args
         self._task.args = {
             **resolver_of(variables).connection(os.environ),

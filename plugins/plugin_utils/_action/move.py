@@ -41,7 +41,10 @@ _SERVERS_UNIDENTIFIED = {
     "failed": True,
     "outcome": "refused",
     "error": "servers_unidentified",
-    "msg": "This host moved nothing: it could not read the run id of any server, so it cannot tell whether another host of the task moves the same master.",
+    "msg": (
+        "This host moved nothing: it could not read the run id of any server, "
+        "so it cannot tell whether another host of the task moves the same master."
+    ),
     "remedy": "Set expected_master, or run the task on one host.",
 }
 _LOSS_BY_MODULE_DEFAULTS = (
@@ -61,7 +64,8 @@ class MoveAction(LiveAction):
         """Merge the role's switchover options, if any, into the task's arguments, and run the module."""
         if task_vars and MOVE_VARIABLE in task_vars:
             of_role = self._templar.template(task_vars[MOVE_VARIABLE])
-            # The task has these only from module_defaults of the play. They count where the role has nothing but a default.
+            # The task has these only from module_defaults of the play. They count where the role has nothing but a
+            # default.
             of_play = {name: value for name, value in self._task.args.items() if name in MOVE_OPTIONS}
             of_play = {
                 name: value
@@ -80,16 +84,20 @@ class MoveAction(LiveAction):
 
 
 class MoveOnceAction(MoveAction):
-    """Moves a master only once when a task runs on several of its hosts, as in ``ansible production -m redis_ha.sentinel.failover``.
+    """Moves a master only once when the same task runs on several hosts of its deployment.
 
-    The first host moves the master; the others wait, and verify the new one. Each host has its own process, so they coordinate through lock files.
+    An example is ``ansible production -m redis_ha.sentinel.failover``.
+
+    The first host moves the master; the others wait, and verify the new one. Each host has its own process, so they
+    coordinate through lock files.
     """
 
     def run_module(self, name: str, task_vars: dict[str, Any] | None) -> dict[str, Any]:
         """Run the module, unless another host of this task has moved the same master."""
         if not task_vars or not self._could_move_twice(task_vars):
             return super().run_module(name, task_vars)
-        # A move without a lock could be the second one. Check mode gives the module's own refusal, as when no Sentinel answers.
+        # Without a lock, two hosts could each move the master. If no server can be identified, run in check mode to get
+        # the module's own error, for example that no Sentinel answers.
         if not (paths := self._lock_file_paths(task_vars)):
             plan = self._run_in_check_mode(name, task_vars)
             if plan.get("failed"):
@@ -100,7 +108,8 @@ class MoveOnceAction(MoveAction):
         others = [other for other in task_vars["ansible_play_batch"] if other != host]
         with _lock_all(paths) as claims:
             first = next((json.loads(text) for claim in claims if (text := claim.read_text())), None)
-            # The same host comes again in a loop or a retry, and further hosts with ``serial``. The user has asked for those moves.
+            # The same host comes again in a loop or a retry, and further hosts with ``serial``. The user has asked for
+            # those moves.
             if first and host in first["others"]:
                 return self._verify_move_made_by_first_host(name, first["host"], first["result"], task_vars)
             result: dict[str, Any] = {"failed": True, "msg": "Its result is not known. Check the status."}
@@ -116,7 +125,7 @@ class MoveOnceAction(MoveAction):
 
     @property
     def _deployment_options(self) -> dict[str, Any]:
-        """The options of the task that name the master and reach its servers."""
+        """The task's ``master_name`` and connection options."""
         return {key: value for key, value in self._task.args.items() if key in _TOPOLOGY_INFO_OPTION_NAMES}
 
     def _could_move_twice(self, task_vars: Mapping[str, Any]) -> bool:
@@ -124,7 +133,7 @@ class MoveOnceAction(MoveAction):
         return not (is_guarded or self._task.check_mode or runs_once(self._task, self._templar, task_vars))
 
     def _lock_file_paths(self, task_vars: dict[str, Any]) -> list[Path]:
-        """One lock file for each Sentinel and node of the master."""
+        """Query the master's topology, and return a lock file path for each Sentinel and node that reports a run id."""
         masters = self._run_with_options(self._deployment_options, "redis_ha.sentinel.topology_info", task_vars).get(
             "masters", {}
         )
@@ -139,9 +148,10 @@ class MoveOnceAction(MoveAction):
     def _verify_move_made_by_first_host(
         self, name: str, first_host: str, first: dict[str, Any], task_vars: dict[str, Any]
     ) -> dict[str, Any]:
-        """The result for a host that waited while ``first_host`` moved the master: the same failure, or a check of the new master.
+        """Return the result for a host that waited while ``first_host`` moved the master.
 
-        The check runs the module with the new master as both ``target`` and ``expected_master``, so nothing moves.
+        If that host's result ``first`` is a failure, it is repeated. Otherwise the module verifies the new master, with
+        its address as both ``target`` and ``expected_master``, so nothing moves.
         """
         if first.get("failed") or not first.get("new_master"):
             return {
@@ -172,7 +182,10 @@ class MoveOnceAction(MoveAction):
 
 
 def _names_a_server(value: Any) -> bool:
-    """Whether a guard has an entry. The module ignores a blank one, such as a list of one unset variable."""
+    """Return whether a ``target``, ``avoid`` or ``expected_master`` value has at least one non-blank entry.
+
+    The module ignores blank entries, such as an unset variable in a list.
+    """
     try:
         return bool(words(value))
     except InputError:

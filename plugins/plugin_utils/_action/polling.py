@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The base of the action plugins that run a module again and again until nothing is missing, and show on the controller what it sees.
+"""The base of the action plugins that poll a module until the servers are ready, and print the progress.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -23,13 +23,13 @@ from .terminal import Terminal
 
 
 class Wait(Protocol):
-    """Assesses one poll after the other. A poll is one run of the module."""
+    """Decides after each poll (one run of the module) whether to keep waiting."""
 
     def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
-        """The verdict, which says whether to wait on, and the lines to show."""
+        """Evaluate one poll's result. Return a ``Verdict`` on whether to keep waiting, and the lines to print."""
 
     def waited_s(self, now_s: float) -> float:
-        """Seconds since the first poll."""
+        """Return the seconds elapsed since the first poll."""
 
 
 class PollingAction(ModuleAction):
@@ -37,10 +37,11 @@ class PollingAction(ModuleAction):
 
     Attributes:
         module_name: The module that polls once.
-        options: The specifications of its options. They give the defaults of ``timeout``, ``stall_timeout`` and ``poll_interval``.
+        options: The specifications of its options. They give the defaults of ``timeout``, ``stall_timeout`` and
+            ``poll_interval``.
         wait: Makes the wait from ``timeout`` and ``stall_timeout``, in seconds.
-        gave_up: Returns what the result says besides if the plugin gives up waiting.
-        gathered: The lists of the result that have the entries of all polls, not only of the last.
+        gave_up: Returns the error keys to add to the result when the wait times out or stalls.
+        gathered: The result keys whose lists are accumulated over all polls.
     """
 
     module_name: str
@@ -50,7 +51,7 @@ class PollingAction(ModuleAction):
     gathered: tuple[str, ...] = ()
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Poll until nothing is missing, or until it is time to give up."""
+        """Run the module repeatedly until the servers are ready, a poll fails, or the wait times out or stalls."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         terminal = Terminal(self._display, self._task, self._templar, task_vars or {})
@@ -81,7 +82,10 @@ class PollingAction(ModuleAction):
         return without_steps(whole) if boolean(self._task.args.get("brief", False), strict=False) else whole
 
     def is_end(self, seen: Mapping[str, Any], first: bool) -> bool:
-        """Whether a poll has failed in a way that a further poll cannot fix. ``first`` is true for the first poll."""
+        """Return whether a poll has failed in a way that a further poll cannot fix.
+
+        ``first`` is true for the first poll.
+        """
         del first
         return bool(seen.get("failed"))
 

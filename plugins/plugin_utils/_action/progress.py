@@ -25,7 +25,8 @@ PURPOSES = {step.name: step.purpose for step in STEPS}
 
 
 NEVER_SHOWN = frozenset({EntryKind.PRIORITY_RESTORED, EntryKind.DISCONNECTED, EntryKind.ANNOUNCED, EntryKind.FOLLOWING})
-"""Kinds of entries that another line covers: the purpose of their step, or the line that says that all servers agree or follow."""
+"""Progress events that are never printed, because the step's heading or a line about all servers covers them.
+"""
 
 USUAL = frozenset(
     {
@@ -74,7 +75,7 @@ class MoveFormatter:
         self._fenced_ms: float | None = None
 
     def line(self, entry: Mapping[str, Any]) -> str | None:
-        """The line for an entry that the module wrote; ``None`` if the entry is not shown."""
+        """Format one progress event of a switchover as a line; return ``None`` if the event is hidden."""
         kind = entry["kind"]
         if entry["who"] != WHO_MODULE or kind not in ENTRY_KINDS or kind in NEVER_SHOWN:
             return None
@@ -105,7 +106,7 @@ class DrainFormatter:
         self.step = ""
 
     def line(self, entry: Mapping[str, Any]) -> str:
-        """The line for a move that has ended. What to do about it is shown at the end of the drain."""
+        """Format the progress line for one finished switchover. Any remedy is printed at the end of the drain."""
         self.step = f"{entry['count']} of {entry['of']}"
         return escaped(
             f"{entry['at_ms'] / 1000:9.3f} s  {self.step:<10}  {master_lines(read_move(entry['master']))[0]}"
@@ -123,12 +124,15 @@ class LineFormatter:
 
 
 class ProgressFormatter(Protocol):
-    """Formats a running module's progress events as terminal lines. ``step`` is the current step, or empty before the first event."""
+    """Formats a running module's progress events as terminal lines.
+
+    ``step`` is the current step, or empty before the first event.
+    """
 
     step: str
 
     def line(self, entry: Mapping[str, Any]) -> str | None:
-        """The line for an entry; ``None`` if the entry is not shown."""
+        """Format one progress event as a line; return ``None`` if the event is hidden."""
 
 
 class GrowingFile:
@@ -139,7 +143,7 @@ class GrowingFile:
         self._read_bytes = 0
 
     def new_entries(self) -> list[dict[str, Any]]:
-        """The objects of all lines that were completed since the last call.
+        """Parse and return the complete JSON lines that were appended since the last call.
 
         Raises:
             OSError, ValueError: The file cannot be read, or a line is not JSON.
@@ -152,7 +156,9 @@ class GrowingFile:
 
 
 class ProgressPrinter:
-    """Shows what a run does, in a thread of its own, while the caller waits for the run. An error in here never ends the run.
+    """Shows what a run does, in a thread of its own, while the caller waits for the run.
+
+    An error in here never ends the run.
 
     Args:
         show: Shows a line on the terminal.
@@ -186,7 +192,7 @@ class ProgressPrinter:
         self._show_new_entries()
 
     def poll(self) -> None:
-        """Show the new entries. If nothing was shown for a while, say that the run is still running."""
+        """Print new progress events, or a "still running" line if nothing was printed for a while."""
         self._show_new_entries()
         self._print_heartbeat_if_due()
 

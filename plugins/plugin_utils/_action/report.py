@@ -23,7 +23,7 @@ LONGEST_ARTIFACT_BYTES = 32_768
 
 
 def wanted_name(name: str, host: str) -> str:
-    """The name of the report of one host, where the reports of several hosts share a name."""
+    """Append ``host`` to a report's file name, shortening ``name`` if needed, so that hosts get separate files."""
     ending = f"-{distinct(host)}"
     return name[: LONGEST_NAME - len(ending)] + ending
 
@@ -38,11 +38,12 @@ def save(folder: Path, name: str, texts: Mapping[str, str]) -> dict[str, str]:
         return write(folder, name, texts)
     except OSError as error:
         raise AnsibleActionFail(
-            f"Cannot write to {error.filename or folder}: {error.strerror}. Correct report_directory, or its permissions."
+            f"Cannot write to {error.filename or folder}: {error.strerror}. Correct report_directory, "
+            "or its permissions."
         ) from None
 
 
 def artifact_of(pages: Mapping[str, Any]) -> dict[str, Any]:
-    """The report as an artifact. AWX deletes the files of a job when it ends."""
+    """Return a report's headline and Markdown as an AWX artifact, because AWX deletes a job's files when it ends."""
     markdown = bounded(inert(pages["markdown"]), LONGEST_ARTIFACT_BYTES)
     return {"redis_ha_report": {"headline": inert(pages["headline"]), "markdown": markdown}}

@@ -31,9 +31,12 @@ MAX_NAMED_HOSTS = 500
 
 
 def host_names(templar: Any, variables: Mapping[str, Any]) -> HostNames:
-    """Map addresses to inventory hostnames. If the inventory exceeds ``MAX_NAMED_HOSTS``, hosts of small groups are preferred.
+    """Map addresses to inventory hostnames.
 
-    An address may be a lookup that runs a program, so it is evaluated once in a run, and kept in Ansible's temporary folder.
+    If the inventory exceeds ``MAX_NAMED_HOSTS``, hosts of small groups are preferred.
+
+    An address may be a lookup that runs a program, so it is evaluated once in a run, and kept in Ansible's temporary
+    folder.
     """
     groups = sorted((variables.get("groups") or {}).values(), key=len)
     hosts = list(dict.fromkeys(str(host) for group in groups for host in group))[:MAX_NAMED_HOSTS]
@@ -53,7 +56,7 @@ def host_names(templar: Any, variables: Mapping[str, Any]) -> HostNames:
 
 
 def runs_once(task: Any, templar: Any, variables: Mapping[str, Any]) -> bool:
-    """Whether no other host of the batch runs a task."""
+    """Return whether this host is the only one in its batch that runs the task."""
     if (guard := evaluate(templar, variables.get(GUARD))) and guard.get("is_once"):
         return True
     # ansible_play_batch would not do here: it shrinks when a host fails.
@@ -63,7 +66,10 @@ def runs_once(task: Any, templar: Any, variables: Mapping[str, Any]) -> bool:
 
 
 class Terminal:
-    """Prints a task's output, unless it has ``no_log``. Hostnames are resolved up front, because the progress thread must not evaluate variables."""
+    """Prints a task's output, unless it has ``no_log``.
+
+    Hostnames are resolved up front, because the progress thread must not evaluate variables.
+    """
 
     def __init__(self, display: Display, task: Any, templar: Any, variables: Mapping[str, Any]) -> None:
         self._display, self._task, self._variables = display, task, variables

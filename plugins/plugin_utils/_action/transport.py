@@ -24,7 +24,7 @@ KEEPALIVE = "-o ServerAliveInterval=5 -o ServerAliveCountMax=3"
 
 
 def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any) -> Any:
-    """A connection to the delegate of a task, set up as Ansible's task executor does. It opens at its first use.
+    """Return a connection to the delegate of a task, set up as Ansible's task executor does. It opens at its first use.
 
     Args:
         task: The task. The variables of its ``delegate_to`` are in ``ansible_delegated_vars``.
@@ -70,7 +70,10 @@ def _plugin_variables(kind: str, plugin: Any, templar: Any, host_vars: Mapping[s
 
 
 def detect_dead_peer(connection: Any) -> None:
-    """Turn on SSH keepalives, so that a dead host is detected after 20 s instead of hours. The user's own SSH arguments take precedence."""
+    """Turn on SSH keepalives, so that a dead host is detected after 20 s instead of hours.
+
+    The user's own SSH arguments take precedence.
+    """
     if connection.transport != "ssh" or KEEPALIVE in (given := connection.get_option("ssh_common_args") or ""):
         return
     connection.set_option("ssh_common_args", f"{given} {KEEPALIVE}")

@@ -36,7 +36,9 @@ from .terminal import Terminal
 
 
 class WindowAction(ActionBase):
-    """Reads the option ``window``. It writes as the user who has started Ansible, whatever the inventory says of ``become``.
+    """Reads the option ``window``.
+
+    It writes as the user who has started Ansible, whatever the inventory says of ``become``.
 
     Attributes:
         description: The option ``window``, in which the role describes its run.
@@ -51,11 +53,11 @@ class WindowAction(ActionBase):
     variables: Mapping[str, Any]
 
     def work(self) -> dict[str, Any]:
-        """Do the work, and return the result."""
+        """Perform the plugin's action and return the keys for the task's result. Subclasses must implement this."""
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Read the window, and do the work."""
+        """Load the argument ``window``, in which the role describes its run, then call :meth:`work` for the result."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         self.variables, self.description = task_vars or {}, self._task.args["window"]
@@ -70,7 +72,7 @@ class WindowAction(ActionBase):
 
     @property
     def history(self) -> str:
-        """The file of the history; empty if there is none, or in check mode."""
+        """The path of the history file; empty if none is configured, or in check mode."""
         return "" if self.guard.get("check_mode") else str(self.options.get("history_file") or "")
 
     @functools.cached_property
@@ -78,23 +80,23 @@ class WindowAction(ActionBase):
         return Terminal(self._display, self._task, self._templar, self.variables)
 
     def value_of(self, name: str) -> Any:
-        """The value of a variable; ``None`` if it is not set."""
+        """Return the value of a variable; ``None`` if it is not set."""
         return evaluate(self._templar, self.variables.get(name))
 
     def awx_variable(self, name: str) -> Any:
-        """A variable that AWX sets for a job."""
+        """Return the job variable ``awx_NAME``, or the older ``tower_NAME``; ``None`` outside AWX."""
         return self.variables.get(f"awx_{name}") or self.variables.get(f"tower_{name}")
 
     @functools.cached_property
     def author(self) -> Author:
-        """Who makes the moves of this window."""
+        """The role, deployment, user and AWX job to which the history attributes this run's switchovers."""
         deployment = "" if self.guard.get("run_once", True) else str(self.variables["inventory_hostname"])
         user = self.awx_variable("user_name") or os.environ.get("USER") or ""
         return Author(str(self.description["role"]), deployment, str(user), self.awx_variable("job_id"))
 
     @property
     def run_id(self) -> str:
-        """What tells this run of the role from all others."""
+        """A unique id for this run of the role, which is the same in all of its tasks."""
         key = json.dumps([self.guard.get("began_s"), os.getppid(), self.author.role, self.author.deployment])
         return hashlib.sha256(key.encode()).hexdigest()[:16]
 
@@ -104,7 +106,10 @@ class WindowAction(ActionBase):
         return resolver_of(Variables(self._templar, self.variables)).connection(os.environ)
 
     def servers(self, moves: Iterable[Move]) -> tuple[str, ...]:
-        """The Sentinels and nodes that this run knows."""
+        """Return the sorted addresses of the configured Sentinels and of the nodes in ``moves`` or the pre-check.
+
+        They identify the deployment when a later run looks for interrupted switchovers.
+        """
         given = self.connection_options.get("sentinels") or os.environ.get("REDIS_SENTINELS")
         sentinels = map(str, addresses.sentinels(given, tls=True)) if given else [f"local {self.author.deployment}"]
         nodes = (address for move in moves for address in (move.old_master, move.new_master, move.planned_master))
@@ -114,23 +119,26 @@ class WindowAction(ActionBase):
 
     @functools.cached_property
     def invocation(self) -> Invocation:
-        """How this run was started."""
+        """The command line and options of this run, from which the failback and resume commands are built."""
         hooks = {name: path for name, path in self.description.get("task_files", {}).items() if path}
         reader = InvocationReader(self._loader, self._templar, self.variables, self.connection_options)
         return reader.of_role(self.author.role, failback_options(self.author.role, {**self.options, **hooks}))
 
     def failback(self, moves: Sequence[Move], has_one_master: bool) -> str:
-        """The command that moves these masters back; empty if there is none."""
+        """Return the command that moves these masters back; empty if there is none."""
         if not any(move.moved for move in moves):
             return ""
         return self.command(lambda run: failback(moves, run, has_one_master))
 
     def command(self, build: Callable[[Invocation], str]) -> str:
-        """A command for the operator; empty, with a warning, if it cannot be built."""
+        """Call ``build`` to make a shell command for the operator to paste. If that fails, warn and return ""."""
         return render_or_warn(lambda: build(self.invocation), "", self._display)
 
     def add_to_history(self, entries: Iterable[tuple[Move, Author, Mapping[str, str]]]) -> str:
-        """Add moves to the history, each with its author and its report. Return why that has failed, or an empty text."""
+        """Append switchovers to the history file. Return an error message, or an empty string on success.
+
+        Each entry has the switchover, its author, and the paths of its report.
+        """
         now = in_utc(time.time())
         records = [
             record(replace(move, way_back=self.failback([move], has_one_master=True)), author, files, now)
@@ -143,7 +151,11 @@ class WindowAction(ActionBase):
         return ""
 
     def store_state(self, state: Result) -> str:
-        """As ``write_state``, and add the new moves to the history. If only that fails, the end of the window tries again, and reports it."""
+        """Write the state file of a rolling maintenance, and add its new switchovers to the history.
+
+        Return an error message if the state file cannot be written, otherwise an empty string. A failure to write the
+        history is ignored here, because ``close_window`` tries again and reports it.
+        """
         failure = self.write_state(state)
         if self.history and not failure:
             moves = map(read_move, state.get("moves") or ())
@@ -151,10 +163,13 @@ class WindowAction(ActionBase):
         return failure
 
     def write_state(self, state: Result) -> str:
-        """Write the state file of a rolling maintenance. Return why that has failed, or an empty text."""
+        """Write the state file of a rolling maintenance. Return an error message, or an empty string on success."""
         path = Path(history_file.full_path(str(self.options["state_file"])))
         try:
             replace_file(path, json.dumps(state), 0o600)
         except OSError as error:
-            return f"The state file {path} cannot be written: {error.strerror}. Correct rolling_state_file, or its permissions."
+            return (
+                f"The state file {path} cannot be written: {error.strerror}. Correct rolling_state_file, "
+                "or its permissions."
+            )
         return ""

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep long results, which are meant for programs, off the terminal, and lines for people out of what programs read.
+"""Keeps long results off the terminal, and keeps progress lines out of JSON output.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -29,15 +29,21 @@ def quiet(result: dict[str, Any], verbosity: int) -> dict[str, Any]:
 
 
 def show(display: Display, line: str) -> None:
-    """Print a line for the person who waits. If the standard output is JSON, as with ansible.posix.json, the line goes to the standard error."""
+    """Print a line for the operator: to stdout, or to stderr if the callback prints JSON (ansible.posix.json)."""
     display.display(printable(line), stderr="json" in str(constants.DEFAULT_STDOUT_CALLBACK))
 
 
 HOW_IT_ENDED = ("failed", "unreachable", "skipped", "diff", "exception")
-"""Keys that Ansible itself reads in a result. If they were kept, Ansible would apply them to the task that keeps the result."""
+"""Keys that Ansible itself reads in a result.
+
+If they were kept, Ansible would apply them to the task that keeps the result.
+"""
 
 
 def kept(value: Mapping[str, Any]) -> dict[str, Any]:
-    """The result of another task without its diff, as that of a task that has ended well."""
+    """Copy another task's result so that the current task can return it without itself failing or being skipped.
+
+    The keys that Ansible acts on, including ``diff``, are removed, and ``failed`` is set to false.
+    """
     # Without ``failed``, Ansible takes an ``rc`` other than 0 for a failure. The result of a killed module has one.
     return {**{key: part for key, part in value.items() if key not in HOW_IT_ENDED}, "failed": False}

@@ -14,7 +14,7 @@ from pathlib import Path
 
 
 def replace_file(path: Path, text: str, mode: int) -> None:
-    """Write a file as a whole. It is on the disk when this returns.
+    """Replace a file atomically, with the permissions ``mode``. The text is flushed to disk first.
 
     Raises:
         OSError: The file cannot be written.

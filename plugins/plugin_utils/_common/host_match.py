@@ -14,16 +14,19 @@ from typing import Any
 from .text import listed
 
 ADDRESS = "redis_ha_address"
-"""The host variable for the address that Sentinel shows. It is needed if that is neither the host's name nor its ``ansible_host``."""
+"""The host variable for the address that Sentinel shows.
+
+It is needed if that is neither the host's name nor its ``ansible_host``.
+"""
 
 
 def host_addresses(
     hostvars: Mapping[str, Mapping[str, Any]], servers: Iterable[str] | None = None
 ) -> dict[str, list[str]]:
-    """Inventory host -> the names and addresses by which Sentinel may show it, the most reliable first.
+    """Map each inventory host to the names and addresses that Sentinel may report for it, most reliable first.
 
-    An ``ansible_host`` may be a port forward on another machine. So a host that has a ``redis_ha_address`` does not
-    get an ``ansible_host`` that is the address of another host.
+    An ``ansible_host`` may be a port forward on another machine. So a host that has a ``redis_ha_address`` does not get
+    an ``ansible_host`` that is the address of another host.
 
     Args:
         hostvars: The variables of each host of the inventory.
@@ -42,12 +45,14 @@ def host_addresses(
 
 
 def host_part(address: str) -> str:
-    """The host of ``host:port`` in the form in which hosts are compared: without brackets, in lower case."""
+    """Return the host of ``host:port`` in the form in which hosts are compared: without brackets, in lower case."""
     return address.rpartition(":")[0].strip("[]").lower()
 
 
 def hosts_of(address: str, hosts: Mapping[str, Iterable[str]]) -> list[str]:
-    """The inventory hosts that have the address of a server. More than one is a mistake, or a machine with several names.
+    """Return the inventory hosts that have the address of a server.
+
+    More than one is a mistake, or a machine with several names.
 
     Args:
         address: The server as ``host:port``.
@@ -58,17 +63,18 @@ def hosts_of(address: str, hosts: Mapping[str, Iterable[str]]) -> list[str]:
 
 
 def host_of(address: str, hosts: Mapping[str, Iterable[str]]) -> str:
-    """The inventory host that a server runs on, the first if there are several; empty if no host has its address. The arguments are as for ``hosts_of``."""
+    """Return the first inventory host that has the address of the server ``host:port``, or "" if none has.
+
+    ``hosts`` is the result of :func:`host_addresses`.
+    """
     return next(iter(hosts_of(address, hosts)), "")
 
 
 def as_listed(address: str, servers: Collection[str], hosts: Mapping[str, Iterable[str]]) -> str:
-    """The server that ``host:port`` means if its host is a name of the inventory; the address itself if it is among the servers, or means none.
+    """Translate ``inventory_name:port`` to the matching address in ``servers``, the addresses that Sentinel reports.
 
-    Args:
-        address: What the operator has named.
-        servers: The servers as Sentinel shows them.
-        hosts: What ``host_addresses`` returned.
+    Return ``address`` unchanged if it is already in ``servers`` or matches none. ``hosts`` is the result of
+    :func:`host_addresses`.
     """
     name, _colon, port = address.rpartition(":")
     on_port = [server for server in servers if server.endswith(f":{port}")]

@@ -20,17 +20,20 @@ NOT_KNOWN_WHY = "no message was returned"
 
 
 def unless_skipped(result: Any) -> Result:
-    """What a task has returned; empty if it did not run."""
+    """Return a task's registered result, or an empty dictionary if the task was skipped or never ran."""
     return result if isinstance(result, Mapping) and not result.get("skipped") else {}
 
 
 def without_remedy(message: str, remedy: str | None) -> str:
-    """The part of an error message that comes before its remedy; all of it if it does not contain the remedy."""
+    """Return the part of an error message that comes before its remedy; all of it if it does not contain the remedy."""
     return (message.partition(remedy)[0].strip() if remedy else "") or message
 
 
 def server_ids(masters: Result) -> set[tuple[str, str]]:
-    """Each master's name with the run id of each of its servers, from a result of topology_info. Addresses mean other servers on other hosts."""
+    """Return ``(master name, run id)`` for each node and Sentinel in the ``masters`` of a topology_info result.
+
+    Run ids are used because an address such as 127.0.0.1:6379 means a different server on each host.
+    """
     return {
         (name, server["run_id"])
         for name, master in masters.items()
@@ -41,16 +44,17 @@ def server_ids(masters: Result) -> set[tuple[str, str]]:
 
 
 def is_waived(name: str, status: str, waivers: Collection[str]) -> bool:
-    """Whether a waiver applies to a finding: to a failed check, or to the warning of something that may be deliberate."""
+    """Return whether the health check ``name`` is listed in ``waivers`` and its ``status`` can be waived.
+
+    A critical status always can. A warning can only if the check reports a condition that may be deliberate.
+    """
     return name in waivers and (status == "critical" or (status == "warning" and name in MAY_BE_DELIBERATE))
 
 
 def waive(health: Result, waivers: Any) -> dict[str, Any]:
-    """The result of health_check in which each finding that somebody has waived has the status ``waived``.
+    """Return a copy of a health_check result in which the waived findings have the status ``waived``.
 
-    Args:
-        health: What health_check returned.
-        waivers: The names of the waived checks, as ``listed`` takes them.
+    ``waivers`` has the names of the checks, as a list or a comma-separated string.
     """
     if "checks" not in health:
         return dict(health)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Names, addresses and what servers have said, as text for a person.
+"""Formats names, addresses and server replies for safe display.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -20,12 +20,12 @@ _COMMAND = re.compile(r"(?:ansible-playbook|-m) redis_ha\.sentinel\.|redis-cli -
 
 
 def listed(value: Any) -> tuple[str, ...]:
-    """The entries of a list, or of a text as a survey gives it. Empty entries are left out."""
+    """Return the non-empty entries of a list, or of a delimited string such as the survey answer "a, b"."""
     return names(value or ())
 
 
 def address(node: Any) -> str:
-    """A node of a result as ``host:port``; empty if there is none."""
+    """Format a ``{"host": ..., "port": ...}`` dictionary as ``host:port``. A string is kept; ``None`` gives ""."""
     if not node or isinstance(node, str):
         return str(node or "")
     host = str(node["host"])
@@ -33,22 +33,26 @@ def address(node: Any) -> str:
 
 
 def address_parts(text: str) -> dict[str, Any]:
-    """``host:port`` as a node of a result."""
+    """Split ``host:port`` into the ``{"host": ..., "port": ...}`` dictionary that module results use."""
     host, _colon, port = text.rpartition(":")
     return {"host": host.strip("[]"), "port": int(port)}
 
 
 def escaped(text: str) -> str:
-    """The text with an escape for each character that could control a terminal or begin a line."""
+    """Replace unprintable characters, such as newlines and terminal control codes, with backslash escapes."""
     return "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in text)
 
 
 def clean(value: object, longest: int = LONGEST_TEXT) -> str:
-    """The value as one line of visible characters, cut after `longest`. Characters that could change the direction of the text are removed."""
+    """Return a string or number as one printable line of at most ``longest`` characters; "" for other types.
+
+    Characters that change the text direction are removed. Text with a command to paste gets a much higher limit, unless
+    ``longest`` is below the default.
+    """
     if value is None or not isinstance(value, (str, int, float)):
         return ""
     if longest >= LONGEST_TEXT and _COMMAND.search(str(value)):
-        # Half of a command would run without its guards.
+        # A truncated command could still run, but without safety options such as expected_master.
         longest = _LONGEST_WITH_COMMAND
     text = str(value)[: longest * 4]
     visible = text if text.isprintable() else "".join(map(_visible, text))
@@ -57,7 +61,10 @@ def clean(value: object, longest: int = LONGEST_TEXT) -> str:
 
 
 def inert(text: str) -> str:
-    """The text in a form that a later job cannot evaluate as a template. Part of it comes from servers, and that job gets it as a variable."""
+    """Break up Jinja delimiters with a space, so that the text cannot be evaluated as a template.
+
+    Parts of it come from servers, and later AWX jobs receive it as a variable.
+    """
     return re.sub(r"\{(?=[{%#])", "{ ", text)
 
 

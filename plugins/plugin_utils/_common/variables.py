@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The variables that the collection sets: results of roles, facts of the inventory, and what one job exports to the next.
+"""The names of the variables that the collection sets: role results, inventory variables and AWX artifacts.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -12,7 +12,7 @@ CHECK_ROLES = ("precheck", "postcheck")
 """The roles that only check."""
 
 JOINED_OPTIONS = ("avoid", "hosts", "servers")
-"""The options that name what is to be left. Those of all hosts of a deployment count."""
+"""The options that name hosts or servers to take out of service. They are merged across a deployment's hosts."""
 
 GUARD = "__redis_ha_guard"
 """The variable in which all tasks of a role, and of the roles that it imports, find the result of its first task."""
@@ -27,7 +27,10 @@ ROLE_RESULTS = frozenset(
         *("fleet_result", "replace_host_plan", "recover_result"),
     }
 )
-"""Variables in which the roles leave their results. Extra variables of these names are refused, because they would hide the results."""
+"""Variables in which the roles leave their results.
+
+Extra variables of these names are refused, because they would hide the results.
+"""
 
 INVENTORY_VARIABLES = frozenset(
     {

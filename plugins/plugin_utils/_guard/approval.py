@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes a job of an AWX workflow follow the plan that an earlier dry run has exported and the operator has approved.
+"""Makes a job of an AWX workflow follow the plan that an earlier dry run exported and the operator approved.
 
-AWX passes the artifacts of a job to later jobs as extra variables, but the answers of a survey beat them. So the plan has a name that no survey
-asks for. Pure. This module is private to the collection redis_ha.sentinel.
+AWX passes a job's artifacts to later jobs as extra variables, but survey answers override them. So the plan is stored
+under a name that no survey asks for.
+
+Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -28,7 +30,10 @@ BOUND_ROLES = {
     "move_back": ("targets", "state_file"),
     "replace_host": ("old",),
 }
-"""Role -> the options that identify its plan among several in one workflow. Their hash is part of the artifact's name."""
+"""Role -> the options that identify its plan among several in one workflow.
+
+Their hash is part of the artifact's name.
+"""
 _VARIABLE_SET_ONLY_IN_FLEET_RUNS = "__fleet_guard"
 _RESULT_OF_A_WINDOW = "__window_end"
 _OPTIONS_FROZEN_BY_APPROVAL = (
@@ -71,15 +76,16 @@ class ApprovedPlan:
 def bind(
     resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: bool, run_once: bool
 ) -> dict[str, dict[str, Any]]:
-    """Apply the approved plan of an earlier dry run, if any, to a role's options. Returns ``options`` and ``approval``.
+    """Apply the approved plan of an earlier dry run, if there is one, to a role's options.
 
-    ``approval`` says whether this run ``is_dry_run``, and whether the task file ``approve`` of the role window ``is_needed``.
-    With a plan it has its ``changes``, the ``masters``, which says where each master must be, and the ``target`` of a failover.
-    With ``is_per_host``, the plan is one of several in the job, and the role exports it in a task of its own.
-    Its other keys are for :func:`artifacts`.
+    Return a dictionary with the resulting ``options`` and with ``approval``. In ``approval``, ``is_dry_run`` says
+    whether this run only plans, and ``is_needed`` whether the ``approve`` tasks of the role window must run.
+    ``is_per_host`` means that the job makes several plans, which the role exports in a separate task.
 
-    Raises:
-        OptionError: The run is not the one that was approved.
+    If there is a plan, ``approval`` also has the allowed ``changes``, ``masters`` (the address at which each master
+    must be) and the ``target`` of a failover. The other keys are for :func:`artifacts`.
+
+    Raises :class:`OptionError` if this run differs from the approved one.
     """
     is_dry_run = check_mode or bool(options.get("plan_only"))
     in_fleet = _inventory_hostname_if_fleet_run(resolver)
@@ -135,9 +141,10 @@ def _inventory_hostname_if_fleet_run(resolver: Resolver) -> str:
 
 
 def _is_first_window_of_workflow_job(resolver: Resolver) -> bool:
-    """Whether the job belongs to a workflow, and no role has ended a maintenance window in it yet.
+    """Return whether this job is part of an AWX workflow and no role has finished a maintenance window in it yet.
 
-    A later window may find a master where an earlier one has put it. The dry run has not seen that, so its plan would refuse the job halfway.
+    A second role in the job may find the master where the first one moved it. The dry run moved nothing, so holding the
+    second role to its plan would stop the job halfway.
     """
     variables = resolver.variables.all
     if not (variables.get("awx_workflow_job_id") or variables.get("tower_workflow_job_id")):
@@ -153,7 +160,7 @@ def _plan_artifact_name(resolver: Resolver, role: str, options: Mapping[str, Any
 
 
 def _awx_launch_parameters_digest(resolver: Resolver, role: str, host: str) -> str:
-    """A hash of the job's launch parameters: playbook, inventory id, limit, and the variables that select servers.
+    """Hash the job's launch parameters: playbook, inventory id, limit, and the variables that select servers.
 
     It finds the approved plan when an edit of the inventory has changed the artifact's name.
     """
@@ -169,10 +176,10 @@ def _awx_launch_parameters_digest(resolver: Resolver, role: str, host: str) -> s
 
 
 def _find_plan_artifact(resolver: Resolver, name: str, launch: str) -> str:
-    """The name of the artifact that holds this run's approved plan; ``name`` if there is none.
+    """Return the name of the AWX artifact that holds this run's approved plan, or ``name`` if there is none.
 
-    Raises:
-        OptionError: A fleet has plans, but none for this deployment.
+    An artifact called ``name`` is preferred; otherwise one whose dry run had the same ``launch`` hash is used. Raises
+    :class:`OptionError` if a fleet has plans, but none for this deployment.
     """
     variables = resolver.variables
     if name in variables.extra:
@@ -188,7 +195,7 @@ def _find_plan_artifact(resolver: Resolver, name: str, launch: str) -> str:
 
 
 def _is_expected_master_from_earlier_job(resolver: Resolver, options: Mapping[str, Any]) -> bool:
-    """Whether ``expected_master`` is the artifact of an earlier pre-check or dry run."""
+    """Return whether ``expected_master`` is the artifact of an earlier pre-check or dry run."""
     precheck = resolver.variables.value("redis_ha_precheck")
     return isinstance(precheck, Mapping) and precheck.get("master") == options["expected_master"]
 
@@ -196,7 +203,8 @@ def _is_expected_master_from_earlier_job(resolver: Resolver, options: Mapping[st
 def _parse_plan(name: str, artifact: Any) -> ApprovedPlan | None:
     """Parse a plan artifact; ``None`` if it is empty, as it is after the plan was carried out.
 
-    From ansible-core 2.19 on, AWX's variables arrive as if they had no quotes: an empty text is null, a time is a datetime, and a name may be a number.
+    From ansible-core 2.19 on, AWX's variables arrive as if they had no quotes: an empty text is null, a time is a
+    datetime, and a name may be a number.
     """
     if not artifact:
         return None
@@ -223,10 +231,11 @@ def _short_sha256(values: Iterable[object]) -> str:
 def artifacts(
     guard: Mapping[str, Any], moves: Iterable[PlannedMove], has_failed: bool, changes: Iterable[str] = ()
 ) -> dict[str, Any]:
-    """The plan artifact that a role exports at its end. ``guard`` is the result of its first task.
+    """Return the AWX artifacts by which a role publishes or clears its plan; empty if the role failed.
 
-    A dry run exports its plan. The run that was bound to it exports an empty one, and clears the ``expected_master``
-    that an earlier job has exported, so that a later node, such as a failback, is free.
+    A dry run exports its plan. The run that carries it out exports an empty plan, and clears an ``expected_master``
+    exported by an earlier job, so that later jobs such as a failback are not bound by them. ``guard`` is the result of
+    the role's first task.
     """
     approval = guard.get("approval")
     if not approval or has_failed:

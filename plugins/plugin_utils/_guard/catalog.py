@@ -3,8 +3,8 @@
 
 """The table of the variables of roles and playbooks: short name, shared name, the role's name, and default.
 
-Types and defaults come from the argument specifications of the roles. ``make generate`` writes the defaults of the roles and the variables of the
-playbooks from this table. This module is private to the collection redis_ha.sentinel.
+Types and defaults come from the argument specifications of the roles. ``make generate`` writes the defaults of the
+roles and the variables of the playbooks from this table. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -53,7 +53,8 @@ class Playbook:
         roles: The roles whose short names it takes. The first is the one that it runs.
         only_looks: Whether it changes nothing. Then it accepts the options of all other playbooks.
         own: Options that no role has, with their defaults. Their variables are ``redis_ha_NAME``.
-        words: Options of its module that it takes only with the role's prefix. It refuses them without; other playbooks leave such names alone.
+        words: Options of its module that it takes only with the role's prefix. It refuses them without; other playbooks
+            leave such names alone.
     """
 
     roles: tuple[str, ...] = ()
@@ -66,8 +67,11 @@ _WINDOW = ("not_after", "confirm", "history_file")
 _CHECKED = ("precheck", "postcheck", "report")
 
 _PREFIXED_MOVE_OPTIONS = ("strategy", "timeout", "accept_loss")
-"""Options of a move that get no short name by themselves. Ansible reserves two of the names, and a loss that the inventory
-accepts for a failover must not reach the moves of a maintenance."""
+"""Switchover options that do not automatically get a short name (one without the role's prefix).
+
+Ansible reserves ``strategy`` and ``timeout``. And an ``accept_loss`` that the inventory sets for an emergency failover
+must not allow a routine maintenance to lose writes.
+"""
 _SHARED_BY_MOVES = tuple(name for name, option in MOVE_OPTIONS.items() if option.is_shared)
 _MOVE_SHORT_NAMES = (
     *(name for name in MOVE_OPTIONS if name not in ("prefer", *_PREFIXED_MOVE_OPTIONS, *_SHARED_BY_MOVES, *_WINDOW)),
@@ -77,7 +81,11 @@ _TARGET_CHOICE_OPTIONS = ("avoid", "prefer", "accept_loss")
 
 
 def _move_option_names(without: tuple[str, ...] = (), prefix: str = "") -> dict[str, str]:
-    """Module option -> role option, for ``Role.move``. ``prefix`` separates, for example, ``move_timeout`` from the role's own ``timeout``."""
+    """Map each switchover option of the modules, except those in ``without``, to a role's name for that option.
+
+    ``prefix`` avoids clashes: with ``move_``, the modules' ``timeout`` becomes ``move_timeout``, which leaves
+    ``timeout`` to the role itself. The result is meant for ``Role.move``.
+    """
     return {
         name: prefix + name if name in _PREFIXED_MOVE_OPTIONS else name for name in MOVE_OPTIONS if name not in without
     }
@@ -132,7 +140,7 @@ CHANGING = {name: playbook.roles[0] for name, playbook in PLAYBOOKS.items() if n
 """The playbooks that may change something, each with its role."""
 
 COMMON_PLAYBOOK_OPTIONS = ("master_name", *_SHARED_BY_MOVES)
-"""Shared options that have a short name, as those of the connection have."""
+"""Options that every playbook accepts without the ``redis_ha_`` prefix, like the connection options."""
 COMMON_ROLE_OPTIONS = (*COMMON_PLAYBOOK_OPTIONS, "delegate_to", "run_once", "python_interpreter")
 """A role that has one of these options takes it from ``redis_ha_NAME``, unless its own variable is set."""
 
@@ -161,7 +169,7 @@ _EMPTY: dict[str, Any] = {"list": [], "dict": {}, "str": "", "path": ""}
 
 @functools.cache
 def specs(role: str) -> dict[str, dict[str, Any]]:
-    """The variables of a role, as its argument specification has them."""
+    """Load the variables of a role from its ``meta/argument_specs.yml``, as a map from name to specification."""
     # Ansible's own loader takes several times as long, because it notes where each value stands.
     read = yaml_load((COLLECTION / f"roles/{role}/meta/argument_specs.yml").read_bytes())
     found: dict[str, dict[str, Any]] = read["argument_specs"]["main"]["options"]
@@ -170,9 +178,10 @@ def specs(role: str) -> dict[str, dict[str, Any]]:
 
 @functools.cache
 def own_specs(role: str) -> dict[str, dict[str, Any]]:
-    """The variables that begin with the name of a role, without that prefix. Each has a ``default``.
+    """Return the specifications of a role's ``ROLE_*`` variables, keyed by the name without that prefix.
 
-    A specification leaves an empty default out, because Ansible's validation accepts null only for an option without a default.
+    Each is given a ``default``. The YAML file omits empty defaults, because Ansible's validation accepts null only for
+    an option without a default.
     """
     prefix = f"{role}_"
     return {
@@ -183,9 +192,9 @@ def own_specs(role: str) -> dict[str, dict[str, Any]]:
 
 
 def move_options(role: str, options: Mapping[str, Any]) -> dict[str, Any]:
-    """The options of a role that the modules ``failover`` and ``drain`` take, by the names of the modules.
+    """Translate a role's switchover options into arguments for the modules ``failover`` and ``drain``.
 
-    Where a module has no default, a role writes 0 or an empty text for "not set". Such an option is left out.
+    Where the module has no default, the role uses 0 or an empty string for "not set". Such options are omitted.
     """
     values = {name: options[own_name] for name, own_name in ROLES[role].move.items()}
     return {name: value for name, value in values.items() if value or MOVE_OPTIONS[name].default is not None}
@@ -193,13 +202,16 @@ def move_options(role: str, options: Mapping[str, Any]) -> dict[str, Any]:
 
 @functools.cache
 def role_variables() -> frozenset[str]:
-    """The variables of all roles."""
+    """Return the names of the variables of all roles, including the shared ``redis_ha_*`` variables."""
     return frozenset(name for role in ROLES for name in specs(role)) | SHARED
 
 
 @functools.cache
 def short_names(playbook: str = "") -> dict[str, str]:
-    """Variable -> the short name by which a playbook takes it. Without a playbook, those of all playbooks."""
+    """Map variables to the short names that a playbook accepts, such as ``failover_target`` to ``target``.
+
+    An empty ``playbook`` means all playbooks.
+    """
     if not playbook:
         return {name: short for each in PLAYBOOKS for name, short in short_names(each).items()}
     names = {
@@ -219,7 +231,7 @@ def all_names() -> frozenset[str]:
 
 @functools.cache
 def defaults() -> dict[str, Any]:
-    """The default of each variable. The environment goes before those of the connection."""
+    """Return the default of each variable. For connection options, an environment variable overrides this default."""
     shared = {option: own_specs("failover")[option]["default"] for option in COMMON_ROLE_OPTIONS}
     shared |= {name: _EMPTY[option.type] if option.can_be_empty else option.default for name, option in OPTIONS.items()}
     shared |= {name: default for playbook in PLAYBOOKS.values() for name, default in playbook.own.items()}
@@ -228,12 +240,18 @@ def defaults() -> dict[str, Any]:
 
 
 def stand_in(variable: str) -> str:
-    """The template by which a playbook lets hooks and other templates read a variable, by whichever name it was given."""
+    """Return the Jinja template that a playbook assigns to ``variable``, which looks up its effective value.
+
+    This lets a hook read ``failover_target`` even if the operator passed the short name ``target``.
+    """
     return f"{{{{ lookup('redis_ha.sentinel.variable', '{variable}') }}}}"
 
 
 def role_defaults(role: str) -> dict[str, Any]:
-    """The file of defaults of a role. A shared option leads to its shared variable; any other that is required has no default."""
+    """Return the contents of a role's generated defaults file.
+
+    An option that several roles share defaults to its ``redis_ha_*`` variable. Other required options get no default.
+    """
     found = {}
     for option, rules in own_specs(role).items():
         if option in COMMON_ROLE_OPTIONS and option != "waivers" and role != "report":
@@ -250,18 +268,20 @@ def _shared_default_template(option: str, rules: Mapping[str, Any]) -> str:
 
 @functools.cache
 def own_templates() -> dict[str, str]:
-    """Variable -> the template that the collection itself gives it. A variable with this value is not set by the operator."""
+    """Map variables to the templates that the collection's own role defaults and playbooks assign to them.
+
+    A variable that still has this value was not set by the operator.
+    """
     of_roles = {name: value for role in ROLES for name, value in role_defaults(role).items()}
     templates = {name: value for name, value in of_roles.items() if str(value).startswith("{{")}
     return {**templates, **{name: stand_in(name) for name in short_names()}}
 
 
 def followed(playbook: str, fleet_role: str = "") -> frozenset[str] | None:
-    """The variables and short names that a playbook follows. ``None`` if it only looks: then it accepts those of all playbooks.
+    """Return the variables and short names that have an effect on a playbook.
 
-    Args:
-        playbook: Its name.
-        fleet_role: The role that the playbook ``fleet`` runs for each deployment.
+    Return ``None`` for a read-only playbook, which tolerates the options of all playbooks. ``fleet_role`` is the role
+    that the playbook ``fleet`` runs for each deployment.
     """
     acting = fleet_role if playbook == "fleet" else CHANGING.get(playbook, "")
     if acting not in CHANGING.values():

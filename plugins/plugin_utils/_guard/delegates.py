@@ -35,13 +35,13 @@ _MAINTENANCE_HOST_VARIABLES = (
 
 
 def setting(resolver: Resolver, role: str, option: str) -> Found:
-    """Look up a shared option, such as ``delegate_to``: the role's variable if set, else the ``redis_ha_`` variable."""
+    """Look up a shared option such as ``delegate_to``: in ``ROLE_OPTION`` if set, otherwise in ``redis_ha_OPTION``."""
     own = resolver.find(f"{role}_{option}")
     return resolver.find(f"redis_ha_{option}") if own.value is None else own
 
 
 def candidates(resolver: Resolver, role: str) -> list[str]:
-    """The delegates as given, with groups replaced by their hosts.
+    """Return the hosts in a role's ``delegate_to`` option, with groups expanded; localhost if it is not set.
 
     Raises:
         OptionError: The variable names no host.
@@ -62,10 +62,10 @@ def candidates(resolver: Resolver, role: str) -> list[str]:
 
 
 def in_order(resolver: Resolver, role: str, addresses: Callable[[str], Sequence[str]]) -> list[str]:
-    """The delegates: hosts under maintenance come after the others, and those that have failed in this run come last.
+    """Return the hosts that may run a role's modules, in the order in which to try them.
 
-    Raises:
-        OptionError: The variable names no host.
+    Hosts under maintenance come after the others, and hosts that have failed in this run come last. ``addresses``
+    returns the addresses of an inventory host. Raises :class:`OptionError` if ``delegate_to`` names no host.
     """
     hosts = candidates(resolver, role)
     if len(hosts) == 1:
@@ -91,12 +91,15 @@ def _hosts_under_maintenance(resolver: Resolver) -> set[str]:
 
 
 def _failed_delegates_file() -> Path:
-    """The file that lists failed delegates. It is in Ansible's temporary directory, which all tasks of a run share."""
+    """Return the file that lists failed delegates.
+
+    It is in Ansible's temporary directory, which all tasks of a run share.
+    """
     return Path(constants.DEFAULT_LOCAL_TMP) / "redis_ha_failed_delegates"
 
 
 def failed_delegates() -> list[str]:
-    """The hosts that could not run a module in this run, in the order of time."""
+    """Return the delegate hosts that failed to run a module during this Ansible run, earliest first."""
     return (
         _failed_delegates_file().read_text(encoding="utf-8").splitlines() if _failed_delegates_file().exists() else []
     )

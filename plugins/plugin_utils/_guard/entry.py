@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How a host enters a role: alone, or together with the other hosts of its batch. roles/window/README.md has the whole way.
+"""Decides whether a host runs a role alone or together with the other hosts of its batch.
 
-This module is private to the collection redis_ha.sentinel.
+roles/window/README.md describes the whole sequence. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -28,11 +28,19 @@ from .resolver import Resolver
 from .variables import evaluate
 
 JOINED = "__redis_ha_joined"
-"""The variable of a host that acts for others. It has the ``role``, its joined ``options``, and whether it ``is_once`` for the batch."""
+"""The variable that marks a host which runs a role on behalf of several hosts.
+
+It holds the ``role``, the hosts' merged ``options``, and ``is_once``, which is true if the role runs once for the whole
+batch.
+"""
 
 
 class _Roles(NamedTuple):
-    """Roles, by the keyword that they cannot follow: a ``condition`` that the move changes, or ``run_once`` on an ``include``."""
+    """Names of roles, grouped by the Ansible keyword that breaks them.
+
+    ``condition`` lists those broken by a ``when`` that turns false after the switchover. ``include`` lists those broken
+    by ``run_once`` on ``include_role``.
+    """
 
     condition: tuple[str, ...]
     include: tuple[str, ...]
@@ -42,12 +50,18 @@ _REFUSING = _Roles(
     ("drain", "drill", "replace_host", "recover"),
     ("failover", "drain"),
 )
-"""The play would go on although a master is still on its host, is stopped, or is missing."""
+"""These roles refuse to run.
+
+Otherwise the play would continue with a master that is still on the host to be drained, is stopped, or is missing.
+"""
 _WARNING = _Roles(("failover", "move_back"), ("cordon", "forget"))
 
 
 def runs_freely(task: Any, task_vars: Mapping[str, Any]) -> bool:
-    """Whether several hosts may reach a task at different times. The batch cannot tell, because it shrinks as hosts fail."""
+    """Return whether several hosts can reach a task at different times (strategy ``free`` or ``host_pinned``).
+
+    With one host or ``serial: 1`` they cannot. ``ansible_play_batch`` is not used, because it shrinks as hosts fail.
+    """
     hosts, play = len(task_vars.get("ansible_play_hosts_all", ())), task.get_play() if "hostvars" in task_vars else None
     if hosts <= 1 or play is None or not str(play.strategy).endswith(("free", "host_pinned")):
         return False
@@ -58,9 +72,10 @@ def runs_freely(task: Any, task_vars: Mapping[str, Any]) -> bool:
 
 
 def with_earlier_results(task_vars: dict[str, Any], role: str) -> dict[str, Any]:
-    """The variables of a host that enters a role again, to act for others.
+    """Return ``task_vars`` with the results of the role's previous run restored, if this host acts for others.
 
-    The way in has replaced the role's last result meanwhile, and an option may be made of it, as the target of a failback is.
+    Such a host enters the role twice, and the first entry overwrites results such as ``failover_result``. An option may
+    still refer to them, as the target of a failback does.
     """
     earlier = task_vars.get(f"__{role}_guard", {}).get("earlier") if JOINED in task_vars else None
     return {**task_vars, **earlier} if earlier else task_vars
@@ -85,10 +100,10 @@ class Entry:
         self.has_company = is_open and not self.is_free and len(task_vars["ansible_play_batch"]) > 1
 
     def way_in(self, resolver: Resolver, admitted: Admitted, asked: Asked) -> dict[str, Any]:
-        """What the role's next task needs to know of a host whose variables are valid.
+        """Return the task file that this host runs next and the data that file needs, after successful validation.
 
-        Raises:
-            GuardError: The role cannot run in this play.
+        A lone host runs the role directly; several hosts first compare their options. The result is empty unless the
+        task has the argument ``enters``. Raises :class:`GuardError` if the role cannot run in this play.
         """
         if not self._task.args.get("enters"):
             return {}
@@ -99,14 +114,14 @@ class Entry:
             raise GuardError("option_unsupported", f"No server was contacted: {reason}")
         is_once = self.joined.get("is_once", admitted.run_once and not self.is_free)
         member = {"member": self._member(resolver, admitted, asked), **self._earlier()} if self.has_company else {}
-        # The host belongs to the deployment of the others, unless its servers show that it does not.
+        # A host without a master name is assumed to share the other hosts' deployment, unless its servers differ.
         member |= {"nameless": nameless} if nameless else {}
         if self.joined:
             remember(self._variables)
         return {**self._way("run.yml"), **member, "run_once": admitted.run_once, "is_once": is_once}
 
     def _missing_master_name(self, resolver: Resolver, admitted: Admitted) -> str:
-        """The message for a host that names no master, although the role needs one."""
+        """Return an error message if the role requires a master name and this host has none; otherwise ""."""
         needs_name = catalog.own_specs(self._role).get("master_name", {}).get("required")
         if not needs_name or admitted.roles["options"]["master_name"]:
             return ""
@@ -115,18 +130,24 @@ class Entry:
         return f"No server was contacted: set redis_ha_master_name to the name of the master in Sentinel.{limit}"
 
     def _unfollowed_keyword(self, roles: _Roles) -> str:
-        """Why the role cannot follow a keyword of the play, if it is among these roles."""
+        """Explain how the play's ``when`` or ``run_once`` would break the current role.
+
+        Return an empty string if it would not, or if ``roles`` does not list the role for that keyword.
+        """
         reason = self._changing_condition() if self._role in roles.condition else ""
         is_asked = self.has_company and self._role in roles.include
         return reason or (OtherHosts(self._task, self._templar, self._variables).unheard() if is_asked else "")
 
     def _earlier(self) -> dict[str, Any]:
-        """The results of the role's last run, for :func:`with_earlier_results`."""
+        """Collect the result variables of the role's previous run, for :func:`with_earlier_results` to restore."""
         names = (name for name in ROLE_RESULTS if name.startswith(self._role))
         return {"earlier": {name: raw for name in names if isinstance(raw := self._variables.get(name), Mapping)}}
 
     def _changing_condition(self) -> str:
-        """Why the role cannot follow its ``when``: the move would make it false, and Ansible would skip the post-check and the report."""
+        """Return an error message if the role's ``when`` uses the lookup ``master``; otherwise an empty string.
+
+        The switchover would make such a condition false, and Ansible would skip the post-check and the report.
+        """
         texts = [str(condition) for condition in self._task.when]
         texts += [
             str(self._variables.get(name))
@@ -136,21 +157,28 @@ class Entry:
         if not any(re.search(r"redis_ha\.sentinel\.master\b", text) for text in texts):
             return ""
         return (
-            f"Ansible tests the condition of the role {self._role} again for each task, and a move changes what the lookup master answers. "
+            f"Ansible tests the condition of the role {self._role} again for each task, "
+            "and a move changes what the lookup master answers. "
             "The rest of the role is then skipped. Put the condition on include_role, or leave it out."
         )
 
     def way_out(self) -> dict[str, Any]:
-        """The same for a host that is refused."""
+        """Return the task file that this host runs next after its variables were rejected.
+
+        A lone host fails at once. In a batch, it first goes through the comparison with the other hosts.
+        """
         return self._way("../../window/tasks/fail.yml")
 
     def _way(self, if_alone: str) -> dict[str, Any]:
         tasks = "../../window/tasks/together.yml" if self.has_company else if_alone
-        # The task tells this run of the role from an earlier one, whose result a host may still have.
+        # The task id distinguishes this run of the role from an earlier one, whose result a host may still have.
         return {"role": self._role, "task": self._task._uuid, "next_tasks": tasks}
 
     def _member(self, resolver: Resolver, admitted: Admitted, asked: Asked) -> dict[str, Any]:
-        """The fields of ``Member`` in ``_roles/batch.py``."""
+        """Describe this host's Sentinels, delegates and options, so that hosts can be grouped by deployment.
+
+        The keys are the fields of ``Member`` in ``_roles/batch.py``.
+        """
         connection, delegates = resolver.connection(os.environ), candidates(resolver, self._role)
         sentinels = connection.get("sentinels") or os.environ.get(OPTIONS["sentinels"].environment)
         roles = {
@@ -175,16 +203,19 @@ class Entry:
         }
 
     def _addresses(self, host: str) -> list[str]:
-        """The name of a host, and the addresses that the inventory has for it."""
+        """Return the name of a host, and the addresses that the inventory has for it."""
         is_known = host in self._variables["groups"]["all"] or host == self._variables["inventory_hostname"]
         further = Inventory(self._variables).addresses(host, self._templar) if is_known else []
         return [name.lower() for name in (host, *further)]
 
     def warnings(self, resolver: Resolver) -> Iterator[str]:
-        """The warnings about the keywords of the play, and about the options of hosts for which this one acts."""
+        """Yield warnings about unsupported play keywords, and those from merging the options of several hosts."""
         yield from self.joined.get("warnings", ())
         if self._task.args.get("enters") and (reason := self._unfollowed_keyword(_WARNING)):
             yield reason
         is_delegated = self._task.args.get("enters") and self._task.delegate_to not in (None, CONTROLLER, "127.0.0.1")
         if is_delegated and setting(resolver, self._role, "delegate_to").value is None:
-            yield f"delegate_to applies only to the hooks of the role {self._role}. To run its modules on a host, set redis_ha_delegate_to."
+            yield (
+                f"delegate_to applies only to the hooks of the role {self._role}. To run its modules on a host, "
+                "set redis_ha_delegate_to."
+            )

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds what the hooks of a role have set on the host that acts for others. Ansible keeps no list of that, so before and after are compared.
+"""Finds the variables that the user's hook tasks set on the host that ran a role on behalf of others.
+
+Ansible keeps no list of them, so the variables before and after are compared.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -22,9 +24,10 @@ from .names import INTERNAL
 
 
 def remember(task_vars: Mapping[str, Any]) -> None:
-    """Record the variables of the acting host, and of the hosts that will get its results, before any hook runs.
+    """Save hashes of the hosts' variables before any hook runs, so that the hooks' changes can be found later.
 
-    They go to files, because a task result would show the digests of secrets.
+    This covers the host that runs the role and the hosts that will get its results. The hashes go to files, because a
+    task result would expose hashes of secrets.
     """
     batch, leader = task_vars.get("__window_batch", {}), task_vars["inventory_hostname"]
     if not batch.get("has_hooks"):
@@ -35,9 +38,10 @@ def remember(task_vars: Mapping[str, Any]) -> None:
 
 
 def set_by_hooks(task_vars: Mapping[str, Any], leader: str) -> dict[str, Any]:
-    """Return the variables that the hooks have set on ``leader`` and that the current task should copy, not evaluated.
+    """Return the unevaluated variables that hooks set on ``leader``, the host that ran the role for this one.
 
-    A hook can give each host its own value with ``delegate_facts``. Such a variable is not copied.
+    The current task copies them. A variable that a hook set separately for each host, with ``delegate_facts``, is
+    omitted.
     """
     # With run_once, Ansible gives what the task sets to the whole batch.
     is_once = task_vars["__window_batch"]["is_once"]
@@ -56,9 +60,10 @@ def _changed_names(task_vars: Mapping[str, Any], host: str) -> list[str]:
 
 
 def _digests(task_vars: Mapping[str, Any], host: str) -> dict[str, str]:
-    """A digest of each variable that a task has set, and an empty text for the others.
+    """Map a host's variables to hashes for detecting changes. Variables that no task has set map to "".
 
-    Each task is a fork of one process. So the address of a value shows that it was set again, unless it is a boolean or a small number.
+    The hash includes the value's memory address, which is stable because every task is forked from one process. So
+    setting an equal value again counts as a change, except for booleans and small numbers.
     """
     facts = Inventory(task_vars).set_by_tasks(host)
     return {

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Judges the guards that ``-e`` gives by a short name to a play of the user. A role does not follow them, and they may be the play's own.
+"""Checks whether it is safe to ignore a safety option such as ``-e avoid=...`` in a user's own play.
+
+Only the collection's playbooks accept such short names. A role ignores them, and they may belong to the play itself.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -23,14 +25,13 @@ Servers = Sequence[Mapping[str, Any]]
 def would_be_broken(
     short: str, value: Any, options: Mapping[str, Any], began_s: float, locate: Callable[[Sequence[str]], Servers]
 ) -> str:
-    """What a role that ignores a guard could do against it; empty if the guard holds anyway.
+    """Describe how the run could violate a safety option that the role ignores; return "" if it cannot.
 
-    Args:
-        short: ``avoid``, ``expected_master`` or ``not_after``.
-        value: Its value.
-        options: The options of the role.
-        began_s: The present, in seconds since 1970.
-        locate: Finds the servers on some hosts.
+    For example, the operator passes ``-e avoid=db2``, but the role reads only ``failover_avoid`` and could promote the
+    replica on db2.
+
+    ``short`` is ``avoid``, ``expected_master`` or ``not_after``, and ``value`` is its value. ``options`` are the role's
+    options, ``began_s`` is the current Unix time, and ``locate`` returns the servers on given hosts.
     """
     if short == "not_after":
         return "that time has passed" if _has_passed(value, began_s) else ""

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Inventory queries for which Ansible has no public API. Only this file uses private attributes of the variable manager, and only to read.
+"""Inventory queries for which Ansible has no public API.
+
+Only this file uses private attributes of the variable manager, and only to read.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -42,10 +44,11 @@ class Inventory:
         return extra
 
     def variables(self, host: str | None, without_extra: Collection[str] = (), **scope: Any) -> dict[str, Any]:
-        """The variables of a host, not evaluated.
+        """Return the variables of a host, not evaluated.
 
         Args:
-            host: As for ``delegate_to``: a name or address in the inventory, or any other host. ``None`` for the variables of the play alone.
+            host: As for ``delegate_to``: a name or address in the inventory, or any other host. ``None`` for the
+                variables of the play alone.
             without_extra: Extra variables to leave out, so that what they hide is seen.
             scope: ``play`` and ``task``, whose variables are then included.
         """
@@ -57,7 +60,10 @@ class Inventory:
         return found
 
     def borrowed(self, host: str) -> dict[str, Any]:
-        """The variables of localhost that a host lacks, not evaluated. Under ``--limit`` a playbook falls back on them."""
+        """Return the unevaluated variables that localhost has and ``host`` lacks.
+
+        Under ``--limit`` a playbook runs on a selected host instead of localhost, and falls back on these.
+        """
         own = self.variables(host, without_extra=self.extra).keys() | _VARIABLES_THAT_LOCALHOST_DOES_NOT_LEND
         return {
             name: value
@@ -66,16 +72,16 @@ class Inventory:
         }
 
     def set_on_host(self, host: str) -> set[str]:
-        """The names of the variables that a host has by itself, and not from a group."""
+        """Return the names of the variables that a host has by itself, and not from a group."""
         return self._variable_names_of(self._find_or_create_host(host))
 
     def set_by_tasks(self, host: str) -> dict[str, Any]:
-        """What ``include_vars``, ``set_fact`` and ``register`` have given to a host, not evaluated."""
+        """Return the unevaluated variables set on a host by ``include_vars``, ``set_fact`` and ``register``."""
         manager = self._variable_manager
         return {**manager._vars_cache.get(host, {}), **manager._nonpersistent_fact_cache.get(host, {})}
 
     def owners(self, names: Collection[str]) -> list[str]:
-        """The groups that set one of these variables, and that ``--limit`` could select."""
+        """Return the inventory groups, except ``all``, that set any of the variables in ``names``."""
         return [
             str(name)
             for name, group in self._variable_manager._inventory.groups.items()
@@ -89,7 +95,10 @@ class Inventory:
         on_error: Callable[[str], Any] = str,
         sources: Collection[str] = (ADDRESS, "ansible_host"),
     ) -> list[str]:
-        """The addresses of a host besides its name, from the variables ``sources``. ``on_error`` gets a sentence for each that cannot be read."""
+        """Return the addresses in a host's variables named by ``sources``, excluding its inventory name.
+
+        ``on_error`` is called with a warning for each variable that is not a valid address or cannot be evaluated.
+        """
         # Through ``hostvars``, an address that is made of ``hostvars`` could not be evaluated.
         variables = {**self._hostvars.raw_get(host), "hostvars": self._hostvars}
         templar = templar.copy_with_new_env(available_variables=variables)
@@ -102,9 +111,13 @@ class Inventory:
         return [address for address in dict.fromkeys(found) if address != host]
 
     def names(self, named: set[str], templar: Any, on_error: Callable[[str], Any]) -> InventoryNames:
-        """What those of some names stand for that are hosts or groups."""
+        """Resolve the inventory names in ``named``: groups to their hosts, and hosts to their addresses.
+
+        Other names are ignored. ``on_error`` is called with a warning for each unusable address variable.
+        """
         everyone = set(self._groups.get("all", ()))
-        # An empty group stays a name, and is refused as an unknown host. Replaced by nothing, it would lift a guard.
+        # An empty group is not expanded, and is later refused as an unknown host. Expanding it to nothing would
+        # silently turn off an option such as avoid.
         of_groups = {name: list(self._groups[name]) for name in named - everyone if self._groups.get(name)}
         wanted = (named & everyone).union(*of_groups.values())
         found = {name: self.addresses(name, templar, on_error) for name in sorted(wanted) if not is_address(name)}

@@ -36,7 +36,7 @@ SINGLE_MASTER_PLAYBOOKS = ("status", "precheck", "failover", "drill", "recover")
 
 
 def play_hosts(play_vars: Mapping[str, Any], among: Sequence[str] | None = None) -> list[str]:
-    """The patterns for the ``hosts`` of a playbook; none if the limit matches nothing.
+    """Return the patterns for the ``hosts`` of a playbook; none if the limit matches nothing.
 
     Args:
         play_vars: The variables of the play. Ansible has already applied the limit to its ``ansible_play_hosts_all``.
@@ -55,7 +55,10 @@ def play_hosts(play_vars: Mapping[str, Any], among: Sequence[str] | None = None)
 
 
 def chosen_hosts(play_vars: Mapping[str, Any], templar: Any) -> list[str]:
-    """The patterns for the hosts that the first play of a playbook has chosen. If ``--start-at-task`` has skipped it, they are chosen now."""
+    """Return host patterns for the hosts that the playbook's first play chose from ``--limit``.
+
+    If ``--start-at-task`` skipped that play, the hosts are chosen now.
+    """
     if play_vars.get("ansible_limit") and play_vars.get("hostvars") is not None and not _registered(play_vars):
         hosts = [*play_vars["ansible_play_hosts_all"], *_named_controller(play_vars["ansible_limit"])]
         limit = Limit(templar, play_vars, list(dict.fromkeys(hosts)))
@@ -68,7 +71,10 @@ def chosen_hosts(play_vars: Mapping[str, Any], templar: Any) -> list[str]:
 
 
 def rolling_plan(play_vars: Mapping[str, Any]) -> dict[str, list[Any]]:
-    """The ``hosts`` and the ``serial`` of the rolling maintenance that was just planned. Its group would also have the hosts of an earlier one."""
+    """Return the play keywords ``hosts`` and ``serial`` for the rolling maintenance that was just planned.
+
+    The hosts are listed individually, because the inventory group would also hold those of an earlier maintenance.
+    """
     host = next(iter(_chosen(play_vars)), CONTROLLER)
     variables = play_vars["hostvars"].raw_get(host) if "hostvars" in play_vars else {}
     plan = {} if variables.get("__rolling_guard", {}).get("check_mode", True) else variables.get("rolling_plan", {})
@@ -83,7 +89,11 @@ def _chosen(play_vars: Mapping[str, Any]) -> Collection[str]:
 
 
 def _registered(play_vars: Mapping[str, Any]) -> list[Mapping[str, Any]]:
-    """The first value of ``SELECTION`` that has a choice, if any. Otherwise those that ``when`` has skipped."""
+    """Return the registered results of the task that chooses hosts from ``--limit``; empty if it never ran.
+
+    If a result has chosen hosts, only the first such result is returned. Otherwise the list has the results of the
+    hosts on which ``when`` skipped the task.
+    """
     found = []
     for host in (*play_vars["ansible_play_hosts_all"], CONTROLLER):
         if selection := play_vars["hostvars"].raw_get(host).get(SELECTION):
@@ -94,7 +104,10 @@ def _registered(play_vars: Mapping[str, Any]) -> list[Mapping[str, Any]]:
 
 
 def _named_controller(limit: str) -> set[str]:
-    """``localhost``, if the limit names it. It is in no group unless the inventory lists it."""
+    """Return ``{"localhost"}`` if ``--limit`` names localhost, otherwise an empty set.
+
+    This needs its own check, because the implicit localhost is in no group.
+    """
     names = [
         name
         for pattern in split_host_pattern(limit)
@@ -104,7 +117,7 @@ def _named_controller(limit: str) -> set[str]:
 
 
 def _as_pattern(host: str) -> str:
-    """A pattern that matches one host, even if its name has a colon, a bracket or a star."""
+    """Return a pattern that matches one host, even if its name has a colon, a bracket or a star."""
     return (
         host
         if re.fullmatch(r"[\w.-]+", host)
@@ -133,7 +146,11 @@ class Limit:
         self._cached_is_shared = functools.cache(self._group_uses_sentinels_outside_limit)
 
     def choose(self) -> dict[str, Any]:
-        """The value of ``SELECTION``."""
+        """Choose the hosts of ``--limit`` on which the playbook runs, and return the value for ``SELECTION``.
+
+        ``limit`` lists the matched hosts, and ``chosen`` maps each chosen host to its deployment. Only the playbook
+        ``status`` gets more than one host.
+        """
         if not self._selected or self._playbook in OFFLINE_PLAYBOOKS:
             return {"limit": [], "chosen": dict.fromkeys(self._controller or self._selected[:1], False)}
         selections = select([self._describe_host(name) for name in self._selected])
@@ -146,7 +163,7 @@ class Limit:
         return {"limit": self._selected, "chosen": {name: asdict(selection) for name, selection in chosen.items()}}
 
     def borrowed(self, hosts: Iterable[str], set_by_the_play: Collection[str]) -> dict[str, dict[str, Any]]:
-        """For each host on which the playbook runs, the variables that it takes from localhost."""
+        """Map each host on which the playbook runs to the variables that it inherits from localhost."""
         return {
             host: {name: value for name, value in self._cached_borrowed(host).items() if name not in set_by_the_play}
             for host in (self._selected if self._playbook == "rolling_maintenance" else hosts)
@@ -157,7 +174,10 @@ class Limit:
         return {**borrowed, **self._inventory.variables(host, without_extra)}
 
     def _variable_resolver_for(self, host: str) -> Resolver:
-        """A variable resolver for one host. Its inventory variables override the play's, because those include the role defaults."""
+        """Return a variable resolver for one host.
+
+        Its inventory variables override the play's, because those include the role defaults.
+        """
         own = self._variables_of(host)
         given = {
             name: self._play_vars[name]
@@ -184,7 +204,7 @@ class Limit:
             master_name = self._master_name(resolver)
             delegates = candidates(resolver, self._role)
         except OptionError:
-            # The guard names the variable.
+            # The validation task reports the invalid variable later.
             return SelectedHost(host, ("unknown",))
         places, count = {place for place, _port in servers}, len(self._collection_variables_of(host))
         sentinels = tuple(sorted(f"{place}:{port}" for place, port in servers))
@@ -237,7 +257,10 @@ class Limit:
             return frozenset()
 
     def _has_own_sentinels(self, host: str) -> bool:
-        """Whether a host's Sentinels are set on the host or within ``--limit``, rather than inherited from localhost or a wider group."""
+        """Return whether a host's Sentinel list is set on the host itself or by a group entirely within ``--limit``.
+
+        It is not if the host inherits the list from localhost or a wider group.
+        """
         defined = self._cached_inventory_sentinels(host)
         variables = self._variables_of(host, without_extra=SENTINELS)
         name = next(name for name in SENTINELS if variables.get(name))
@@ -248,7 +271,7 @@ class Limit:
         )
 
     def _with_inventory_addresses(self, servers: frozenset[tuple[str, int]]) -> set[tuple[str, int]]:
-        """The servers, plus the addresses of those given by inventory hostname, so that both forms compare as equal."""
+        """Return ``servers`` plus the addresses of those given by inventory hostname, so that both forms match."""
         named = [(host, port) for host, port in servers if host in self._play_vars["groups"]["all"]]
         return {
             *servers,
@@ -263,7 +286,10 @@ class Limit:
 
 
 def _value_or_raw_template(variables: Any, name: str) -> Any:
-    """A variable's value, or its raw template if that cannot be evaluated yet, such as a ``report_name`` that uses results."""
+    """Return a variable's value, or its raw template if it cannot be evaluated yet.
+
+    An example is a ``report_name`` that refers to the role's results.
+    """
     try:
         return variables.value(name)
     except OptionError:

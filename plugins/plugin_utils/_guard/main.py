@@ -43,9 +43,11 @@ class Asked:
     """The options of the action plugin ``guard``.
 
     Attributes:
-        playbook: The name of the playbook of this collection that runs; ``True`` if it gives none, ``False`` in any other play.
+        playbook: The name of the playbook of this collection that runs; ``True`` if it gives none, ``False`` in any
+            other play.
         began_s: The moment from which durations count, in seconds since 1970.
-        joined: The options that are made of those of several hosts, as in ``Admitted.roles``. ``None`` while these hosts are not yet compared.
+        joined: The options that are made of those of several hosts, as in ``Admitted.roles``. ``None`` while these
+            hosts are not yet compared.
     """
 
     role: str = ""
@@ -62,7 +64,7 @@ class Admitted:
     """The result of a successful validation: the options of each role, and the warnings to show.
 
     Attributes:
-        ignored_guards: For each guard that ``-e`` gives by a short name which the role does not follow, a sentence that says so.
+        ignored_guards: A warning for each safety option given by a short name that the role ignores (``-e avoid``).
     """
 
     roles: RoleOptions = field(default_factory=dict)
@@ -117,7 +119,7 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
 
 def _collect_known_names(variables: Source, asked: Asked, playbook: str) -> Known:
     """Collect the variable names that are valid in this run, so that misspelt ones can be found."""
-    # Many sites have a variable nodes of their own. Only the playbook that takes it minds it, or a name like it.
+    # Many inventories use "nodes" for something else, so only the playbook recover checks this name and its typos.
     short = frozenset(catalog.short_names().values()) - (set() if asked.playbook == "recover" else {"nodes"})
     others = frozenset(listed(variables.value("redis_ha_other_variables")))
     words = catalog.MODULE_OPTIONS | short | set(catalog.PLAYBOOKS[playbook].words if playbook else ())
@@ -160,7 +162,7 @@ def _validate_connection(resolver: Resolver, asked: Asked, roles: RoleOptions) -
 
 
 def _apply_batch_and_approval(resolver: Resolver, asked: Asked, roles: RoleOptions, run_once: bool) -> None:
-    """Merge in the options of the other hosts and any approved plan, then derive the options of the switchover."""
+    """Update ``roles`` with the other hosts' options and any approved plan, and add the switchover's arguments."""
     roles |= {name: {**roles[name], **joined} for name, joined in (asked.joined or {}).items()}
     if asked.joined is not None and asked.role in BOUND_ROLES:
         roles |= bind(resolver, asked.role, roles["options"], asked.check_mode, run_once)
@@ -168,16 +170,17 @@ def _apply_batch_and_approval(resolver: Resolver, asked: Asked, roles: RoleOptio
 
 
 def _origin_of_earlier_failover(variables: Source) -> dict[str, str]:
-    """The master that an earlier job of the workflow has moved, and where it was; empty if there was no such job."""
+    """Return ``{master name: previous address}`` from an earlier failover job of the AWX workflow, or ``{}``."""
     moved = variables.value("redis_ha_failover") if "redis_ha_failover" in variables.extra else None
     is_known = isinstance(moved, Mapping) and moved.get("old_master") and moved.get("master_name")
     return {str(moved["master_name"]): str(moved["old_master"])} if moved and is_known else {}
 
 
 def _explicit_master(resolver: Resolver) -> Found:
-    """The ``master_name`` that is given for this run; its value is empty if there is none.
+    """Return the ``master_name`` given as an extra or play variable; its value is empty if there is none.
 
-    One from the inventory never narrows a run that is about whole hosts: a host would be taken down with its other masters.
+    A name from the inventory is ignored. Otherwise a drain would move only that master, and the host would be shut down
+    with its other masters still on it.
     """
     variables = resolver.variables
     # The play's redis_ha_master_name is not among them: as in the inventory, it is there for the other roles.
@@ -191,7 +194,7 @@ def _explicit_master(resolver: Resolver) -> Found:
 
 
 def _restrict_drain_to_master(resolver: Resolver, options: dict[str, Any]) -> dict[str, Any]:
-    """The options of a drain, restricted to one master if ``master_name`` is given explicitly for this run."""
+    """Return the options of a drain, restricted to one master if ``master_name`` is given explicitly for this run."""
     variables = resolver.variables
     spelled, name = _explicit_master(resolver)
     if name and "drain_master_names" in variables.extra and options["master_names"] != [name]:
@@ -200,16 +203,17 @@ def _restrict_drain_to_master(resolver: Resolver, options: dict[str, Any]) -> di
 
 
 def selection_of(variables: Source) -> Selection | None:
-    """What ``--limit`` has selected for a playbook; ``None`` without a limit, and in the user's own plays."""
+    """Return the deployment that ``--limit`` selected; ``None`` without a limit, or in a user's own play."""
     return selection_in(variables.all) if variables.all.get(ON_THE_CONTROLLER) else None
 
 
 def _refuse_limit(variables: Source, playbook: str) -> None:
-    """Refuse a ``--limit`` that the playbook cannot follow."""
+    """Raise :class:`GuardError` if the playbook cannot honour ``--limit``, as when it spans several deployments."""
     if playbook in OFFLINE_PLAYBOOKS and variables.all.get("inventory_hostname", CONTROLLER) != CONTROLLER:
         raise GuardError(
             "option_unsupported",
-            "No server was contacted: this playbook reads files on localhost, which --limit leaves out. Run it without --limit.",
+            "No server was contacted: this playbook reads files on localhost, which --limit leaves out. "
+            "Run it without --limit.",
         )
     is_limited = variables.all.get("ansible_limit") and variables.all.get(ON_THE_CONTROLLER)
     if is_limited and "chosen" not in variables.all.get(SELECTION, {}):
@@ -222,14 +226,18 @@ def _refuse_limit(variables: Source, playbook: str) -> None:
 
 
 def _unused_role_prefixes(role: str, playbook: str) -> tuple[str, ...]:
-    """The prefixes of the roles that this run does not use."""
+    """Return the prefixes of the roles that this run does not use."""
     running = {role, *(catalog.PLAYBOOKS[playbook].roles if playbook else ())} - {""}
     running |= {inner for outer in running for inner in catalog.ROLES[outer].runs}
     return tuple(f"{name}_" for name in catalog.ROLES if name not in running) if role or playbook else ()
 
 
 def _require_omitted_variables(variables: Source) -> None:
-    """Refuse a pasted command that lacks the extra variables which were omitted as possible secrets when it was printed."""
+    """Raise :class:`OptionError` if an extra variable listed in ``redis_ha_required_variables`` is missing.
+
+    The commands that we print omit variables that may be secret and list their names there, so the operator must add
+    them back.
+    """
     given = variables.extra | variables.blank
     if missing := [name for name in listed(variables.value(REQUIRED_VARIABLES)) if name not in given]:
         raise OptionError(
@@ -244,7 +252,10 @@ def _refuse_names(unknown: tuple[str, ...], ignored: tuple[str, ...] = ()) -> No
 
 
 def _refuse_cut_value(variables: Source, known: Known, is_our_playbook: bool) -> None:
-    """Refuse ``-e "avoid=one, two"``. Ansible cuts the value at the blank, and the run would follow half of it."""
+    """Raise :class:`OptionError` if Ansible split an ``-e`` value at a space.
+
+    With ``-e "avoid=one, two"``, the run would avoid only the first host and might promote the second.
+    """
     if CUT_OFF not in variables.extra or CUT_OFF in known.others:
         return
     if is_our_playbook or variables.extra & known.roles:
@@ -256,7 +267,10 @@ def _refuse_cut_value(variables: Source, known: Known, is_our_playbook: bool) ->
 
 
 def _ignored_variable_errors(variables: Source, known: Known, playbook: str) -> tuple[str, ...]:
-    """One sentence for each extra variable that a playbook which changes something would ignore."""
+    """Return an error message for each extra variable that looks like an option but has no effect on the playbook.
+
+    Read-only playbooks tolerate such variables.
+    """
     fleet_role = trimmed(variables.value("fleet_role")) if playbook == "fleet" else ""
     followed = catalog.followed(playbook, fleet_role)
     if followed is None:

@@ -37,7 +37,8 @@ PREFIXES = (
 """The prefixes of this collection's variables."""
 
 INTERNAL = re.compile(
-    r"__(redis_ha|failover|precheck|postcheck|report|history|status|drain|drill|rolling|move_back|replace_host|recover|cordon|forget|fleet|window)_"
+    r"__(redis_ha|failover|precheck|postcheck|report|history|status|drain|drill|rolling|"
+    r"move_back|replace_host|recover|cordon|forget|fleet|window)_"
 )
 """The prefixes of variables that only the roles and playbooks themselves may set."""
 
@@ -48,10 +49,12 @@ STORED_LOGIN = re.compile(r"\w+_(?<!redis_ha_)(redis|sentinel)_(password|usernam
 """Names under which a site keeps its logins, such as ``prod_sentinel_password`` or ``sentinel_password_vault``."""
 
 NOT_SET_BY_HAND = INVENTORY_VARIABLES | ARTIFACTS
-"""Variables that are valid, but that nobody means who has misspelt another one."""
+"""Variables that the collection sets itself. They are valid, but never suggested as the correction of a typo."""
 
 RESERVED_BY_ANSIBLE = {
-    name: f"failover_{name}, or drain_{name} for a drain; likewise move_back_{name}, and ROLE_move_{name} in other roles"
+    name: (
+        f"failover_{name}, or drain_{name} for a drain; likewise move_back_{name}, and ROLE_move_{name} in other roles"
+    )
     for name in ("strategy", "timeout")
 }
 """Option -> the name to give it by. Ansible reserves the option's own name, and would ignore it."""
@@ -60,7 +63,7 @@ DRY_RUN = ("dry_run", "dryrun", "check", "noop")
 """What other programs call check mode. Whoever gives one of these believes that nothing will be changed."""
 
 CUT_OFF = "_raw_params"
-"""The extra variable into which Ansible puts what stands behind a blank in ``-e name=value``."""
+"""The extra variable in which Ansible stores the text after a space in ``-e "name=one two"``."""
 
 CHECKS = frozenset(DECLARED_CHECKS)
 """The names of all checks of health_check. A waiver names a check by the same name."""
@@ -93,7 +96,10 @@ class Known:
         return frozenset(name for name in self.roles if not name.startswith(self.idle))
 
     def is_unrelated(self, name: str) -> bool:
-        """Whether a variable has the prefix of cordon, forget or recover while that role is not running. It is then not treated as a mistake."""
+        """Return whether ``name`` has the prefix of the role cordon, forget or recover while that role is not running.
+
+        Such a variable is assumed to be the user's own, not a typo.
+        """
         return name.startswith(self.idle) and name.startswith(("cordon_", "forget_", "recover_"))
 
 
@@ -117,7 +123,7 @@ class _Found:
 
 
 def is_one_typo(typed: str, meant: str) -> bool:
-    """Whether two names differ by one typing error: a letter is missing, added or wrong, or two letters are swapped."""
+    """Return whether two names differ by one typo: a missing, added or wrong letter, or two swapped letters."""
     if typed == meant or abs(len(typed) - len(meant)) > 1:
         return False
     start = 0
@@ -133,7 +139,7 @@ def is_one_typo(typed: str, meant: str) -> bool:
 
 
 def nearest(typed: str, known: Iterable[str], similar: float = SIMILAR) -> str:
-    """The known name that was probably meant; empty if none is similar enough."""
+    """Return the known name that was probably meant; empty if none is similar enough."""
     names = sorted(known)
     typos = [name for name in names if is_one_typo(typed, name)]
     if typos:
@@ -185,14 +191,19 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
 
 
 def _examine_prefixed(name: str, is_extra: bool, known: Known, found: _Found) -> None:
-    """Examine an unknown name with a prefix of this collection. Other roles and tasks may have variables such as ``report_output``."""
+    """Add an error or a warning to ``found`` for an unknown variable that has one of the collection's prefixes.
+
+    A likely typo is an error. Anything else is a warning, because the user may have variables such as
+    ``report_output``.
+    """
     has_our_word = any(name.removeprefix(prefix) in known.words for prefix in PREFIXES)
     is_near = nearest(name, known.roles) in known.running
     if is_near or (is_extra and (has_our_word or nearest(name, known.plain))):
         found.refused.append(_unknown(name, nearest(name, known.roles | known.plain, 0.6)))
     else:
         found.warnings.append(
-            f"The variable {name} is not used. If it belongs to something else, put its name into redis_ha_other_variables."
+            f"The variable {name} is not used. If it belongs to something else, "
+            "put its name into redis_ha_other_variables."
         )
 
 
@@ -213,7 +224,7 @@ def _unknown(name: str, meant: str) -> str:
 
 
 def unknown_waivers(waivers: Iterable[str], known: Collection[str] = CHECKS) -> tuple[str, ...]:
-    """One sentence for each waiver that is not the name of a check."""
+    """Return an error message for each waiver that names no health check, with a suggestion if one is similar."""
     return tuple(
         f"the waiver {name} is not the name of a check"
         + (f"; did you mean {meant}?" if (meant := nearest(name, known, 0.6)) else "")
@@ -223,7 +234,7 @@ def unknown_waivers(waivers: Iterable[str], known: Collection[str] = CHECKS) -> 
 
 
 def refusal(sentences: Iterable[str], so_far: str = "No server was contacted") -> str:
-    """The message with which a run is refused before it begins."""
+    """Join errors about variable names into one message. ``so_far`` opens it, and says how far the run got."""
     reasons = "; ".join(sentences)
     return (
         f"{so_far}: {reasons}{'' if reasons.endswith('?') else '.'} "
@@ -232,13 +243,10 @@ def refusal(sentences: Iterable[str], so_far: str = "No server was contacted") -
 
 
 def not_followed(said: Iterable[str], followed: Collection[str], known: Known, playbook: str) -> tuple[str, ...]:
-    """One sentence for each option of the collection that a playbook would ignore.
+    """Return an error message for each given option of the collection that this playbook would ignore.
 
-    Args:
-        said: The extra variables that ask for something.
-        followed: The names that the playbook follows.
-        known: The valid names.
-        playbook: The playbook, as the sentences name it.
+    ``said`` names the extra variables that were given a meaningful value, ``followed`` the variables that the playbook
+    uses, and ``known`` all valid names. ``playbook`` is how the messages refer to the playbook.
     """
     options = (known.roles | known.plain | known.words) - known.others - RESERVED_BY_ANSIBLE.keys()
     return tuple(
@@ -256,8 +264,9 @@ def _instead(name: str, followed: Collection[str]) -> str:
 
 
 def refusal_of_module_defaults(options: Collection[str]) -> str:
-    """The message with which a role is refused if the play sets options of the modules that the role would not use."""
+    """Return the error message for ``options`` that the play sets in ``module_defaults`` but a role would ignore."""
     return (
-        f"No server was contacted: module_defaults of the play set {', '.join(sorted(options))}, which the roles do not use. "
+        f"No server was contacted: module_defaults of the play set {', '.join(sorted(options))}, "
+        "which the roles do not use. "
         f"Set {', '.join(f'redis_ha_{name}' for name in sorted(options))}, too."
     )

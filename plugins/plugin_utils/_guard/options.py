@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads the options of a role once, before any server is asked. The tasks use these values, and the request line shows them.
+"""Reads and validates a role's options once, before any server is contacted.
+
+The tasks use these values, and the line "Options for ..." shows them.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -32,11 +34,15 @@ from .resolver import Found, OptionError, Resolver, is_secret
 READ_LATE = frozenset(
     {"delegate_to", "run_once", "python_interpreter", "baseline", "services", "packages", "reboot_timeout"}
 )
-"""Options that the tasks read when they need them: Ansible's own keywords, and what may depend on facts that are gathered later."""
+"""Options that tasks read only when needed: Ansible's keywords, and values that may depend on later facts.
+"""
 _FROM_MODULE_DEFAULTS = frozenset({"failover_target", "failover_avoid", "failover_expected_master"})
-"""Variables that fall back on ``module_defaults``. Left to Ansible, an omitted option gets its default only up to ansible-core 2.18."""
+"""Variables that fall back on ``module_defaults``.
+
+Left to Ansible, an omitted option gets its default only up to ansible-core 2.18.
+"""
 _SHARED_LIMITS = ("min_sentinels", "max_lag_bytes")
-"""The limits that a role hands on to the roles that check for it."""
+"""The thresholds that a role passes on to its pre-check and post-check."""
 
 
 def _names(value: Any) -> list[str]:
@@ -61,11 +67,14 @@ _READERS: dict[str, Callable[[Any], Any]] = {
     "waivers": lambda value: list(checks(value)),
     "client_libraries": lambda value: list(library_entries(value)),
 }
-"""The readers of options whose type does not say enough, by the name of the option or of the variable."""
+"""Parsers for options that need more than a type conversion, keyed by option or variable name."""
 
 
 def _typed(value: Any, rules: Mapping[str, Any]) -> Any:
-    """Convert a value as Ansible converts an option of a module. So what the validation of a role accepts as true is true."""
+    """Convert a value to the type in the argument specification ``rules``, or raise :class:`InputError`.
+
+    This uses Ansible's own conversion, so a value such as ``yes`` means the same here as in the role's validation.
+    """
     if rules["type"] == "list":
         return _names(value)
     kind = "str" if rules["type"] == "path" else rules["type"]
@@ -91,9 +100,10 @@ class Reader:
     began_s: float = 0.0
 
     def roles(self, role: str) -> dict[str, dict[str, Any]]:
-        """The options of a role as ``options``, and those of the roles that it runs by their names.
+        """Read the options of a role (key ``options``) and of the roles that it runs (keyed by role name).
 
-        The role ``report`` reads its variables itself, because a title may be made of the result. It gets only those that a blank answer hides.
+        The role ``report`` reads its variables later, because a title may refer to the result. Its entry has only the
+        values that a blank survey answer would hide.
         """
         options = {option: self._option(role, option) for option in own_specs(role) if option not in READ_LATE}
         self._check_read_late(role)
@@ -106,7 +116,7 @@ class Reader:
             options[option] = Mask(self.resolver.secrets(os.environ))(options[option])
         found = {inner: self._inherited(inner, role, options) for inner in ROLES[role].runs if inner in CHECK_ROLES}
         if "precheck" in found:
-            # What is accepted before the move does not stop the move.
+            # A check that is waived in the pre-check is waived in the switchover too.
             options["waivers"] = found["precheck"]["waivers"]
             found["precheck"]["waivers"] = [*options["waivers"], *([DATA] if options.get("accept_loss") else [])]
         if "postcheck" in found and options.get("postcheck", True):
@@ -118,11 +128,11 @@ class Reader:
         return {**found, "options": options, "report": report}
 
     def runs_once(self, role: str) -> bool:
-        """Whether the hosts of a batch are meant to be one deployment."""
+        """Return the role's ``run_once`` option (true if it has none): whether the batch is one deployment."""
         return "run_once" not in own_specs(role) or bool(self._option(role, "run_once"))
 
     def options_from_module_defaults(self) -> set[str]:
-        """Name the options that the role failover takes from ``module_defaults``, because their variables are empty."""
+        """Return the options that the role failover takes from ``module_defaults``, as no variable sets them."""
         options = {variable: variable.removeprefix("failover_") for variable in _FROM_MODULE_DEFAULTS}
         return {
             option
@@ -131,7 +141,11 @@ class Reader:
         }
 
     def _option(self, role: str, option: str) -> Any:
-        """Read one option. The role's own variable beats the shared one, unless only the shared one is given for this run."""
+        """Return the validated value of one option of a role.
+
+        ``ROLE_OPTION`` overrides the shared ``redis_ha_OPTION``, unless only the shared one is an extra variable.
+        Waivers from both are combined.
+        """
         own, shared, rules = f"{role}_{option}", f"redis_ha_{option}", own_specs(role)[option]
         if option not in COMMON_ROLE_OPTIONS:
             if rules.get("required") and self.resolver.find(own).value is None:
@@ -143,7 +157,8 @@ class Reader:
             return self._converted(Found(f"module_defaults: {option}", default), role, option)
         if option == "waivers":
             return list(dict.fromkeys([*self._variable(shared, role, option), *self._variable(own, role, option)]))
-        # A survey answers every question, if only with its default. Such an answer does not beat the role's own variable.
+        # A survey answers every question, if only with its default. Such an answer does not beat the role's own
+        # variable.
         is_said = self.resolver.is_extra(shared) and self._variable(shared, role, option) != rules["default"]
         is_own = self.resolver.is_extra(own) if is_said else self.resolver.find(own).value is not None
         value = self._variable(own if is_own else shared, role, option)
@@ -152,7 +167,10 @@ class Reader:
         return value
 
     def _variable(self, variable: str, role: str, option: str) -> Any:
-        """Read a variable. If it is given for this run by both of its names, they must agree."""
+        """Read ``variable`` and convert it to the type of the role's ``option``.
+
+        If both its full and its short name are extra variables, their values must agree.
+        """
         found = self.resolver.find(variable)
         try:
             read = self._converted(found, role, option)
@@ -165,7 +183,7 @@ class Reader:
         return read
 
     def _converted(self, found: Found, role: str, option: str) -> Any:
-        """A value as the option of a role."""
+        """Convert a variable's value to the type of the role's ``option``. A blank value gives the default."""
         rules = own_specs(role)[option]
         if is_blank(found.value):
             return rules["default"]
@@ -180,7 +198,10 @@ class Reader:
             raise OptionError(f"{found.name}={shown(found.value)}: {error}") from None
 
     def _inherited(self, role: str, outer_role: str, outer: Mapping[str, Any]) -> dict[str, Any]:
-        """The options of a role that checks for another one. It checks the same master, and keeps the limits that the other one was given."""
+        """Return the options of the pre-check or post-check ``role`` when ``outer_role`` runs it.
+
+        It inherits the master name, the waivers and any non-default thresholds from the options ``outer``.
+        """
         options = {"master_name": outer["master_name"]}
         for option in own_specs(role).keys() - READ_LATE - {"master_name"}:
             options[option] = self._option(role, option)
@@ -193,7 +214,7 @@ class Reader:
         return {**options, "waivers": list(dict.fromkeys([*options["waivers"], *outer["waivers"]]))}
 
     def _check_report_formats(self) -> None:
-        """Refuse a format now that would fail the run only after its work."""
+        """Reject an unknown value in ``report_formats`` now, rather than after the servers have been changed."""
         try:
             name, value = self.resolver.find("report_formats")
         except OptionError:
@@ -203,7 +224,11 @@ class Reader:
             raise OptionError(f"{name}={shown(value)}: write {' or '.join(choices)}, or both")
 
     def _check_read_late(self, role: str) -> None:
-        """Refuse what the tasks would not follow of the options that they read themselves."""
+        """Validate the ``READ_LATE`` options, which tasks read directly from variables.
+
+        Raise :class:`OptionError` if a value would be ignored because a blank extra variable or the role's own variable
+        overrides it.
+        """
         variables = self.resolver.variables
         for option in sorted(own_specs(role).keys() & READ_LATE):
             own, shared = f"{role}_{option}", f"redis_ha_{option}"
@@ -220,7 +245,7 @@ class Reader:
 
 
 def _refuse_out_of_range(postcheck: Mapping[str, Any]) -> None:
-    """Refuse a number of the post-check now that its modules would refuse only after the move."""
+    """Reject an out-of-range post-check option now; its module would reject it only after the switchover."""
     for option, value in sorted(postcheck.items()):
         if option in _SHARED_LIMITS or (option.startswith("marker_") and not postcheck["marker"]):
             continue
@@ -244,7 +269,7 @@ def _refuse_two_values(resolver: Resolver, variable: str, read: Callable[[Found]
 
 
 def check_connection(resolver: Resolver, master_name: str = "") -> None:
-    """Check the options of the connection. They are not kept, because they have secrets.
+    """Validate the connection options. They are not returned, because they contain secrets.
 
     Raises:
         OptionError: One of them is undefined, is given twice, or the Sentinels cannot be read.
@@ -274,5 +299,5 @@ def _require_type(name: str, value: Any, rules: Mapping[str, Any]) -> None:
 
 
 def has_connection(role: str) -> bool:
-    """Whether a role asks servers itself."""
+    """Return whether a role takes connection options, which means that it contacts Redis or Sentinel itself."""
     return "redis_ha_sentinels" in specs(role)

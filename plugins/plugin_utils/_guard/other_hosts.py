@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads the variables of hosts that a role does not meet: under a free strategy, and behind an include that runs once.
+"""Reads the variables of the play's other hosts when they do not enter a role together with this one.
+
+That happens with the strategy ``free``, and when the role's include has ``run_once``.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -41,26 +43,36 @@ class OtherHosts:
         self._role = str(task.args["role"])
 
     def unheard(self) -> str:
-        """A sentence if another host wants to be left, too, but an include with ``run_once`` keeps it from the role."""
+        """Return an error message if ``run_once`` on the role's include would drop another host's options; else "".
+
+        For example, db1 and db2 each set ``drain_hosts`` to themselves. Only db1 enters the role, so db2 would go into
+        maintenance without being drained.
+        """
         if not any(evaluate(self._templar, include.run_once) for include in self._includes()):
             return ""
         names = [name for option in JOINED_OPTIONS if (name := f"{self._role}_{option}") in self._variables]
         for host in self._variables["ansible_play_batch"]:
             theirs, templar = self._of(host)
             for name in names:
-                # A host that lacks a variable wants nothing.
+                # If the variable is undefined for a host, that host has no request to lose.
                 with contextlib.suppress(AnsibleError):
                     own = evaluate(self._templar, self._variables[name])
                     if evaluate(templar, theirs.get(name)) not in (own, None, []):
-                        return f"{host} has its own {name}, but never reaches the role. Remove run_once from the include: the role acts once anyway."
+                        return (
+                            f"{host} has its own {name}, but never reaches the role. "
+                            "Remove run_once from the include: the role acts once anyway."
+                        )
         return ""
 
     def own_route(self) -> Route:
-        """The route of this host."""
+        """Return the master name and the Sentinels that this host's variables specify."""
         return self._route(self._variables, self._templar)
 
     def routes(self) -> Iterator[tuple[str, Route]]:
-        """Each other host that may reach the role, with its route. The batch would lack the hosts that were refused a moment ago."""
+        """Yield every other host of the play that may run the role, with its master name and Sentinels.
+
+        ``ansible_play_batch`` is not used, because it lacks hosts that have just failed validation.
+        """
         for host in self._variables["ansible_play_hosts_all"]:
             if host != self._variables["inventory_hostname"]:
                 theirs, templar = self._of(host)
@@ -105,7 +117,7 @@ class OtherHosts:
 
 
 _OF_ONE_MASTER = ("failover", "drill")
-"""The roles that leave the other masters of their Sentinels alone."""
+"""The roles that act on a single master, even if the Sentinels monitor several."""
 
 
 def _holds(templar: Any, condition: Any) -> bool:

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The file of variables that a playbook reads for a host. A file of ``vars_files`` counts only in its play, so later plays see nothing of it.
+"""Generates the ``vars_files`` file through which a host selected by ``--limit`` inherits localhost's variables.
+
+Such a file applies only to its own play, so later plays are unaffected.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -31,9 +33,10 @@ _EVALUATES_PARTS = tuple(map(int, __version__.split(".")[:2])) >= (2, 19)
 
 
 def reference(name: str, *path: int) -> str:
-    """The template by which a play reads a variable of localhost, or the part of it at these positions.
+    """Return a Jinja template that reads localhost's variable ``name``, or its nested element at ``path``.
 
-    The file then holds no secret, and the variable is evaluated in the play.
+    ``path`` has one index for each level. Writing this template instead of the value keeps secrets out of the generated
+    file, and lets the play evaluate the variable.
     """
     hint = json.dumps(f"{name} of localhost is made of a variable that is undefined")
     read = f"query('redis_ha.sentinel.variable', {json.dumps(str(name))}, borrowed={list(path)})"
@@ -41,18 +44,17 @@ def reference(name: str, *path: int) -> str:
 
 
 def part_at(value: Any, path: Sequence[int]) -> Any:
-    """The part of a variable to which a :func:`reference` leads."""
+    """Return a nested element of ``value``. ``path`` has one index per level, for lists and dictionaries alike."""
     for position in path:
         value = list(value.values() if isinstance(value, Mapping) else value)[position]
     return value
 
 
 def lend(borrowed: Mapping[str, Mapping[str, Any]], selection: Mapping[str, Any] | None = None) -> None:
-    """Write, for each host, the file with the variables of localhost that it borrows. Ansible removes the folder when it ends.
+    """Write a temporary variables file for each host, with the variables that it inherits from localhost.
 
-    Args:
-        borrowed: These variables, by host.
-        selection: The value of ``SELECTION``, if no task has registered it.
+    ``borrowed`` maps hosts to those variables. ``selection`` is the value of ``SELECTION``, and is needed only if no
+    task has registered it. Ansible removes the files when it exits.
     """
     # Ansible caches a file by its path, and a run may import several playbooks.
     folder = Path(constants.DEFAULT_LOCAL_TMP, f"redis_ha_vars_{time.monotonic_ns():024}")
@@ -65,7 +67,10 @@ def lend(borrowed: Mapping[str, Mapping[str, Any]], selection: Mapping[str, Any]
 
 
 def _lent(name: str, value: Any, *path: int) -> Any:
-    """What the file has for a variable, or for a part of it."""
+    """Return the value to write to the generated file for localhost's variable ``name``, or its element at ``path``.
+
+    This is usually a template that refers to the original. A variable that is a non-secret number is copied.
+    """
     # Up to ansible-core 2.18 a template would turn a number into text.
     if isinstance(value, (int, float)) and not path and not is_secret(name):
         return json.loads(json.dumps(value))
@@ -85,12 +90,15 @@ def _has_template(value: Any) -> bool:
 
 
 def lent_selection() -> Mapping[str, Any] | None:
-    """The selection that :func:`lend` was given last."""
+    """Return the ``--limit`` selection stored by the latest call of :func:`lend`, or ``None`` if there is none."""
     return next((json.loads((folder / _SELECTION_FILE).read_text("utf-8")) for folder in _last_folder()), None)
 
 
 def file_of(variables: Mapping[str, Any]) -> Path:
-    """The file for the host whose variables Ansible is collecting. That may also be the host to which a hook delegates."""
+    """Return the path that a playbook's ``vars_files`` loads for the host that ``variables`` belong to.
+
+    That may also be a host to which a hook delegates.
+    """
     host = variables.get("inventory_hostname")
     found = (folder / _file_name(str(host)) for folder in _last_folder())
     lent = next(filter(Path.exists, found), COLLECTION / "playbooks/vars/none.yml")

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The line that says what a role has understood, before any server is asked.
+"""Formats the line "Options for ...", which shows a role's effective options before any server is contacted.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -18,11 +18,9 @@ NOT_OF_THE_REQUEST = ("_tasks", "set_stats", "history_file", "align")
 
 
 def understood(request: Mapping[str, Any], defaults: Mapping[str, Any]) -> str:
-    """One line that says what was understood of a move or a drain.
+    """Return the line "Options for ...", which shows the operator the options of a switchover or a drain.
 
-    Args:
-        request: The options that the run will use.
-        defaults: The default of each option. An option with another value is named in the line, too.
+    It has the options in ``request`` that select hosts, and the others that differ from ``defaults``.
     """
     is_drain = "hosts" in request
     always = ("hosts",) if is_drain else ("target", "avoid", "expected_master")

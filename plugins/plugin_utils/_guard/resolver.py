@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decides by which of its names the operator has given a variable. The first task of a role and the lookups all ask here.
+"""Resolves variables that have both a full name (``failover_target``) and a short name (``target``).
+
+The first task of each role and the lookups all use it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -32,19 +34,19 @@ class Source(Protocol):
     blank: frozenset[str]
 
     def raw(self, name: str) -> Any:
-        """A variable, not evaluated."""
+        """Return a variable with its templates unevaluated, or ``None`` if the operator has not set it."""
 
     def in_inventory(self, name: str) -> Any:
-        """A variable of the inventory, not evaluated."""
+        """Return a variable's unevaluated value from the inventory, ignoring play and role variables."""
 
     def value(self, name: str) -> Any:
-        """A variable, evaluated."""
+        """Return a variable with its templates evaluated, or ``None`` if the operator has not set it."""
 
     def is_set_by_the_play(self, name: str) -> bool:
-        """Whether the play sets a variable."""
+        """Return whether the play sets a variable."""
 
     def module_default(self, module: str, option: str) -> Any:
-        """An option in ``module_defaults``, evaluated."""
+        """Return the evaluated value of a module's option in ``module_defaults``, or ``None`` if it is not set."""
 
 
 class Found(NamedTuple):
@@ -56,7 +58,9 @@ class Found(NamedTuple):
 
 @dataclass(frozen=True)
 class Resolver:
-    """Finds the values of variables. Each method raises :class:`OptionError` for a variable that is set but cannot be evaluated.
+    """Finds the values of variables.
+
+    Each method raises :class:`OptionError` for a variable that is set but cannot be evaluated.
 
     Attributes:
         variables: The variables of the task.
@@ -67,29 +71,41 @@ class Resolver:
     playbook: str = ""
 
     def names(self, variable: str) -> tuple[str, ...]:
-        """The names of a variable, the strongest first: its own as an extra variable, then the short one, then its own."""
+        """Return a variable's full name and its short name, if any, in order of precedence.
+
+        The short name (``target``) wins, unless the full name (``failover_target``) is an extra variable.
+        """
         short = catalog.short_names(self.playbook).get(variable) if self.playbook else None
         if not short:
             return (variable,)
         return (variable, short) if variable in self.variables.extra else (short, variable)
 
     def find(self, variable: str) -> Found:
-        """The value of the strongest name that is not blank. Weaker names are not evaluated."""
+        """Return the first non-blank value among a variable's full and short names, with the name that supplied it.
+
+        The value is ``None`` if both are blank. A name of lower precedence is evaluated only if needed.
+        """
         for name in self.names(variable):
             if not is_blank(value := self.variables.value(name)):
                 return Found(name, value)
         return Found(variable, None)
 
     def is_extra(self, variable: str) -> bool:
-        """Whether a variable was given for this run, by either name."""
+        """Return whether a variable is an extra variable (``-e`` or a survey), under its full or its short name."""
         return any(name in self.variables.extra for name in self.names(variable))
 
     def is_explicit(self, name: str) -> bool:
-        """Whether a name is set for this run or by the play, and not in the inventory, where it may be meant for something else."""
+        """Return whether ``name`` is an extra or play variable, as opposed to an inventory variable.
+
+        In the inventory, the same name may be meant for something else.
+        """
         return name in self.variables.extra or self.variables.is_set_by_the_play(name)
 
     def or_default(self, variable: str, environment: Mapping[str, str]) -> Any:
-        """The value of a variable, or its default. That of a switch of the connection comes from the controller's environment."""
+        """Return a variable's value, or its default if it is not set.
+
+        A connection option that cannot be empty, such as ``tls``, first falls back on the controller's ``environment``.
+        """
         if (value := self.find(variable).value) is not None:
             return value
         option = OPTIONS.get(variable.removeprefix("redis_ha_"))
@@ -100,7 +116,7 @@ class Resolver:
         return catalog.defaults()[variable]
 
     def connection(self, environment: Mapping[str, str]) -> dict[str, Any]:
-        """The options of the connection for a module. One that is left out is read by the module from its own environment."""
+        """Return the connection options to pass to a module. The module reads omitted ones from its environment."""
         found = {}
         for name, option in OPTIONS.items():
             variable = f"redis_ha_{name}"
@@ -111,7 +127,7 @@ class Resolver:
         return {**found, "sentinels": everyone} if (everyone := self.variables.value(ALL_SENTINELS)) else found
 
     def secrets(self, environment: Mapping[str, str]) -> list[str]:
-        """The passwords and the renamed commands."""
+        """Return the strings to mask in output: the passwords, and the secret names of renamed Redis commands."""
         given = self.connection(environment)
         passwords = (
             value
@@ -126,11 +142,11 @@ class Resolver:
 
 
 def resolver_of(variables: Source) -> Resolver:
-    """The resolver for the play that runs."""
+    """Create a :class:`Resolver` for the current play. It accepts short names only in the collection's playbooks."""
     playbook = variables.value("redis_ha_playbook")
     return Resolver(variables, playbook if isinstance(playbook, str) and playbook in catalog.PLAYBOOKS else "")
 
 
 def is_secret(name: str) -> bool:
-    """Whether the value of a variable must not be shown."""
+    """Return whether the value of a variable must not be shown."""
     return bool(CONNECTION.get(name.removeprefix("redis_ha_"), {}).get("no_log"))

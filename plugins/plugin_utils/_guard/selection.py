@@ -17,7 +17,10 @@ from ...module_utils._model.abridged import abridged
 OFFLINE_PLAYBOOKS = ("history", "fleet_report")
 """The playbooks that only read files, and contact no server."""
 SELECTION = "__redis_ha_selection"
-"""The variable in which the first play of a playbook registers the hosts of ``limit``, and for each host that is ``chosen`` its :class:`Selection`."""
+"""The variable in which a playbook's first play registers how it resolved ``--limit``.
+
+``limit`` lists the matched hosts, and ``chosen`` maps each host on which the playbook runs to its :class:`Selection`.
+"""
 
 
 @dataclass(frozen=True)
@@ -29,7 +32,8 @@ class SelectedHost:
         is_sentinel: Whether the host is among these Sentinels.
         defines: Whether it has these Sentinels from its own variables, or from a group that is selected as a whole.
         option_count: How many of the collection's variables it has.
-        is_overridden: Whether the inventory gives it other Sentinels than ``-e`` does. Its passwords are then for those.
+        is_overridden: Whether the inventory gives it other Sentinels than ``-e`` does. Its passwords are then for
+            those.
     """
 
     name: str
@@ -47,7 +51,8 @@ class Selection:
 
     Attributes:
         hosts: The first is the one whose variables are used.
-        is_proven: Whether the inventory shows that one of them belongs to the deployment. Otherwise the Sentinels are asked.
+        is_proven: Whether the inventory shows that one of them belongs to the deployment. Otherwise the Sentinels are
+            asked.
         rivals: The first host of each other deployment in the limit.
     """
 
@@ -58,13 +63,16 @@ class Selection:
 
 
 def selection_in(task_vars: Mapping[str, Any]) -> Selection | None:
-    """The deployment that the host of a task stands for under ``--limit``."""
+    """Return the deployment for which this task's host was chosen from ``--limit``, or ``None`` if it was not."""
     fields = task_vars.get(SELECTION, {}).get("chosen", {}).get(task_vars.get("inventory_hostname"))
     return Selection(**fields) if fields else None
 
 
 def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
-    """Group the hosts by their Sentinels and master name. A host that lacks either does not count as a separate deployment."""
+    """Group the hosts by their Sentinels and master name.
+
+    A host that lacks either does not count as a separate deployment.
+    """
     deployments: dict[tuple[tuple[str, ...], str], list[SelectedHost]] = {}
     master_names = {host.sentinels: host.master_name for host in hosts if host.master_name}
     for host in [host for host in hosts if host.sentinels] or hosts:
@@ -84,33 +92,40 @@ def select(hosts: Sequence[SelectedHost]) -> list[Selection]:
 
 
 def _play_host_sort_key(host: SelectedHost) -> tuple[bool, bool, bool, int, bool]:
-    """Sort key for choosing the host of ``--limit`` whose variables the playbook uses.
+    """Return the sort key for choosing whose variables to use among the hosts of ``--limit``; the highest wins.
 
-    A host with more of the collection's variables beats a Sentinel host, because passwords are often set only for data nodes.
+    A host with more of the collection's variables beats a Sentinel host, because passwords are often set only for data
+    nodes.
     """
     return not host.is_overridden, bool(host.master_name), host.defines, host.option_count, host.is_sentinel
 
 
 def several_deployments(selection: Selection) -> str:
-    """The error message for a ``--limit`` that spans several deployments."""
+    """Return the error message for a ``--limit`` that spans several deployments."""
     return (
-        f"No server was contacted: --limit selects several deployments. {abridged([selection.hosts[0], *selection.rivals])} differ in "
-        "their Sentinels or in master_name. Limit the run to the hosts of one, or use the playbook redis_ha.sentinel.fleet."
+        "No server was contacted: --limit selects several deployments. "
+        f"{abridged([selection.hosts[0], *selection.rivals])} differ in "
+        "their Sentinels or in master_name. Limit the run to the hosts of one, "
+        "or use the playbook redis_ha.sentinel.fleet."
     )
 
 
 def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
-    """The error message for a ``--limit`` whose hosts are not part of the deployment that their variables point to."""
+    """Return the error message for ``--limit`` hosts that are not in the deployment which their variables point to."""
     return (
-        f"Nothing was changed: no host of --limit ({abridged(selection.hosts)}) is a node or Sentinel of the deployment on {abridged(servers)}. "
-        "Set redis_ha_sentinels in the group_vars of the selected hosts. If they do belong to it, set redis_ha_address on each to "
+        f"Nothing was changed: no host of --limit ({abridged(selection.hosts)}) is a node or Sentinel of the "
+        f"deployment on {abridged(servers)}. "
+        "Set redis_ha_sentinels in the group_vars of the selected hosts. If they do belong to it, "
+        "set redis_ha_address on each to "
         "the address that Sentinel shows."
     )
 
 
 def unverified(selection: Selection, cause: str) -> str:
-    """The error message if the Sentinels cannot be queried to confirm that a host of ``--limit`` belongs to their deployment."""
+    """Return the error message for when the Sentinels cannot be asked whether a ``--limit`` host is one of theirs."""
     return (
-        f"Nothing was changed: the Sentinels could not confirm that a host of --limit ({abridged(selection.hosts)}) belongs to their "
-        f"deployment. {cause} No confirmation is needed if --limit names the whole group whose group_vars set redis_ha_sentinels."
+        "Nothing was changed: "
+        f"the Sentinels could not confirm that a host of --limit ({abridged(selection.hosts)}) belongs to their "
+        f"deployment. {cause} No confirmation is needed if --limit names the whole group whose group_vars set "
+        "redis_ha_sentinels."
     )

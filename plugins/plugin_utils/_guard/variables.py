@@ -27,7 +27,7 @@ _CIRCULAR = "it refers to itself, perhaps by the other name of the option"
 
 
 def evaluate(templar: Any, raw: Any) -> Any:
-    """The value of a variable with its templates evaluated; ``None`` if it is ``omit``.
+    """Return the value of a variable with its templates evaluated; ``None`` if it is ``omit``.
 
     Raises:
         AnsibleError: It cannot be evaluated.
@@ -36,13 +36,17 @@ def evaluate(templar: Any, raw: Any) -> Any:
         return raw
     # In a mapping, ansible-core 2.19 and later drop a value that is ``omit``. By itself it would be an error.
     value = templar.template({"value": raw}).get("value")
-    # Up to ansible-core 2.18 a value of the vault is an object, which is not converted to a boolean or a number as its text is.
+    # Up to ansible-core 2.18 a value of the vault is an object, which is not converted to a boolean or a number as its
+    # text is.
     value = str(value) if getattr(value, "__ENCRYPTED__", False) else value
     return None if isinstance(value, str) and value.startswith(_OMITTED) else value
 
 
 def borrows(task_vars: Mapping[str, Any]) -> bool:
-    """Whether the variables of localhost are the fallback for the host of a task: in a playbook that follows ``--limit`` to a deployment."""
+    """Return whether this task's host falls back on localhost's variables.
+
+    It does when one of the collection's playbooks, other than ``fleet``, runs with ``--limit``.
+    """
     return bool(task_vars.get("ansible_limit")) and task_vars.get("redis_ha_playbook") in PLAYBOOKS.keys() - {"fleet"}
 
 
@@ -81,14 +85,14 @@ class Variables:
         return {**self._borrowed(), **self._without_blanks()}
 
     def in_inventory(self, name: str) -> Any:
-        """A variable of the host without those of the play and its roles, not evaluated."""
+        """Return a variable's unevaluated value for this host, ignoring play and role variables; ``None`` if unset."""
         return self._inventory.get(name)
 
     def raw(self, name: str) -> Any:
-        """What the operator has set a variable to, not evaluated; ``None`` if nothing.
+        """Return the unevaluated value that the operator gave a variable, or ``None`` if there is none.
 
-        The inventory is looked at behind a null, and behind a template of the collection itself. It is not read through ``hostvars``, where
-        neither ``hostvars`` nor the variables of the play are defined.
+        If the task sees null or one of the collection's own default templates, the inventory's value is used. It is not
+        read through ``hostvars``, where neither ``hostvars`` nor the play's variables are defined.
         """
         if name not in self.all:
             return None
@@ -98,7 +102,7 @@ class Variables:
         return self.in_inventory(name) if raw is None or is_own or is_unanswered else raw
 
     def value(self, name: str) -> Any:
-        """The value that the operator has given to a variable; ``None`` if none.
+        """Return the value that the operator has given to a variable; ``None`` if none.
 
         Raises:
             OptionError: It is set, but cannot be evaluated.
@@ -112,11 +116,11 @@ class Variables:
         return self._values[name]
 
     def is_set_by_the_play(self, name: str) -> bool:
-        """Whether the play sets a variable. ``import_playbook`` with ``vars`` adds to these."""
+        """Return whether the play sets a variable. ``import_playbook`` with ``vars`` adds to these."""
         return bool(self._task) and self._task.get_play().get_vars().get(name) not in (None, own_templates().get(name))
 
     def module_default(self, module: str, option: str) -> Any:
-        """The value that ``module_defaults`` give to an option of a module of this collection; ``None`` if none.
+        """Return the value that ``module_defaults`` gives to an option of one of our modules; ``None`` if unset.
 
         Raises:
             OptionError: It is set, but cannot be evaluated.
@@ -132,7 +136,10 @@ class Variables:
 
 
 def _why_not(name: str, raw: Any, error: AnsibleError) -> str:
-    """Why a variable has no value. Ansible's message may quote the template, so of a secret only the undefined name is taken from it."""
+    """Return the error message for a variable whose template cannot be evaluated.
+
+    Ansible's message may quote the template, so for a secret only the name of the undefined variable is taken from it.
+    """
     text = " ".join(str(error).split())
     # The error of one lookup may be wrapped in that of the next.
     if any(sign in text.lower() for sign in ("recursive loop", "maximum recursion", _CIRCULAR)):

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warnings about values that are followed, but are probably not what the operator meant.
+"""Warnings about option values that are valid, but probably not what the operator meant.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -28,18 +28,18 @@ GUARDS = frozenset(
 )
 """The options without which a run does more, or acts elsewhere, than the operator wanted."""
 _GUARDS_OF_OURS = ("avoid", "expected_master", "not_after")
-"""Those that a play is unlikely to have for a purpose of its own, as it may have ``target`` or ``confirm``."""
+"""The safety options whose names a user's play is unlikely to use itself, unlike ``target`` or ``confirm``."""
 
 
 def asks_for_something(value: Any) -> bool:
-    """Whether a value asks for more than a playbook does that does not have the option."""
+    """Return whether a value is anything but blank, empty, false or ``auto``, so that ignoring it would matter."""
     if is_blank(value) or value in ([], {}):
         return False
     return trimmed(value).lower() not in {*map(str, BOOLEANS_FALSE), "auto"}
 
 
 def warnings_of(resolver: Resolver, role: str, connects: bool) -> tuple[str, ...]:
-    """The warnings for a role whose options have been read without an error.
+    """Return the warnings for a role whose options have been read without an error.
 
     Args:
         resolver: Finds the variables.
@@ -63,7 +63,11 @@ def warnings_of(resolver: Resolver, role: str, connects: bool) -> tuple[str, ...
 
 
 def ignored_short_names(resolver: Resolver, role: str) -> Iterator[tuple[str, str]]:
-    """For each extra variable that only a playbook of this collection would follow: a sentence, and its name if it is a guard that the role lacks."""
+    """Yield ``(warning, name)`` for each extra variable that a role ignores because it uses a playbook's short name.
+
+    An example is ``-e avoid=db2`` where the role reads ``failover_avoid``. ``name`` is the short name if it is a safety
+    option for which the role has no value; otherwise it is empty.
+    """
     variables = resolver.variables
     playbook = next((name for name, its_role in catalog.CHANGING.items() if its_role == role), "precheck")
     # A pre-check exports expected_master to every later job of its workflow.
@@ -81,7 +85,8 @@ def ignored_short_names(resolver: Resolver, role: str) -> Iterator[tuple[str, st
                 if asks_for_something(said) and not any(trimmed(said) in str(value) or said == value for value in used):
                     is_lacking = short in _GUARDS_OF_OURS and not any(map(asks_for_something, used))
                     yield (
-                        f"{short} is an option only of the collection's playbooks, and the role {role} takes {variable}",
+                        f"{short} is an option only of the collection's playbooks, "
+                        f"and the role {role} takes {variable}",
                         short if is_lacking else "",
                     )
 
@@ -91,7 +96,10 @@ def _is_text(option: str, rules: Mapping[str, Any]) -> bool:
 
 
 def _empty_template(resolver: Resolver, variable: str) -> Iterator[str]:
-    """Up to ansible-core 2.18 a template turns null into an empty text, so both get the warning."""
+    """Yield a warning if a variable's template, or an entry of its list, evaluates to null or an empty string.
+
+    Both are treated alike, because up to ansible-core 2.18 a template turns null into an empty string.
+    """
     for name in resolver.names(variable):
         written, value = str(resolver.variables.raw(name)), resolver.variables.value(name)
         # One role hands its options on to another as "{{ __ROLE_options.NAME }}".
@@ -105,7 +113,10 @@ def _empty_template(resolver: Resolver, variable: str) -> Iterator[str]:
 
 
 def _not_text(resolver: Resolver, variable: str) -> Iterator[str]:
-    """YAML reads 0012345 as 5349. From ansible-core 2.19 on it does so even if AWX has quoted the value."""
+    """Yield a warning if YAML parsed a string option as a number, a boolean or a date.
+
+    For example, 0012345 becomes 5349. From ansible-core 2.19 on, this happens even if AWX has quoted the value.
+    """
     given = ((name, resolver.variables.raw(name)) for name in resolver.names(variable))
     name, raw = next(((name, raw) for name, raw in given if not is_blank(raw)), ("", None))
     if isinstance(raw, (int, float, date)):
@@ -117,7 +128,10 @@ def _not_text(resolver: Resolver, variable: str) -> Iterator[str]:
 
 
 def _unused_master_name(resolver: Resolver) -> Iterator[str]:
-    """A file that describes a site has the name of a master for other playbooks."""
+    """Yield a warning if ``master_name`` is an extra variable but the playbook is not limited to one master.
+
+    This is not an error, because a shared variables file may set the name for other playbooks.
+    """
     followed = catalog.followed(resolver.playbook) or MASTER_NAME
     for name in MASTER_NAME:
         if (
@@ -129,10 +143,14 @@ def _unused_master_name(resolver: Resolver) -> Iterator[str]:
 
 
 def _unchecked_certificates(resolver: Resolver) -> Iterator[str]:
-    """``validate_certs: false`` in the inventory counts, but may be meant for another program."""
+    """Yield a warning if the inventory sets ``validate_certs: false``.
+
+    The setting turns off our certificate checks, although it may be meant for another program.
+    """
     name, value = resolver.find("redis_ha_validate_certs")
     if name == "validate_certs" and not resolver.is_explicit(name) and not asks_for_something(value):
         yield (
-            "Certificates are not checked, because the inventory sets validate_certs to false. If that is meant for another program, "
+            "Certificates are not checked, because the inventory sets validate_certs to false. "
+            "If that is meant for another program, "
             "give -e validate_certs=true."
         )

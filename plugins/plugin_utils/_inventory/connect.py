@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Open the clients of a deployment from the options of a plugin on the controller, by the same rules as in the modules.
+"""Connects lookup and inventory plugins to a deployment, with the same option handling as the modules.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -26,10 +26,11 @@ from ...module_utils._model.errors import FailoverError, ServerError
 
 @contextlib.contextmanager
 def opened_fleet(values: Mapping[str, Any], names: InventoryNames | None = None) -> Iterator[ConnectionPool]:
-    """Open the clients of a deployment, and close them at the end of the block.
+    """Yield a connection pool for a deployment's Sentinels and nodes, and close it at the end of the block.
 
     Args:
-        values: Options of the group CONNECTION. One that is missing or ``None`` is read from the environment, else it has its default.
+        values: Options of the group CONNECTION. One that is missing or ``None`` is read from the environment, else it
+            has its default.
         names: The hosts and groups of the inventory by which the Sentinels are named.
 
     Raises:

@@ -21,11 +21,8 @@ class GroupNameTakenError(ValueError):
     """Two different things would have the same group name."""
 
 
-# ---- rows ----------------------------------------------------------------------------------------------------------
-
-
 class Groups:
-    """The names of the groups. Each name stands for one thing only."""
+    """Builds inventory group names, and detects when two masters or deployments would get the same one."""
 
     def __init__(self, prefix: str) -> None:
         self._prefix = prefix
@@ -33,7 +30,7 @@ class Groups:
         self.parents: dict[str, str] = {}
 
     def of(self, row: ServerRow) -> Iterable[str]:
-        """The groups that a server's host is directly in."""
+        """Yield the names of the inventory groups of which a server's host is a direct member."""
         if row["role"] is not None:
             yield FIXED_GROUPS[row["role"]]
         if row["deployment"]:
@@ -42,7 +39,11 @@ class Groups:
             yield self._of_part(row["deployment"], name, PARTS.get(row["role"], ""))
 
     def _of_part(self, deployment: str | None, name: str, part: str) -> str:
-        """The group of the servers with one role for a master, such as its replicas. It is a child of the group of that master."""
+        """Register and return the group for the servers of master ``name`` that have one role, such as its replicas.
+
+        ``part`` is the role's prefix, such as ``replicas_of_``. The group is a child of the master's group, which is
+        returned instead if ``part`` is empty.
+        """
         called = f"{deployment}_{name}" if deployment else name
         thing = f"master {name} of deployment {deployment}" if deployment else f"master {name}"
         whole = self._take(called, thing)
@@ -62,6 +63,3 @@ class Groups:
         if self._taken.setdefault(group, thing) != thing:
             raise GroupNameTakenError(f"The group {group} would be for {self._taken[group]} and for {thing}")
         return group
-
-
-# ---- what is worth a warning ---------------------------------------------------------------------------------------

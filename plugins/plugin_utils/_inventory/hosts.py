@@ -37,7 +37,7 @@ class Inventory:
 
 
 def inventory_of(rows: Sequence[ServerRow], host_for: str, prefix: str) -> Inventory:
-    """The hosts and groups of the inventory.
+    """Build the inventory's hosts and groups from one row for each node and Sentinel.
 
     Args:
         rows: What is known of every server.
@@ -63,13 +63,19 @@ def inventory_of(rows: Sequence[ServerRow], host_for: str, prefix: str) -> Inven
 
 
 def _host_name(members: Sequence[ServerRow], host_for: str) -> str:
-    """The name of a host: a host name if one of its servers announces one, else an IP address."""
+    """Return the inventory name for the host of these servers, preferring an announced hostname to an IP address.
+
+    Unless ``host_for`` is ``machine``, the port is appended.
+    """
     called = _without_braces(min((row["host"] for row in members), key=_is_ip_address))
     return called if host_for == MACHINE else f"{called}_{members[0]['port']}"
 
 
 def _without_braces(announced: str) -> str:
-    """A server may announce any text, and up to ansible-core 2.18 a template in the name of a host is evaluated."""
+    """Replace braces in a server's announced hostname with underscores, to prevent template injection.
+
+    A server may announce any text, and up to ansible-core 2.18 a template in a host's name is evaluated.
+    """
     return re.sub(r"[{}]", "_", announced)
 
 
@@ -78,7 +84,10 @@ def _is_ip_address(host: str) -> bool:
 
 
 def _unique(named: Sequence[tuple[str, list[ServerRow]]]) -> list[tuple[str, list[ServerRow]]]:
-    """Add to names that occur twice the address at which each machine is reached. Separate private networks may use the same addresses."""
+    """Make duplicate host names unique by appending the address at which each machine is reached.
+
+    Duplicates occur when separate private networks use the same addresses.
+    """
     names = [name for name, _members in named]
     return [
         (f"{name}_{_without_braces(members[0]['reached_host'])}" if names.count(name) > 1 else name, members)
@@ -108,7 +117,7 @@ def _variables(members: Sequence[ServerRow]) -> dict[str, Any]:
 
 
 def _common(rows: Sequence[ServerRow], name: str) -> Any:
-    """The value that all of them have; ``None`` where they differ."""
+    """Return the value of the key ``name`` if it is the same in all rows, otherwise ``None``."""
     first = rows[0][name]
     return first if all(row[name] == first for row in rows) else None
 

@@ -19,7 +19,8 @@ from ...module_utils._model.snapshot import SentinelView
 class Agreement:
     """How the Sentinels of a master voted.
 
-    ``master`` is the address that a majority names, spelled as the first of them spells it; ``None`` where there is no majority.
+    ``master`` is the address that a majority names, spelled as the first of them spells it; ``None`` where there is no
+    majority.
     """
 
     master_name: str
@@ -36,7 +37,7 @@ class Agreement:
 
     @property
     def reason(self) -> str:
-        """Why there is no master, with what each Sentinel said."""
+        """The error message for when no majority agrees on a master, including each Sentinel's answer."""
         return f"{self._what}. {'; '.join(self.said)}."
 
     @property
@@ -52,10 +53,10 @@ class Agreement:
 
 
 def agreement(master_name: str, views: Sequence[SentinelView], identity: Callable[[Address], Address]) -> Agreement:
-    """Count what the Sentinels say.
+    """Count which master address each Sentinel reports, and find the address that has a majority, if any.
 
-    A Sentinel that answers but does not know the master does not watch it, and is not counted. A Sentinel that does not answer is
-    counted, because it may watch the master.
+    A Sentinel that answers but does not know the master does not watch it, and is not counted. A Sentinel that does not
+    answer is counted, because it may watch the master.
 
     Args:
         master_name: The name of the master.

@@ -22,12 +22,12 @@ ServerRow = dict[str, Any]
 
 
 def votes(snapshot: Snapshot) -> Agreement:
-    """How the Sentinels that answer vote on the master."""
+    """Count which master address the reachable Sentinels report, and return the tally with any majority."""
     return agreement(snapshot.master_name, snapshot.reachable_sentinels, snapshot.identity)
 
 
 def server_rows(deployment: str, snapshots: Mapping[str, Snapshot], options: ConnectionOptions) -> list[ServerRow]:
-    """Every server of a deployment.
+    """Return one cacheable dictionary for each node and Sentinel of a deployment.
 
     Args:
         deployment: The name of the deployment; empty if there is only one.
@@ -68,7 +68,7 @@ def _sentinel_rows(snapshot: Snapshot, options: ConnectionOptions) -> Iterable[S
             _location(address, snapshot, options) for address in (view.address, snapshot.listed(view) or view.address)
         )
         yield {
-            # A Sentinel that was asked at another address than the others know is on the machine that the others know.
+            # If we reach a Sentinel at a different address than its peers list, their address identifies the machine.
             **(listed if is_loopback(view.address.host) else {**location, "machine": listed["machine"]}),
             "key": view.process_id or str(snapshot.identity(view.address)),
             # A Sentinel that does not answer may watch this master, so it counts as one that does.
@@ -98,6 +98,3 @@ def _location(address: Address, snapshot: Snapshot, options: ConnectionOptions) 
 
 def _version(view: NodeView | SentinelView) -> str | None:
     return ".".join(map(str, view.version)) if any(view.version) else None
-
-
-# ---- hosts ---------------------------------------------------------------------------------------------------------

@@ -18,7 +18,10 @@ from .server_rows import MASTER, votes
 
 
 def warnings(snapshots: Mapping[str, Snapshot]) -> list[str]:
-    """The warnings for the person who asked for the inventory. All Sentinels that cannot be asked share one, and so do all nodes."""
+    """Return the inventory's warnings: masters without a majority, foreign nodes, and servers that cannot be queried.
+
+    There is one warning for all such Sentinels, and one for all such nodes.
+    """
     found = [
         f"{voted.reason} None of its nodes is in {FIXED_GROUPS[MASTER]}."
         for voted in map(votes, snapshots.values())

@@ -36,7 +36,10 @@ class DrillEvent:
 
 @dataclass(frozen=True)
 class Comparison:
-    """The planned switchover whose write pause a drill is compared with. ``what`` is its label, and empty if there is none."""
+    """The planned switchover whose write pause a drill is compared with.
+
+    ``what`` is its label, and empty if there is none.
+    """
 
     what: str
     write_gap_ms: float | None
@@ -45,7 +48,10 @@ class Comparison:
 
 @dataclass(frozen=True)
 class Drill(TaskResult):
-    """The result of a drill, which stops a master to time Sentinel's failover. ``given_back`` is ``None`` if no failback was tried."""
+    """The result of a drill, which stops a master to time Sentinel's failover.
+
+    ``given_back`` is ``None`` if no failback was tried.
+    """
 
     master_name: str
     proven: bool

@@ -84,7 +84,10 @@ class Topology(TaskResult):
 
 @dataclass(frozen=True)
 class Check:
-    """One check of health_check, or one reason for a refusal. Each row of ``differences`` has setting, master, replica and consequence."""
+    """One check of health_check, or one reason for a refusal.
+
+    Each row of ``differences`` has setting, master, replica and consequence.
+    """
 
     name: str
     status: str
@@ -117,7 +120,7 @@ class Health(TaskResult):
         return tuple(check for check in self.checks if check.status in statuses)
 
     def unwaived(self, waivers: Collection[str]) -> list[Check]:
-        """The checks that failed and are not waived."""
+        """Return the checks that failed and are not waived."""
         return [check for check in self.problems if check.name not in waivers]
 
     @property

@@ -26,7 +26,9 @@ _OUTCOMES_WITH_MOVED_MASTER = ("switched", "incomplete", "drilled", "not_proven"
 
 @dataclass(frozen=True)
 class Move:
-    """What happened to one master. The fields are those of the module ``failover``; addresses are ``host:port``, and unknown text is empty.
+    """What happened to one master.
+
+    The fields are those of the module ``failover``; addresses are ``host:port``, and unknown text is empty.
 
     Attributes:
         clients: Who was connected. Only the report of the run shows them; they are not stored.
@@ -74,19 +76,29 @@ class Move:
 
     @property
     def is_reversible(self) -> bool:
-        """Whether a failback may be offered. None is to an older version, which could lose writes."""
+        """Whether a failback command may be offered.
+
+        It is not if the old master runs an older version, because failing back to it could lose writes.
+        """
         if not self._is_unjudged:
             return bool(self.way_back)
         return not (self.is_one_way or is_known_as_older(self.server_versions, self.old_master, self.new_master))
 
     @property
     def _is_unjudged(self) -> bool:
-        """Whether no module has seen the move to its end, and said in ``way_back`` whether it may be undone."""
+        """Whether this record lacks a module's decision, in ``way_back``, on whether a failback is safe.
+
+        That is the case for drills, and for switchovers that are unfinished or were interrupted.
+        """
         return self.interrupted or self.outcome in (BEGUN, "drilled", "not_proven")
 
     @property
     def may_have_lost(self) -> bool:
-        """Whether acknowledged writes may be lost. After a move that is so unless ``lossless`` is true; without a move, only if it is false."""
+        """Whether acknowledged writes may have been lost.
+
+        After a completed switchover, an unknown ``lossless`` counts as a possible loss. For other outcomes, only
+        ``lossless=False`` does.
+        """
         return not self.lossless if self.outcome == "switched" else self.lossless is False
 
     @property
@@ -101,16 +113,19 @@ class Move:
 
     @property
     def destination(self) -> str:
-        """Where the master is, or where a plan would move it."""
+        """The address of the new master, or of the planned one in a dry run."""
         return self.planned_master if self.outcome == "planned" and self.planned_master else self.new_master
 
     def with_run_id(self, run: str) -> Move:
-        """A copy with ``id`` derived from the id of the run. A move has the same id before and after it is made."""
+        """Return a copy whose ``id`` is a hash of the run's id, the master name and the old master.
+
+        The records written before and after a switchover therefore have the same id.
+        """
         key = "\0".join((run, self.name, self.old_master)).encode(errors="replace")
         return replace(self, id=hashlib.sha256(key).hexdigest()[:16])
 
     def as_result(self) -> dict[str, Any]:
-        """The move as it is stored and exported."""
+        """Return this record as a dictionary for stored files and artifacts, with ``None`` for empty strings."""
         stored = {column.name: getattr(self, column.name) for column in fields(Move) if column.compare}
         if self.server_versions and self._is_unjudged:
             stored["server_versions"] = dict(self.server_versions)
@@ -118,13 +133,19 @@ class Move:
 
 
 def read_move(row: Result, name: str = "") -> Move:
-    """Read the result of a move, a row of a drain, or a stored move. A value of the wrong type counts as unknown."""
+    """Parse a failover result, one master's row of a drain result, or a stored record into a :class:`Move`.
+
+    ``name`` is the master name to use if the row has none. A value of the wrong type counts as unknown.
+    """
     move = parse(Move, row)
     return replace(move, name=move.name or name, outcome=move.outcome or "unknown")
 
 
 def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
-    """The moves in some results: a row for each master of a drain, and one for the result of a single move of the master ``name``."""
+    """Parse module results into one :class:`Move` per failover result and one per master of a drain result.
+
+    ``name`` is the master name to use where a result has none.
+    """
     moves = []
     for result in results:
         if isinstance(result, Mapping):
@@ -134,14 +155,17 @@ def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
 
 
 def intent(name: str, old_master: str, now: str, planned_master: str, versions: Mapping[str, str]) -> Move:
-    """The record to store before a master is moved, by which a later run can detect an interrupted move."""
+    """Create the record that is stored before a switchover, so that a later run can detect an interruption."""
     return Move(
         name, BEGUN, old_master=old_master, planned_master=planned_master, started_at=now, server_versions=versions
     )
 
 
 def completed(begun: Move, master: str) -> Move | None:
-    """Turn the intent record of an interrupted run into a finished move, given the current master; ``None`` if the master is unchanged."""
+    """Complete the record ``begun``, which an interrupted run stored before its switchover.
+
+    ``master`` is the current master's address. Return ``None`` if it is unknown or the master has not moved.
+    """
     if master in ("", begun.old_master):
         return None
     return replace(
@@ -158,13 +182,13 @@ def completed(begun: Move, master: str) -> Move | None:
 
 
 def loss_warning(names: Iterable[str]) -> str:
-    """The sentence that names the masters that may have lost writes; empty if there are none."""
+    """Return the sentence that names the masters that may have lost writes; empty if there are none."""
     named = ", ".join(dict.fromkeys(names))
     return f"Acknowledged writes may be lost: {named}." if named else ""
 
 
 def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
-    """Sentences on the impact of some moves on clients: whether all writes were kept, and the longest write pause.
+    """Return sentences on how switchovers affected clients: whether all writes were kept, and the longest pause.
 
     Args:
         moves: The moves. The write pause of one that was rolled back counts, too.
@@ -181,7 +205,7 @@ def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
 
 
 def shared_notes(moves: Sequence[Move]) -> list[str]:
-    """The notes of the moves without duplicates, each prefixed with the names of the masters that have it."""
+    """Return the notes of the moves without duplicates, each prefixed with the names of the masters that have it."""
     names: dict[str, dict[str, None]] = {}
     for move in moves:
         for note in move.notes:

@@ -1,9 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parse a result into a dataclass. Each field takes the key of its name, and its annotation says how the value is read.
+"""Parse a result into a dataclass.
 
-Results come from killed modules, stored files and users' variables. So a value that is missing or of another type becomes empty, never an error.
+Each field takes the key of its name, and its annotation says how the value is read.
+
+Results come from killed modules, stored files and users' variables. So a value that is missing or of another type
+becomes empty, never an error.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -33,7 +36,9 @@ _FieldConverter = Callable[[Any, _TextSanitizer], Any]
 
 
 def parse(kind: type[_DataclassT], result: object, sanitize: _TextSanitizer = str, /, **known: Any) -> _DataclassT:
-    """Build a dataclass from a result dictionary. A nested result of a skipped task counts as empty; a field named ``raw`` gets the whole dictionary.
+    """Build a dataclass from a result dictionary.
+
+    A nested result of a skipped task counts as empty; a field named ``raw`` gets the whole dictionary.
 
     Args:
         kind: The dataclass.
@@ -51,7 +56,7 @@ def parse(kind: type[_DataclassT], result: object, sanitize: _TextSanitizer = st
 
 
 def read_number(value: object) -> float | None:
-    """The value as a number; ``None`` if it is not a finite one."""
+    """Return the value as a number; ``None`` if it is not a finite one."""
     if isinstance(value, bool) or not isinstance(value, (int, float)):
         return None
     return float(value) if math.isfinite(value) else None
@@ -68,7 +73,10 @@ def _host_port_or_empty(value: object) -> str:
 
 
 def _int_or_none(value: object) -> int | None:
-    """The value as an integer, or ``None``. Strings of digits count, because Ansible up to 2.18 turns a templated number into a string."""
+    """Return the value as an integer, or ``None``.
+
+    Strings of digits count, because Ansible up to 2.18 turns a templated number into a string.
+    """
     return int(str(value)) if re.fullmatch(r"-?\d{1,30}", _str_or_empty(value)) else None
 
 
@@ -108,7 +116,10 @@ def _field_converters(kind: type) -> dict[str, _FieldConverter]:
 
 @functools.cache
 def _converter_for(annotation: str, module: str) -> _FieldConverter:
-    """The function that converts a value to the type of a field. Annotations are matched as strings: Python 3.9 cannot evaluate ``bool | None``."""
+    """Return the function that converts a value to the type of a field.
+
+    Annotations are matched as strings: Python 3.9 cannot evaluate ``bool | None``.
+    """
     if annotation in _STRING_CONVERTER_BY_ANNOTATION:
         return lambda value, sanitize: sanitize(_STRING_CONVERTER_BY_ANNOTATION[annotation](value))
     if annotation in _NON_STRING_CONVERTER_BY_ANNOTATION:

@@ -64,7 +64,10 @@ class Findings:
 
 @dataclass(frozen=True)
 class Switchover(Move):
-    """The result of the module failover. It is falsy if the module has not run; ``outcome`` is empty if the module was killed."""
+    """The result of the module failover.
+
+    It is falsy if the module has not run; ``outcome`` is empty if the module was killed.
+    """
 
     raw: Result = field(default_factory=dict)
     failed: bool = False
@@ -79,19 +82,20 @@ class Switchover(Move):
         return bool(self.raw)
 
     def updated(self, **changes: Any) -> Switchover:
-        """This result with some keys changed, in ``raw`` too."""
+        """Return a copy of this result with ``changes`` applied to both its fields and ``raw``."""
         return parse(Switchover, {**self.raw, **changes})
 
     @property
     def has_unknown_outcome(self) -> bool:
-        """Whether it is not known how the module ended: it was killed, lost its connection, or could not find out itself."""
+        """Whether the module ran but its outcome is unknown: it was killed, was disconnected, or could not tell."""
         return bool(self) and self.outcome in ("", "unknown")
 
     @property
     def awaits_replicas(self) -> bool:
-        """Whether the master was moved, but the module timed out afterwards, usually waiting for a replica that is still syncing.
+        """Whether the master moved but the module then timed out, usually waiting for a replica to resync.
 
-        False if a configuration file could not be rewritten: waiting does not fix that, and the post-check would miss it.
+        False if a configuration file could not be rewritten: waiting does not fix that, and the post-check would miss
+        it.
         """
         return self.outcome == "incomplete" and self.error == "left_to_do" and not self.seen.unwritable
 
@@ -111,5 +115,8 @@ class Drain(TaskResult):
 
     @property
     def has_failed(self) -> bool:
-        """Whether the drain failed or returned no result. The key ``failed`` cannot tell, because it is not kept with the result."""
+        """Whether the drain failed or returned no result.
+
+        The key ``failed`` cannot tell, because it is not kept with the result.
+        """
         return "masters" not in self.raw or bool(self.error)

@@ -44,9 +44,10 @@ class TaskResult:
         return self.msg or NOT_KNOWN_WHY
 
     def failure(self, final_key: str) -> str:
-        """The error message if the module has failed; empty if it succeeded or was skipped.
+        """Return the error message if the module has failed; empty if it succeeded or was skipped.
 
-        ``failed`` does not tell it after ``failed_when: false``, and a module that was killed or crashed returns no ``error`` either.
+        ``failed`` does not tell it after ``failed_when: false``, and a module that was killed or crashed returns no
+        ``error`` either.
 
         Args:
             final_key: A key that the module returns whenever it comes to its end.

@@ -17,7 +17,7 @@ from ...module_utils._model.versions import is_older
 
 @dataclass(frozen=True)
 class _Program:
-    """What a node runs, as ``is_older`` takes it. A result has no ``INFO``."""
+    """A node's product and version, in the form that ``is_older`` needs. ``info`` is empty, as results lack INFO."""
 
     product: str
     version: tuple[int, int, int]
@@ -25,7 +25,7 @@ class _Program:
 
 
 def is_known_as_older(server_versions: Mapping[str, str], node: str, other: str) -> bool:
-    """Whether a node runs an older version than another one; false if one of the versions is not known."""
+    """Return whether a node runs an older version than another one; false if one of the versions is not known."""
     one, two = (_program(server_versions.get(address, "")) for address in (node, other))
     return any(one.version) and any(two.version) and is_older(one, two)
 
