@@ -40,10 +40,10 @@ options:
     choices: [redis_ha.sentinel.sentinel]
   deployments:
     description:
-      - Several deployments in one inventory. Each is a dictionary with a C(name) and any connection options, such as O(sentinels) and O(redis_password), that
-        override the top-level ones. Values may be templates.
-      - With it, the groups of a master are called C(redis_DEPLOYMENT_NAME), C(redis_master_of_DEPLOYMENT_NAME) and so on, and C(redis_DEPLOYMENT) has all
-        hosts of a deployment.
+      - Several deployments in one inventory. Each is a dictionary with a C(name) and any connection options, such as
+        O(sentinels) and O(redis_password), that override the top-level ones. Values may be templates.
+      - With it, the groups of a master are called C(redis_DEPLOYMENT_NAME), C(redis_master_of_DEPLOYMENT_NAME) and so
+        on, and C(redis_DEPLOYMENT) has all hosts of a deployment.
       - If one of them cannot be queried, the source fails rather than return an incomplete inventory.
     type: list
     elements: dict
@@ -67,11 +67,14 @@ options:
     type: str
     default: redis_
 notes:
-  - "Variables of a host: C(redis_ha_servers) is a list with one entry for each server on it: C(address), C(host), C(port), C(role) (V(master), V(replica) or
-    V(sentinel)), C(role_reported) (what it says itself), C(master_names), C(deployment), C(product), C(version), C(lag_bytes), C(link_up), C(error)."
-  - "C(redis_ha_master_of), C(redis_ha_replica_of) and C(redis_ha_sentinel_of) are lists of names of masters. C(redis_ha_deployments) is a list of names."
-  - "C(redis_ha_endpoint) (C(host:port)), C(redis_ha_port), C(redis_ha_role), C(redis_ha_product) and C(redis_ha_version) are null where the data nodes
-    of a host differ. C(redis_ha_lag_bytes) is the largest lag. On a host that has Sentinels only, they are those of the Sentinel."
+  - "Variables of a host: C(redis_ha_servers) is a list with one entry for each server on it: C(address), C(host),
+    C(port), C(role) (V(master), V(replica) or V(sentinel)), C(role_reported) (what it says itself), C(master_names),
+    C(deployment), C(product), C(version), C(lag_bytes), C(link_up), C(error)."
+  - "C(redis_ha_master_of), C(redis_ha_replica_of) and C(redis_ha_sentinel_of) are lists of names of masters.
+    C(redis_ha_deployments) is a list of names."
+  - "C(redis_ha_endpoint) (C(host:port)), C(redis_ha_port), C(redis_ha_role), C(redis_ha_product) and
+    C(redis_ha_version) are null where the data nodes of a host differ. C(redis_ha_lag_bytes) is the largest lag. On a
+    host that has Sentinels only, they are those of the Sentinel."
   - "C(ansible_host) is where the servers are reached, after O(address_map)."
 seealso:
   - plugin: redis_ha.sentinel.master

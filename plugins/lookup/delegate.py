@@ -11,7 +11,8 @@ name: delegate
 short_description: '[INTERNAL] The host on which the next module of a role runs'
 version_added: 1.0.0
 description:
-  - Chooses among the hosts of C(redis_ha_delegate_to), or of the role's own variable. Hosts that are maintained, or have failed in this run, come last.
+  - Chooses among the hosts of C(redis_ha_delegate_to), or of the role's own variable. Hosts that are maintained, or
+    have failed in this run, come last.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -19,7 +20,8 @@ extends_documentation_fragment:
 options:
   _terms:
     description:
-      - With V(python), the host's Python interpreter is returned. Only the modules of other collections need to be told.
+      - With V(python), the host's Python interpreter is returned. Only the modules of other collections need to be
+        told.
     type: list
     elements: str
 """

@@ -38,7 +38,8 @@ options:
 notes:
   - A connection option that is set neither in the call nor in the environment is taken from its role variable, such as
     C(redis_ha_sentinel_password). These variables are not used if you name Sentinels other than C(redis_ha_sentinels).
-  - The address is the one that Sentinel announces, which applications use. O(address_map) only says how the Sentinels are reached from here.
+  - The address is the one that Sentinel announces, which applications use. O(address_map) only says how the Sentinels
+    are reached from here.
 seealso:
   - plugin: redis_ha.sentinel.sentinel
     plugin_type: inventory
@@ -52,7 +53,8 @@ EXAMPLES = r"""
     dest: /etc/application.conf
     mode: "0644"
   vars:
-    cache: "{{ lookup('redis_ha.sentinel.master', 'mymaster', sentinels=['192.0.2.11:26379', '192.0.2.12:26379'], result='parts') }}"
+    cache: "{{ lookup('redis_ha.sentinel.master', 'mymaster', sentinels=['192.0.2.11:26379', '192.0.2.12:26379'],
+      result='parts') }}"
 
 - name: Show two masters; the Sentinels and their password come from REDIS_SENTINELS and REDIS_SENTINEL_PASSWORD
   ansible.builtin.debug:

@@ -20,7 +20,8 @@ extends_documentation_fragment:
 options:
   _terms:
     description:
-      - With V(all), the hosts of the first play are named. V(hosts) and V(serial) give those of the planned rolling maintenance.
+      - With V(all), the hosts of the first play are named. V(hosts) and V(serial) give those of the planned rolling
+        maintenance.
     type: list
     elements: str
   among:

@@ -11,7 +11,8 @@ name: play_vars
 short_description: '[INTERNAL] The file of variables that a playbook reads for a host'
 version_added: 1.1.0
 description:
-  - Under C(--limit), the file leads to the variables of C(localhost) that the host lacks. For C(localhost) it names Ansible's own Python.
+  - Under C(--limit), the file leads to the variables of C(localhost) that the host lacks. For C(localhost) it names
+    Ansible's own Python.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:

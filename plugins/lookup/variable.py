@@ -11,7 +11,8 @@ name: variable
 short_description: '[INTERNAL] A variable of a role, by whichever name it was given'
 version_added: 1.0.0
 description:
-  - The playbooks define the variables of the roles with it, so that hooks and templates can read an option that was given by its short name.
+  - The playbooks define the variables of the roles with it, so that hooks and templates can read an option that was
+    given by its short name.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -25,8 +26,10 @@ options:
     required: true
   borrowed:
     description:
-      - With this, the term is a variable of C(localhost) that the host lacks. It is evaluated with the variables of the task.
-      - The numbers are the positions that lead to the part of it that is wanted. Nothing is returned if that is undefined.
+      - With this, the term is a variable of C(localhost) that the host lacks. It is evaluated with the variables of the
+        task.
+      - The numbers are the positions that lead to the part of it that is wanted. Nothing is returned if that is
+        undefined.
     type: list
     elements: int
 """

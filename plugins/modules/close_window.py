@@ -17,7 +17,8 @@ extends_documentation_fragment:
   - redis_ha.sentinel.internal
   - redis_ha.sentinel.attributes
 description:
-  - Makes the verdict, the failback command, the report, the lines of the history and the artifacts from one record of the moves.
+  - Makes the verdict, the failback command, the report, the lines of the history and the artifacts from one record of
+    the moves.
   - Completes the record of moves that an interrupted run has left beside the history.
   - Never fails. The role fails afterwards, with RV(failure).
 options:
@@ -29,14 +30,17 @@ options:
       - C(plan) is the plan of the role. A dry run exports its changes, which bind the next job of a workflow.
       - With C(only_plans), a run outside check mode counts as a dry run. C(planned_loss) begins the headline.
       - C(failure) is a message, or the result of the task that has failed.
-      - C(summary) and C(postscript) stand before and after the count of moves, and C(notes) at the end. C(steps) are listed in the report.
-      - C(changed), C(has_plan) and C(is_unfinished) decide the outcome where the moves do not. With C(is_one_way) no failback is offered.
-      - C(artifact) is exported as C(redis_ha_ROLE). C(lines) replace the lines for the terminal; C(has_shown_masters) shortens them.
-      - With C(result), the report is the detailed one on one master. It shows the checks C(before) and C(after), and a C(drill). C(checks) are
-        lines to show first, and C(shown_notes) are notes that are on the terminal already.
+      - C(summary) and C(postscript) stand before and after the count of moves, and C(notes) at the end. C(steps) are
+        listed in the report.
+      - C(changed), C(has_plan) and C(is_unfinished) decide the outcome where the moves do not. With C(is_one_way) no
+        failback is offered.
+      - C(artifact) is exported as C(redis_ha_ROLE). C(lines) replace the lines for the terminal; C(has_shown_masters)
+        shortens them.
+      - With C(result), the report is the detailed one on one master. It shows the checks C(before) and C(after), and a
+        C(drill). C(checks) are lines to show first, and C(shown_notes) are notes that are on the terminal already.
       - C(topology) is a result of M(redis_ha.sentinel.topology_info) from before the moves.
-      - C(state) is the state of a rolling maintenance, which C(stores_state) writes last. C(can_resume) prints the command that repeats the run,
-        without its deadline if C(is_late). With C(skips_report), no report is written.
+      - C(state) is the state of a rolling maintenance, which C(stores_state) writes last. C(can_resume) prints the
+        command that repeats the run, without its deadline if C(is_late). With C(skips_report), no report is written.
     type: dict
     required: true
   show:
@@ -70,7 +74,8 @@ variable:
   returned: always
   type: str
 result:
-  description: The result of the role, which says whether it has failed. That of a failover has the failback command of the playbook.
+  description: The result of the role, which says whether it has failed. That of a failover has the failback command of
+    the playbook.
   returned: always
   type: dict
 files:

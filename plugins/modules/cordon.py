@@ -35,7 +35,8 @@ options:
   hosts:
     description:
       - The hosts, by name or IP address. Nodes that are added to them later are not cordoned.
-      - You can pass all addresses of a host, such as C(ansible_all_ipv4_addresses). The task fails if none of them has a server.
+      - You can pass all addresses of a host, such as C(ansible_all_ipv4_addresses). The task fails if none of them has
+        a server.
     type: list
     elements: str
     required: true
@@ -51,9 +52,12 @@ options:
     type: str
   rewrite_config:
     description:
-      - Save the priorities with C(CONFIG REWRITE), so that they survive a restart. A node that needs no change keeps its file as it is.
-      - Without it, a node notes in C(cluster-migration-barrier), which has no effect under Sentinel, that a later run has a priority to save.
-      - Set to V(false) if the configuration files are managed elsewhere. RV(notes) reports priorities that were not saved.
+      - Save the priorities with C(CONFIG REWRITE), so that they survive a restart. A node that needs no change keeps
+        its file as it is.
+      - Without it, a node notes in C(cluster-migration-barrier), which has no effect under Sentinel, that a later run
+        has a priority to save.
+      - Set to V(false) if the configuration files are managed elsewhere. RV(notes) reports priorities that were not
+        saved.
     type: bool
     default: true
   timeout:
@@ -62,8 +66,9 @@ options:
     type: float
     default: 60.0
 notes:
-  - On the nodes of these hosts the user needs C(CONFIG GET), C(CONFIG SET) and C(CONFIG REWRITE). On their masters it needs C(CLIENT SETNAME),
-    C(CLIENT ID) and C(CLIENT LIST), for the lock. The module checks these permissions before any change.
+  - On the nodes of these hosts the user needs C(CONFIG GET), C(CONFIG SET) and C(CONFIG REWRITE). On their masters it
+    needs C(CLIENT SETNAME), C(CLIENT ID) and C(CLIENT LIST), for the lock. The module checks these permissions before
+    any change.
 seealso:
   - module: redis_ha.sentinel.drain
   - module: redis_ha.sentinel.status_info
@@ -127,13 +132,15 @@ unknown_hosts:
   elements: str
   sample: []
 notes:
-  description: Notes that do not fail the task, for example that a node could not save its priority, or that a master has only cordoned replicas.
+  description: Notes that do not fail the task, for example that a node could not save its priority, or that a master
+    has only cordoned replicas.
   returned: always
   type: list
   elements: str
   sample: []
 error:
-  description: Error code, from docs/reference/errors.md. V(cordon_incomplete) if some nodes could not be changed. Null on success.
+  description: Error code, from docs/reference/errors.md. V(cordon_incomplete) if some nodes could not be changed. Null
+    on success.
   returned: always
   type: str
   sample: cordon_incomplete

@@ -37,7 +37,8 @@ options:
   hosts:
     description:
       - Hosts to move the masters away from, by name or IP address. No replica on one of them is promoted.
-      - You can pass all addresses of a host, such as C(ansible_all_ipv4_addresses). Nothing is done unless at least one of them has a server.
+      - You can pass all addresses of a host, such as C(ansible_all_ipv4_addresses). Nothing is done unless at least one
+        of them has a server.
     type: list
     elements: str
     required: true
@@ -49,18 +50,21 @@ options:
     elements: str
     default: []
   master_names:
-    description: Names of the masters to move, as configured in Sentinel. If empty, every master that the Sentinels monitor.
+    description: Names of the masters to move, as configured in Sentinel. If empty, every master that the Sentinels
+      monitor.
     type: list
     elements: str
     default: []
   targets:
     description:
-      - Maps a master's name to the replica to promote, as C(host:port). For other masters the replica is chosen automatically.
+      - Maps a master's name to the replica to promote, as C(host:port). For other masters the replica is chosen
+        automatically.
     type: dict
     default: {}
   max_parallel:
     description:
-      - Maximum number of masters to move in parallel. From 1 to 32. If any switchover has the strategy V(coordinated), one runs at a time.
+      - Maximum number of masters to move in parallel. From 1 to 32. If any switchover has the strategy V(coordinated),
+        one runs at a time.
     type: int
     default: 4
   stop_on_failure:
@@ -167,7 +171,8 @@ masters:
       description: The reason for RV(masters[].lossless).
       type: str
     write_gap_ms:
-      description: Its write pause in milliseconds, as M(redis_ha.sentinel.failover) returns it. Null if there was none, or if it is not known.
+      description: Its write pause in milliseconds, as M(redis_ha.sentinel.failover) returns it. Null if there was none,
+        or if it is not known.
       type: float
     started_at:
       description: When its switchover began, in UTC. Null if it did not.

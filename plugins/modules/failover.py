@@ -51,8 +51,8 @@ options:
     type: str
   avoid:
     description:
-      - Hosts to move the master away from, by name or IP address. The master is moved only if it is on one of them. A replica on one of them is never
-        promoted.
+      - Hosts to move the master away from, by name or IP address. The master is moved only if it is on one of them. A
+        replica on one of them is never promoted.
     type: list
     elements: str
     default: []
@@ -206,7 +206,8 @@ old_master:
   sample: {host: 192.0.2.21, port: 6379}
 new_master:
   description:
-    - The master after the run. After V(refused) and V(aborted) it is the old master. Null if it could not be determined.
+    - The master after the run. After V(refused) and V(aborted) it is the old master. Null if it could not be
+      determined.
     - In check mode, and if the outcome is V(unknown), it may be the planned one.
   returned: always
   type: dict
@@ -262,7 +263,8 @@ plan:
       type: list
       elements: str
     lagging:
-      description: Replicas that Sentinel could choose, but that are too far behind to be waited for, each as C(host:port).
+      description: Replicas that Sentinel could choose, but that are too far behind to be waited for, each as
+        C(host:port).
       type: list
       elements: str
     leaders:
@@ -312,8 +314,8 @@ plan:
       description:
         - The longest write pause if the module is killed at the worst moment and nobody runs it again, in milliseconds.
         - Null without a fence.
-        - Also null if the write pause may last until the next run. That is so with the fence V(min_replicas), and before Redis 7.0 if
-          C(down-after-milliseconds) is below 4000.
+        - Also null if the write pause may last until the next run. That is so with the fence V(min_replicas), and
+          before Redis 7.0 if C(down-after-milliseconds) is below 4000.
       returned: when the master is to be moved
       type: int
   sample: {action: move, strategy: fenced}
@@ -421,7 +423,8 @@ replicas:
       description: "The kind of resync that it needed: V(partial), V(full) or V(unknown)."
       type: str
     excused:
-      description: Whether the module did not wait for it, because it was down before the run or is unreachable only from the module.
+      description: Whether the module did not wait for it, because it was down before the run or is unreachable only
+        from the module.
       type: bool
   sample: []
 clients:
@@ -456,7 +459,8 @@ clients:
       type: str
     reached_new_master:
       description:
-        - True if these clients have made a new connection to the new master, and have left the old one. False if the old master still refuses them.
+        - True if these clients have made a new connection to the new master, and have left the old one. False if the
+          old master still refuses them.
         - Null if neither was seen when the run ended. Many clients reconnect later than that.
       type: bool
   sample: []
@@ -479,8 +483,8 @@ way_back:
   returned: always
   type: str
   sample: >-
-    ansible localhost -m redis_ha.sentinel.failover -a 'sentinels=192.0.2.11:26379 master_name=mymaster target=192.0.2.21:6379
-    expected_master=192.0.2.22:6379'
+    ansible localhost -m redis_ha.sentinel.failover -a 'sentinels=192.0.2.11:26379 master_name=mymaster
+    target=192.0.2.21:6379 expected_master=192.0.2.22:6379'
 notes:
   description: Notes and warnings.
   returned: always

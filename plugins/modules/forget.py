@@ -41,11 +41,13 @@ options:
   dead_for:
     description:
       - Also forget every replica and Sentinel that has been unreachable for at least this many seconds. At least 1.
-      - Sentinel restarts this count after a failover or its own restart. A warning names the servers that are down for a shorter time.
+      - Sentinel restarts this count after a failover or its own restart. A warning names the servers that are down for
+        a shorter time.
     type: float
   timeout:
     description:
-      - Timeout for the whole task in seconds. Each Sentinel takes one C(INFO) period (10 seconds), regardless of the number of masters. From 5 to 86400.
+      - Timeout for the whole task in seconds. Each Sentinel takes one C(INFO) period (10 seconds), regardless of the
+        number of masters. From 5 to 86400.
     type: float
     default: 300.0
 seealso:

@@ -16,12 +16,16 @@ author:
 description:
   - Serves the roles and playbooks of this collection. It asks no server.
   - Reads each option of a role once, with the reader that the modules use. A blank extra variable counts as not given.
-  - Refuses a variable that is set but undefined, a value that cannot be read, and a near miss of a valid name, for which it suggests that name.
-  - In a playbook of this collection that changes something, it refuses each extra variable that is an option of another playbook.
+  - Refuses a variable that is set but undefined, a value that cannot be read, and a near miss of a valid name, for
+    which it suggests that name.
+  - In a playbook of this collection that changes something, it refuses each extra variable that is an option of another
+    playbook.
   - A variable of something else is not refused if the variable C(redis_ha_other_variables) lists its name.
-  - A run is refused unless it has the extra variables that C(redis_ha_required_variables) names. A printed command that runs hooks sets it.
+  - A run is refused unless it has the extra variables that C(redis_ha_required_variables) names. A printed command that
+    runs hooks sets it.
   - Shows the request in one line.
-  - Says whether the role runs in check mode, by the command line or by the keyword C(check_mode) of the task, its role, its block or its play.
+  - Says whether the role runs in check mode, by the command line or by the keyword C(check_mode) of the task, its role,
+    its block or its play.
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
   - redis_ha.sentinel.attributes
@@ -45,12 +49,14 @@ options:
     type: raw
   playbook:
     description:
-      - The name of the playbook of this collection that runs, or whether one runs. Such a playbook takes options by their own names.
+      - The name of the playbook of this collection that runs, or whether one runs. Such a playbook takes options by
+        their own names.
       - Defaults to the variable C(redis_ha_playbook).
     type: raw
   enters:
     description:
-      - Whether this is the first task of a role that goes on with RV(next_tasks). In a play of the user, a refusal is then left to those tasks.
+      - Whether this is the first task of a role that goes on with RV(next_tasks). In a play of the user, a refusal is
+        then left to those tasks.
     type: bool
     default: false
   selects:

@@ -69,14 +69,14 @@ options:
     default: 10485760
   max_info_age:
     description:
-      - Maximum age in seconds of a Sentinel's last C(INFO) reply from a replica. From 1 to 3600. Sentinel polls every ten seconds, and does not promote a
-        replica whose last reply is older than thirty.
+      - Maximum age in seconds of a Sentinel's last C(INFO) reply from a replica. From 1 to 3600. Sentinel polls every
+        ten seconds, and does not promote a replica whose last reply is older than thirty.
     type: float
     default: 30.0
   max_link_silence:
     description:
-      - Maximum time in seconds since a replica last heard from the master. From 1 to 86400. A master pings its replicas every C(repl-ping-replica-period),
-        ten seconds by default.
+      - Maximum time in seconds since a replica last heard from the master. From 1 to 86400. A master pings its replicas
+        every C(repl-ping-replica-period), ten seconds by default.
     type: float
     default: 30.0
   baseline:
@@ -145,8 +145,8 @@ state:
   contains:
     name:
       description:
-        - V(working), V(refusing_writes), V(failing_over), V(failover_stuck), V(master_unreachable), V(master_dead), V(master_loading),
-          V(no_master), V(sentinels_wrong), V(two_masters) or V(unknown).
+        - V(working), V(refusing_writes), V(failing_over), V(failover_stuck), V(master_unreachable), V(master_dead),
+          V(master_loading), V(no_master), V(sentinels_wrong), V(two_masters) or V(unknown).
       type: str
     detail:
       description: What is wrong with the deployment as a whole. Empty if nothing is.
@@ -155,7 +155,8 @@ state:
       description: What to do about that. Empty if the checks have the remedy.
       type: str
 checks:
-  description: Every check of the phase. A check that looks at each replica, or finds several problems, appears several times.
+  description: Every check of the phase. A check that looks at each replica, or finds several problems, appears several
+    times.
   returned: success
   type: list
   elements: dict
@@ -199,9 +200,12 @@ checks:
       caused_by: ""
 promotion_blockers:
   description:
-    - What keeps replicas from being promoted until they are repaired, such as a C(maxmemory) below the size of the data.
-    - Each row has the replica's C(address), the C(error) with which a switchover to it is refused, a C(detail) and a C(remedy).
-    - Lag, cordons and replicas with priority 0 are not listed. Only O(phase=before) compares data, users, modules and settings.
+    - What keeps replicas from being promoted until they are repaired, such as a C(maxmemory) below the size of the
+      data.
+    - Each row has the replica's C(address), the C(error) with which a switchover to it is refused, a C(detail) and a
+      C(remedy).
+    - Lag, cordons and replicas with priority 0 are not listed. Only O(phase=before) compares data, users, modules and
+      settings.
   returned: success
   type: list
   elements: dict
@@ -210,7 +214,8 @@ promotion_blockers:
 snapshot:
   description:
     - The replies of all servers. Pass it to a later run as O(baseline).
-    - Beside RV(snapshot.master_name) and RV(snapshot.taken_at) it has what M(redis_ha.sentinel.topology_info) returns for one master. It holds no secrets.
+    - Beside RV(snapshot.master_name) and RV(snapshot.taken_at) it has what M(redis_ha.sentinel.topology_info) returns
+      for one master. It holds no secrets.
   returned: success
   type: dict
   contains:
@@ -235,7 +240,8 @@ snapshot:
       description: The state that each node reports.
       type: list
       elements: dict
-  sample: {format: 2, master_name: mymaster, taken_at: "2026-10-05T03:12:45Z", master: "192.0.2.21:6379", sentinels: [], nodes: []}
+  sample: {format: 2, master_name: mymaster, taken_at: "2026-10-05T03:12:45Z", master: "192.0.2.21:6379", sentinels: [],
+    nodes: []}
 error:
   description: Error code, from docs/reference/errors.md.
   returned: when the task fails

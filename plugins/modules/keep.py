@@ -14,8 +14,8 @@ version_added: 1.0.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 description:
-  - Serves the roles of this collection. Returns a dictionary, so that C(register) keeps it. Unlike M(ansible.builtin.set_fact), it is not shown with one
-    or two C(-v), however long it is.
+  - Serves the roles of this collection. Returns a dictionary, so that C(register) keeps it. Unlike
+    M(ansible.builtin.set_fact), it is not shown with one or two C(-v), however long it is.
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
   - redis_ha.sentinel.attributes

@@ -12,7 +12,8 @@ module: locate_hosts
 short_description: '[INTERNAL] Find out which hosts of the inventory belong to a deployment'
 version_added: 1.0.0
 description:
-  - The playbooks use it if the inventory does not show that a host of C(--limit) is a node or a Sentinel. It asks only Sentinels.
+  - The playbooks use it if the inventory does not show that a host of C(--limit) is a node or a Sentinel. It asks only
+    Sentinels.
   - Without O(addresses) it contacts no server, and shows only that its host can run the modules.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -47,7 +48,8 @@ found:
   returned: success
   type: bool
 servers:
-  description: The servers on these hosts, each with its C(role), C(host) and C(port), and the addresses by which it was C(asked) for.
+  description: The servers on these hosts, each with its C(role), C(host) and C(port), and the addresses by which it was
+    C(asked) for.
   returned: success
   type: list
   elements: dict

@@ -17,7 +17,8 @@ extends_documentation_fragment:
   - redis_ha.sentinel.internal
   - redis_ha.sentinel.attributes
 description:
-  - Stores on the controller which masters are about to move, and then what became of them, so that an interrupted run leaves a record.
+  - Stores on the controller which masters are about to move, and then what became of them, so that an interrupted run
+    leaves a record.
   - Writes nothing in check mode.
 options:
   window:
@@ -27,7 +28,8 @@ options:
     required: true
   planned:
     description:
-      - The moves that are about to be made, each with C(name) and C(old_master). They are stored beside the history, if there is one.
+      - The moves that are about to be made, each with C(name) and C(old_master). They are stored beside the history, if
+        there is one.
     type: list
     elements: dict
   results:

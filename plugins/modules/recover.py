@@ -61,7 +61,8 @@ options:
     default: []
   target:
     description:
-      - The node to make the master, as C(host:port), or a host that has one node. By default it is the node with the newest data.
+      - The node to make the master, as C(host:port), or a host that has one node. By default it is the node with the
+        newest data.
     type: str
   keep_diverged:
     description:
@@ -103,7 +104,8 @@ options:
     default: false
   _approved:
     description:
-      - Internal to the role, and may change in any release. The master of an approved plan, then the nodes that it overwrites.
+      - Internal to the role, and may change in any release. The master of an approved plan, then the nodes that it
+        overwrites.
     type: list
     elements: str
     default: []
@@ -134,9 +136,10 @@ EXAMPLES = r"""
 RETURN = r"""
 outcome:
   description:
-    - V(switched) after a recovery, V(unchanged) if none is needed or the deployment heals by itself, and V(planned) in check mode.
-    - After a failure it is V(refused), V(aborted) if the masters got their roles back, or V(incomplete) if a node was promoted.
-      A refusal may have held nodes.
+    - V(switched) after a recovery, V(unchanged) if none is needed or the deployment heals by itself, and V(planned) in
+      check mode.
+    - After a failure it is V(refused), V(aborted) if the masters got their roles back, or V(incomplete) if a node was
+      promoted. A refusal may have held nodes.
   returned: always
   type: str
   sample: switched
@@ -166,7 +169,8 @@ new_master:
   sample: {host: 192.0.2.22, port: 6379}
 lossless:
   description:
-    - True only if it is proved that no acknowledged write was lost. That cannot be proved after a master has died or restarted.
+    - True only if it is proved that no acknowledged write was lost. That cannot be proved after a master has died or
+      restarted.
     - Null if nothing was recovered.
   returned: always
   type: bool
@@ -233,7 +237,8 @@ table:
   elements: str
   sample: []
 certainty:
-  description: Whether it is V(proved), V(likely) or V(unknown) that the chosen node has the best data of the loaded nodes. Null if none was chosen.
+  description: Whether it is V(proved), V(likely) or V(unknown) that the chosen node has the best data of the loaded
+    nodes. Null if none was chosen.
   returned: always
   type: str
   sample: proved
@@ -257,8 +262,8 @@ comparison:
       type: int
     pairs:
       description:
-        - For two nodes C(here) and C(there), the numbers of keys that are C(only_here), C(only_there), C(different), C(same) and C(unknown),
-          and whether the nodes are proved C(equal).
+        - For two nodes C(here) and C(there), the numbers of keys that are C(only_here), C(only_there), C(different),
+          C(same) and C(unknown), and whether the nodes are proved C(equal).
       type: list
       elements: dict
     unread:
@@ -289,13 +294,15 @@ endangered:
   elements: str
   sample: []
 discarded:
-  description: The nodes whose own data are overwritten because of O(accept_loss), or because an interrupted run gave them up.
+  description: The nodes whose own data are overwritten because of O(accept_loss), or because an interrupted run gave
+    them up.
   returned: always
   type: list
   elements: str
   sample: []
 growing:
-  description: Those of RV(discarded) that took writes while the plan was made, so that the loss grows. Empty unless the outcome is V(planned).
+  description: Those of RV(discarded) that took writes while the plan was made, so that the loss grows. Empty unless the
+    outcome is V(planned).
   returned: always
   type: list
   elements: str

@@ -12,9 +12,10 @@ module: replace_host_info
 short_description: Plan the replacement of a host
 version_added: 1.0.0
 description:
-  - Lists the nodes and Sentinels that are still on the old host, and the server on the new host that replaces each node.
-  - Fails if M(redis_ha.sentinel.replica) would refuse a new server, if the Sentinels could not be reset, or if quorum and majority
-    could not be reached without the Sentinels of the old host.
+  - Lists the nodes and Sentinels that are still on the old host, and the server on the new host that replaces each
+    node.
+  - Fails if M(redis_ha.sentinel.replica) would refuse a new server, if the Sentinels could not be reset, or if quorum
+    and majority could not be reached without the Sentinels of the old host.
   - The role C(replace_host) runs it before its steps. It changes nothing.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
@@ -62,7 +63,8 @@ options:
     default: true
   not_after:
     description:
-      - Fail if this time has passed and the replacement is not complete. Accepts the same formats as O(redis_ha.sentinel.failover#module:not_after).
+      - Fail if this time has passed and the replacement is not complete. Accepts the same formats as
+        O(redis_ha.sentinel.failover#module:not_after).
     type: str
 seealso:
   - module: redis_ha.sentinel.replica
@@ -127,7 +129,8 @@ prefer:
   elements: str
   sample: []
 avoid:
-  description: Hosts that must not get a master, because a remaining node runs an older version and could not replicate it.
+  description: Hosts that must not get a master, because a remaining node runs an older version and could not replicate
+    it.
   returned: always
   type: list
   elements: str

@@ -35,7 +35,8 @@ options:
   address:
     description:
       - The server, as C(host:port).
-      - With O(state=absent), a host without a port selects all its replicas. Dead Sentinels on that host are then forgotten too.
+      - With O(state=absent), a host without a port selects all its replicas. Dead Sentinels on that host are then
+        forgotten too.
     type: str
     required: true
   master_name:
@@ -45,7 +46,8 @@ options:
   state:
     description:
       - Whether the server should be a replica of the master. V(present) changes nothing on the master itself.
-      - A replica that was removed keeps priority 0 when it is attached again. A warning gives the command that makes it promotable.
+      - A replica that was removed keeps priority 0 when it is attached again. A warning gives the command that makes it
+        promotable.
     type: str
     choices: [present, absent]
     default: present
@@ -67,8 +69,10 @@ options:
     default: 10485760
   rewrite_config:
     description:
-      - Save the node's role and priority with C(CONFIG REWRITE). Set to V(false) if its configuration file is read-only or managed elsewhere.
-      - If the file cannot be written, the task fails before any change. Check mode writes nothing, so it cannot detect this.
+      - Save the node's role and priority with C(CONFIG REWRITE). Set to V(false) if its configuration file is read-only
+        or managed elsewhere.
+      - If the file cannot be written, the task fails before any change. Check mode writes nothing, so it cannot detect
+        this.
     type: bool
     default: true
   timeout:

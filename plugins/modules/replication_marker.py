@@ -54,7 +54,8 @@ options:
 seealso:
   - module: redis_ha.sentinel.wait_for_replicas
 notes:
-  - The user needs the permission for C(SET) on the master and C(GET) on the replicas, for keys that begin with O(key_prefix), in database 0.
+  - The user needs the permission for C(SET) on the master and C(GET) on the replicas, for keys that begin with
+    O(key_prefix), in database 0.
 """
 
 EXAMPLES = r"""
@@ -111,7 +112,8 @@ replicas:
       type: str
   sample: []
 error:
-  description: Error code, V(marker_not_written), V(marker_not_arrived) or another from docs/reference/errors.md. Null on success.
+  description: Error code, V(marker_not_written), V(marker_not_arrived) or another from docs/reference/errors.md. Null
+    on success.
   returned: always
   type: str
   sample: marker_not_arrived

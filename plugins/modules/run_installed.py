@@ -17,8 +17,9 @@ extends_documentation_fragment:
   - redis_ha.sentinel.internal
   - redis_ha.sentinel.attributes
 description:
-  - The action plugins use it for modules that run on the controller. Ansible then need not pack and unpack all files of the module, which takes
-    longer than a switchover. The module still runs in a process of its own, with the Python that Ansible chooses.
+  - The action plugins use it for modules that run on the controller. Ansible then need not pack and unpack all files of
+    the module, which takes longer than a switchover. The module still runs in a process of its own, with the Python
+    that Ansible chooses.
   - The environment variable E(REDIS_HA_MODULE_FILE) names the file of the module, which gets all options of the task.
 """
 
@@ -26,7 +27,8 @@ EXAMPLES = r"""
 - name: Run topology_info
   redis_ha.sentinel.run_installed:
   environment:
-    REDIS_HA_MODULE_FILE: /usr/share/ansible/collections/ansible_collections/redis_ha/sentinel/plugins/modules/topology_info.py
+    REDIS_HA_MODULE_FILE:
+      /usr/share/ansible/collections/ansible_collections/redis_ha/sentinel/plugins/modules/topology_info.py
 """
 
 RETURN = r"""

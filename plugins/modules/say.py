@@ -42,7 +42,8 @@ options:
     type: str
   is_said_later:
     description:
-      - Whether the role rescues the failure, and fails with its message at the end. Then this task leaves out O(remedy).
+      - Whether the role rescues the failure, and fails with its message at the end. Then this task leaves out
+        O(remedy).
     type: bool
     default: false
     version_added: 1.1.0

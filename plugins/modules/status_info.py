@@ -43,7 +43,8 @@ options:
     default: 10485760
   fail_on:
     description:
-      - Fail if RV(status) is this or worse, with the error V(not_well) and the full result. V(warning) includes V(critical).
+      - Fail if RV(status) is this or worse, with the error V(not_well) and the full result. V(warning) includes
+        V(critical).
       - A warning from the check C(announced_name) is reported, but does not fail the task.
       - The task always fails if no Sentinel can be queried, or none knows O(master_name).
     type: str
@@ -64,7 +65,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 status:
-  description: The worst status of all masters, V(ok), V(warning) or V(critical). It is V(critical), too, if the Sentinels monitor no master.
+  description: The worst status of all masters, V(ok), V(warning) or V(critical). It is V(critical), too, if the
+    Sentinels monitor no master.
   returned: if the masters could be checked
   type: str
   sample: ok
@@ -87,10 +89,12 @@ masters:
       description: How many replicas are known, including those that are down.
       type: int
     replicas_in_sync:
-      description: How many of them follow the master directly, have their link up, and are at most O(max_lag_bytes) behind the master.
+      description: How many of them follow the master directly, have their link up, and are at most O(max_lag_bytes)
+        behind the master.
       type: int
     largest_lag_bytes:
-      description: The largest lag of the replicas whose offsets can be compared with the master's. Null if there is none.
+      description: The largest lag of the replicas whose offsets can be compared with the master's. Null if there is
+        none.
       type: int
     sentinels:
       description: How many Sentinels are known.
@@ -104,15 +108,18 @@ masters:
           an earlier one has to be finished first.
       type: str
     cordoned:
-      description: The nodes that M(redis_ha.sentinel.cordon) has cordoned, each as C(host:port). The master may be among them.
+      description: The nodes that M(redis_ha.sentinel.cordon) has cordoned, each as C(host:port). The master may be
+        among them.
       type: list
       elements: str
     findings:
-      description: The checks that are not ok, the worst first, each as in RV(redis_ha.sentinel.health_check#module:checks).
+      description: The checks that are not ok, the worst first, each as in
+        RV(redis_ha.sentinel.health_check#module:checks).
       type: list
       elements: dict
     details:
-      description: Details of the master in O(master_name), or of the five least healthy masters that have a problem. Null for the others.
+      description: Details of the master in O(master_name), or of the five least healthy masters that have a problem.
+        Null for the others.
       type: dict
       contains:
         topology:
@@ -123,7 +130,8 @@ masters:
           type: list
           elements: dict
         plan:
-          description: The plan of a switchover, as in RV(redis_ha.sentinel.failover#module:plan). Null if it would be refused.
+          description: The plan of a switchover, as in RV(redis_ha.sentinel.failover#module:plan). Null if it would be
+            refused.
           type: dict
         refusal:
           description: Why a switchover would be refused, and what to do about it.
@@ -133,7 +141,8 @@ masters:
           type: str
           version_added: 1.3.0
         candidates:
-          description: For each replica, its C(address), whether it is C(eligible), and the C(objections) to promoting it.
+          description: For each replica, its C(address), whether it is C(eligible), and the C(objections) to promoting
+            it.
           type: list
           elements: dict
           version_added: 1.3.0

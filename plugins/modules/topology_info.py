@@ -13,9 +13,12 @@ short_description: Gather what every Sentinel and node of a Redis or Valkey depl
 version_added: 1.0.0
 description:
   - Queries the named Sentinels, the other Sentinels that they know, and every node. Returns what each of them reports.
-  - The result shows any disagreement. This module does not evaluate health; use M(redis_ha.sentinel.health_check) for that.
-  - A server that cannot be queried is listed with the reason. The task fails only if no Sentinel can be queried, or none knows the master.
-  - Sends only read-only commands (C(INFO), C(ROLE), C(CONFIG GET), C(MODULE LIST), and C(SENTINEL) queries), and returns no secrets.
+  - The result shows any disagreement. This module does not evaluate health; use M(redis_ha.sentinel.health_check) for
+    that.
+  - A server that cannot be queried is listed with the reason. The task fails only if no Sentinel can be queried, or
+    none knows the master.
+  - Sends only read-only commands (C(INFO), C(ROLE), C(CONFIG GET), C(MODULE LIST), and C(SENTINEL) queries), and
+    returns no secrets.
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 extends_documentation_fragment:
@@ -222,12 +225,13 @@ masters:
           type: str
         foreign:
           description:
-            - Whether it belongs to another deployment, although the Sentinels list it. Its replication id differs, and its master is not part of this
-              deployment.
+            - Whether it belongs to another deployment, although the Sentinels list it. Its replication id differs, and
+              its master is not part of this deployment.
             - Such a node is only identified, and not queried further. Null if it cannot be queried.
           type: bool
         hidden:
-          description: Whether it is attached to the master but not listed by any Sentinel. It is new, or has C(replica-announced no).
+          description: Whether it is attached to the master but not listed by any Sentinel. It is new, or has
+            C(replica-announced no).
           type: bool
         cordoned:
           description:
@@ -250,7 +254,8 @@ masters:
               V(demoted), V(no_access), V(unreachable), V(dead) and V(foreign).
           type: str
         in_sync:
-          description: Whether it is a replica that follows the master directly, with its link up and a lag of at most 10 MiB.
+          description: Whether it is a replica that follows the master directly, with its link up and a lag of at most
+            10 MiB.
           type: bool
         uptime_s:
           description: Seconds since it started.

@@ -12,9 +12,10 @@ module: wait_for_replicas
 short_description: Wait until every replica follows the master, and show the progress
 version_added: 1.0.0
 description:
-  - Waits until the Sentinels agree on one master, no failover is in progress, and every replica follows that master with its link up and
-    little lag.
-  - Shows each replica's state while it waits. The progress of a full resync is shown in bytes, and in percent if the server knows the total.
+  - Waits until the Sentinels agree on one master, no failover is in progress, and every replica follows that master
+    with its link up and little lag.
+  - Shows each replica's state while it waits. The progress of a full resync is shown in bytes, and in percent if the
+    server knows the total.
   - Waits up to O(timeout), and fails earlier if there is no progress for O(stall_timeout).
   - Changes nothing on any server.
 author:
@@ -99,7 +100,8 @@ replicas:
       description: Total size in bytes. Null if the server does not know it.
       type: int
     percent:
-      description: RV(replicas[].received_bytes) in percent of RV(replicas[].total_bytes). Null if the total is not known.
+      description: RV(replicas[].received_bytes) in percent of RV(replicas[].total_bytes). Null if the total is not
+        known.
       type: float
     lag_bytes:
       description: How far it is behind the master. Null while its link is down.

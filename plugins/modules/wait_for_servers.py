@@ -42,14 +42,16 @@ options:
     default: {}
   demote:
     description:
-      - Whether to immediately demote a node in O(expected) that has started as a second master. This happens if configuration files are reset at each start.
-        Sentinel takes 8 seconds or more to do so, and writes to that node in the meantime are lost.
+      - Whether to immediately demote a node in O(expected) that has started as a second master. This happens if
+        configuration files are reset at each start. Sentinel takes 8 seconds or more to do so, and writes to that node
+        in the meantime are lost.
       - A node is left alone if it has a replica, was promoted, or has run for longer than the master.
     type: bool
     default: false
   rewrite_config:
     description:
-      - Whether a node that O(demote) has made a replica saves that role in its file; see O(redis_ha.sentinel.failover#module:rewrite_config).
+      - Whether a node that O(demote) has made a replica saves that role in its file; see
+        O(redis_ha.sentinel.failover#module:rewrite_config).
     type: bool
     default: true
 seealso:
@@ -97,7 +99,8 @@ missing:
       type: bool
   sample: []
 second_masters:
-  description: The nodes in O(expected) that were seen to have started as a second master, as C(host:port). Writes that they took are lost.
+  description: The nodes in O(expected) that were seen to have started as a second master, as C(host:port). Writes that
+    they took are lost.
   returned: always
   type: list
   elements: str

@@ -38,7 +38,8 @@ attributes:
 options:
   expected_master:
     description:
-      - The node that must be the master now, as C(host:port). If another node is the master, the module fails immediately. Empty for any.
+      - The node that must be the master now, as C(host:port). If another node is the master, the module fails
+        immediately. Empty for any.
     type: str
   stop_timeout:
     description:
@@ -47,13 +48,15 @@ options:
     default: 60.0
   timeout:
     description:
-      - Time in seconds to wait, after the master has stopped, until every other replica follows the new master. From 5 to 86400.
+      - Time in seconds to wait, after the master has stopped, until every other replica follows the new master. From 5
+        to 86400.
     type: float
     default: 300.0
   ready_file:
     description:
-      - A file on the host that runs the module. The module writes C(watching) to it when it is ready, and C(over) when the failover is complete or the
-        module fails. The old master may be started then. The file's directory should be private to the user.
+      - A file on the host that runs the module. The module writes C(watching) to it when it is ready, and C(over) when
+        the failover is complete or the module fails. The old master may be started then. The file's directory should be
+        private to the user.
       - In check mode, the file is not written.
     type: path
 seealso:
@@ -134,7 +137,8 @@ figures_ms:
       type: float
   sample: {detected: 5120.3, agreed: 5180.0, elected: 5290.1, promoted: 5510.7, named: 6530.2, followed: 6610.9}
 write_gap_ms:
-  description: The write pause, until every Sentinel reported the new master and it accepted writes. Null if that was not seen.
+  description: The write pause, until every Sentinel reported the new master and it accepted writes. Null if that was
+    not seen.
   returned: always
   type: float
   sample: 6530.2

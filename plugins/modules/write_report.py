@@ -14,7 +14,8 @@ version_added: 1.0.0
 author:
   - The redis_ha.sentinel authors (@redis-ha)
 description:
-  - Serves the role P(redis_ha.sentinel.report#role), whose options are documented there. Runs on the controller, whatever the host of the task is.
+  - Serves the role P(redis_ha.sentinel.report#role), whose options are documented there. Runs on the controller,
+    whatever the host of the task is.
 extends_documentation_fragment:
   - redis_ha.sentinel.internal
   - redis_ha.sentinel.report_files
@@ -67,8 +68,8 @@ options:
     default: ""
   drill:
     description:
-      - What the role P(redis_ha.sentinel.drill#role) left in C(drill_result). The report is then on that automatic failover. O(result) is the
-        planned move that gave the master back, and is shown beside it.
+      - What the role P(redis_ha.sentinel.drill#role) left in C(drill_result). The report is then on that automatic
+        failover. O(result) is the planned move that gave the master back, and is shown beside it.
     type: dict
     default: {}
   name:
@@ -78,7 +79,8 @@ options:
     default: ""
   host:
     description:
-      - The host of the play that the report is on. Set it if each host has a report of its own, because their masters may have the same name.
+      - The host of the play that the report is on. Set it if each host has a report of its own, because their masters
+        may have the same name.
     type: str
     default: ""
 """
