@@ -121,7 +121,7 @@ def _field_faults(field: Item) -> list[str]:
         "the id is no name of a variable, or reserved": re.fullmatch(f"(?!tower$){_NAME}", str(field.get("id"))),
         "the type is unknown": wanted,
         "the format is unknown": field.get("format", "url") in ("url", "ssh_private_key"),
-        "the default has the wrong type": "default" not in field or type(field["default"]) is wanted,
+        "the default has the wrong type": "default" not in field or type(field["default"]) is wanted,  # pylint: disable=unidiomatic-typecheck  # no subclass
         "the choices are not different texts": choices
         and len({it for it in choices if isinstance(it, str)}) == len(choices),
         "a boolean has a key of texts": wanted is not bool

@@ -100,7 +100,7 @@ def _plugin(tree: Path, parts: Mapping[str, Any]) -> Iterator[str]:
     yield from _options(documentation.get("options"))
     for fragment in documentation.get("extends_documentation_fragment", ()):
         if fragment.startswith(COLLECTION):
-            file, _, part = fragment.removeprefix(COLLECTION).partition(".")
+            file, _separator, part = fragment.removeprefix(COLLECTION).partition(".")
             shared = _texts(tree / f"plugins/doc_fragments/{file}.py")[part.upper() or "DOCUMENTATION"]
             yield from _options(_yaml(shared).get("options"))
         else:
@@ -176,7 +176,7 @@ def awx(tree: Path) -> Iterator[str]:
 def words(tree: Path) -> Iterator[str]:
     """The error codes, the names of checks, and the keys of ``phases_ms``: the steps, and the keys that its documentation names besides."""
     for kind, page in (("error", "errors"), ("check", "checks")):
-        cells = " ".join(FIRST_CELL.findall(next(tree.glob(f"docs/**/{page}.md")).read_text()))
+        cells = " ".join(FIRST_CELL.findall(min(tree.glob(f"docs/**/{page}.md")).read_text()))
         yield from (f"{kind} {name}" for name in re.findall(r"`([a-z0-9_]+)`", cells))
     for path in tree.glob("docs/**/compatibility.md"):
         yield from (f"error {name}" for name in DEPRECATED_ERROR.findall(path.read_text()))

@@ -156,10 +156,9 @@ def test_many_endless_replies_fit_into_512_mb(reply: Reply, why: str, tmp_path: 
 
 
 def test_a_run_that_is_asked_to_end_while_a_reply_drips_ends_with_a_result(tmp_path: Path) -> None:
-    with (
-        serving(lambda: drips(b"+")) as (address, asked),
-        limited_failover(tmp_path, sentinels=[address], connect_timeout=2) as process,
-    ):
+    with contextlib.ExitStack() as stack:
+        address, asked = stack.enter_context(serving(lambda: drips(b"+")))
+        process = stack.enter_context(limited_failover(tmp_path, sentinels=[address], connect_timeout=2))
         assert asked.wait(60)
         process.send_signal(signal.SIGTERM)
         result = json.loads(process.communicate(timeout=60)[0])

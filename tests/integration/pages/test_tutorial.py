@@ -42,7 +42,8 @@ def translated(text: str, first_port: int) -> str:
 def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]]:
     """Run the command of the first terminal. Yields the description of the deployment that it prints, and the first port."""
     (command,) = (command for block in BLOCKS for command in block.commands if command.startswith("make lab"))
-    with row_for_a_lab() as first_port:
+    # pytest always resumes a fixture, so the context is exited.
+    with row_for_a_lab() as first_port:  # pylint: disable=contextmanager-generator-missing-cleanup
         words = shlex.split(translated(command, first_port))
         process = subprocess.Popen(
             [*words[:-1], f"{words[-1]} --json"],

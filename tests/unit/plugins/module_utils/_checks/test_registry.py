@@ -62,5 +62,5 @@ def test_tilt_is_named_before_the_quorum_that_it_may_cost() -> None:
 
 
 def test_a_status_leaves_as_plain_text() -> None:
-    assert type(ok("fine").as_result()["status"]) is str
+    assert type(ok("fine").as_result()["status"]) is str  # pylint: disable=unidiomatic-typecheck  # no subclass
     assert (f"{Status.CRITICAL}", json.dumps(Status.WARNING)) == ("critical", '"warning"')

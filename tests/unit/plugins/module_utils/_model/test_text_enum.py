@@ -22,5 +22,5 @@ def test_a_member_is_found_by_its_value() -> None:
 
 
 def test_a_result_gets_a_plain_string() -> None:
-    assert type(text_or_none(PromotedBy.MODULE)) is str
+    assert type(text_or_none(PromotedBy.MODULE)) is str  # pylint: disable=unidiomatic-typecheck  # no subclass
     assert text_or_none(None) is None
