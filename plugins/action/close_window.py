@@ -15,7 +15,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ..module_utils._input.secrets import printable
-from ..plugin_utils._action.report import artifact_of, save, wanted_name
+from ..plugin_utils._action.report import artifact_of, name_with_host, save
 from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.text import inert, listed
 from ..plugin_utils._guard.approval import PlannedMove, artifacts
@@ -221,7 +221,7 @@ class ActionModule(WindowAction):
         """Return the report's file name without extension. In a fleet it includes the deployment's host."""
         fleet_report_name, host = self.value_of("__report_name"), self.author.deployment
         about = "-".join(distinct(part) for part in (pages.get("master_name", self.author.role), host) if part)
-        return file_name(wanted_name(str(fleet_report_name), host) if fleet_report_name else name, about, now)
+        return file_name(name_with_host(str(fleet_report_name), host) if fleet_report_name else name, about, now)
 
     def _write_history(self, verdict: Verdict, found: InterruptedRuns, files: Mapping[str, str]) -> str:
         if not self.history:

@@ -29,7 +29,7 @@ from ..plugin_utils._guard.main import Admitted, Asked, GuardError, admit, selec
 from ..plugin_utils._guard.names import refusal, refusal_of_module_defaults
 from ..plugin_utils._guard.options import Reader
 from ..plugin_utils._guard.other_hosts import OtherHosts
-from ..plugin_utils._guard.play_vars import lend
+from ..plugin_utils._guard.play_vars import write_borrowed_variables
 from ..plugin_utils._guard.request_line import understood
 from ..plugin_utils._guard.resolver import resolver_of
 from ..plugin_utils._guard.selection import foreign_deployment, unverified
@@ -83,7 +83,7 @@ class ActionModule(LocatingAction):
             self._templar, Inventory(task_vars).variables(None, play=play), task_vars["ansible_play_hosts_all"]
         )
         selection = limit.choose()
-        lend(limit.borrowed(selection["chosen"], play.get_vars()))
+        write_borrowed_variables(limit.borrowed(selection["chosen"], play.get_vars()))
         return selection
 
     def _check(self, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -96,7 +96,7 @@ class ActionModule(LocatingAction):
             admitted = admit(variables, asked)
             if unused := self._unused_module_defaults(task_vars):
                 raise GuardError("name_misplaced", refusal_of_module_defaults(unused))
-            way = entry.way_in(resolver_of(variables), admitted, asked)
+            way = entry.next_step(resolver_of(variables), admitted, asked)
             self._verify_limit_in_deployment(variables, task_vars)
             self._verify_own_deployment(variables, task_vars, entry, asked)
             if not entry.has_company:
@@ -105,7 +105,10 @@ class ActionModule(LocatingAction):
         except GuardError as error:
             if asked.playbook or not self._task.args.get("enters"):
                 return {"failed": True, "error": error.code, "msg": printable(str(error))}
-            return {**entry.way_out(), "refusal": refused(asked.role, error.code, printable(str(error)))}
+            return {
+                **entry.next_step_after_refusal(),
+                "refusal": refused(asked.role, error.code, printable(str(error))),
+            }
         for warning in (*admitted.warnings, *entry.warnings(resolver_of(variables))):
             self._display.warning(printable(warning))
         found = {**admitted.roles, **way, "check_mode": asked.check_mode, "began_s": asked.began_s}

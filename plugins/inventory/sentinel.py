@@ -123,7 +123,7 @@ from ..module_utils._ansible.connection_options import CONNECTION
 from ..module_utils._client.pool import ConnectionPool
 from ..module_utils._client.snapshots import take_snapshots, watched_masters
 from ..plugin_utils._guard.names import nearest
-from ..plugin_utils._inventory.connect import opened_fleet
+from ..plugin_utils._inventory.connect import open_connection_pool
 from ..plugin_utils._inventory.groups import GroupNameTakenError
 from ..plugin_utils._inventory.hosts import (
     Inventory,
@@ -277,7 +277,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
     def _rows_of(self, deployment: str, options: Mapping[str, Any]) -> list[ServerRow]:
         label = _label(deployment)
         try:
-            with opened_fleet(options) as pool:
+            with open_connection_pool(options) as pool:
                 snapshots = take_snapshots(pool, self._wanted_masters(pool), settings=False)
                 rows = server_rows(deployment, snapshots, pool.options)
         except AnsibleError as error:

@@ -83,7 +83,7 @@ from ..plugin_utils._guard.delegates import candidates
 from ..plugin_utils._guard.inventory import CONTROLLER, Inventory
 from ..plugin_utils._guard.resolver import OptionError, resolver_of
 from ..plugin_utils._guard.variables import Variables
-from ..plugin_utils._inventory.connect import opened_fleet
+from ..plugin_utils._inventory.connect import open_connection_pool
 from ..plugin_utils._inventory.majority import agreement
 
 
@@ -105,7 +105,7 @@ class LookupModule(LookupBase):
         of_variables = self._of_variables(variables or {}, given)
         hosts = {entry.host for entry in entries_in(of_variables.get("sentinels", ""))}
         inventory = Inventory(variables).names(hosts, self._templar, self._display.warning) if hosts else None
-        with opened_fleet({**of_variables, **given}, inventory) as pool:
+        with open_connection_pool({**of_variables, **given}, inventory) as pool:
             views = ask_sentinels(pool, names)
             found = [agreement(name, views[name], pool.endpoint) for name in names]
         missing = [voted.reason for voted in found if voted.master is None]

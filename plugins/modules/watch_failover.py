@@ -310,7 +310,7 @@ def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any
 
 
 @contextlib.contextmanager
-def telling(path: str | None) -> Iterator[Any]:
+def signal_through_file(path: str | None) -> Iterator[Any]:
     """Yield a function that appends "watching" to the file at ``path``, and append "over" when the block ends.
 
     This tells the caller when to stop and restart the master. Without a path, nothing is written.
@@ -348,7 +348,7 @@ def watch(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     """Watch Sentinel's automatic failover until it completes or clearly will not, and return its timings."""
     params = module.params
     with contextlib.ExitStack() as until_over:
-        say_ready = until_over.enter_context(telling(None if module.check_mode else params["ready_file"]))
+        say_ready = until_over.enter_context(signal_through_file(None if module.check_mode else params["ready_file"]))
         name = master_name(params)
         expected = addresses("expected_master", [params["expected_master"] or ""])
         snapshot = take_snapshot(pool, name, also=expected)

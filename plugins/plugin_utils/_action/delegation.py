@@ -75,7 +75,7 @@ class DelegatingAction(ActionBase):
             return run()
         if self._is_delegate_chosen:
             result = run()
-            return _reworded(result.get("msg"), self._rewrite_printed_commands(result, task_vars))
+            return _drop_outdated_exception(result.get("msg"), self._rewrite_printed_commands(result, task_vars))
         self._is_delegate_chosen = True
         try:
             is_own = self._is_collection_task()
@@ -85,7 +85,7 @@ class DelegatingAction(ActionBase):
         finally:
             self._is_delegate_chosen = False
         said = result.get("msg")
-        result = _reworded(
+        result = _drop_outdated_exception(
             said, self._add_connection_hints(self._rewrite_printed_commands(result, task_vars), task_vars)
         )
         # The role recover ends with the remedy of each master.
@@ -273,7 +273,7 @@ def interpreter_of(host: str, templar: Any, task_vars: Mapping[str, Any]) -> Any
     return task_vars["hostvars"][host].get(_PYTHON_INTERPRETER_VARIABLE) if host in task_vars["hostvars"] else None
 
 
-def _reworded(said: object, result: dict[str, Any]) -> dict[str, Any]:
+def _drop_outdated_exception(said: object, result: dict[str, Any]) -> dict[str, Any]:
     """Return ``result`` without its ``exception`` if its ``msg`` differs from ``said``, the module's original message.
 
     ansible-core 2.19 prints ``exception`` as the [ERROR] line, which would show commands not yet adapted to this run.

@@ -63,7 +63,7 @@ _ENTRY_KINDS_PRINTED_VERBATIM = (
 
 POLL_S = 0.25
 
-LONGEST_SILENCE_S = 2.5
+MAX_SILENCE_S = 2.5
 
 
 class MoveFormatter:
@@ -209,7 +209,7 @@ class ProgressPrinter:
 
     def _print_heartbeat_if_due(self) -> None:
         now_s = time.monotonic()
-        if now_s - self._shown_s >= LONGEST_SILENCE_S:
+        if now_s - self._shown_s >= MAX_SILENCE_S:
             step = self._formatter.step
             doing = f"{step:<10}  still running" if step else f"running on {self._where}"
             self._print_line(f"{f'{now_s - self._began_s:.1f} s':>11}  {doing}")

@@ -18,11 +18,11 @@ from .._common.text import inert
 from .._report.files import LONGEST_NAME, distinct, write
 from .._report.markdown import bounded
 
-LONGEST_ARTIFACT_BYTES = 32_768
+MAX_ARTIFACT_BYTES = 32_768
 """AWX stores an artifact with the job, and passes it to every later job of a workflow."""
 
 
-def wanted_name(name: str, host: str) -> str:
+def name_with_host(name: str, host: str) -> str:
     """Append ``host`` to a report's file name, shortening ``name`` if needed, so that hosts get separate files."""
     ending = f"-{distinct(host)}"
     return name[: LONGEST_NAME - len(ending)] + ending
@@ -45,5 +45,5 @@ def save(folder: Path, name: str, texts: Mapping[str, str]) -> dict[str, str]:
 
 def artifact_of(pages: Mapping[str, Any]) -> dict[str, Any]:
     """Return a report's headline and Markdown as an AWX artifact, because AWX deletes a job's files when it ends."""
-    markdown = bounded(inert(pages["markdown"]), LONGEST_ARTIFACT_BYTES)
+    markdown = bounded(inert(pages["markdown"]), MAX_ARTIFACT_BYTES)
     return {"redis_ha_report": {"headline": inert(pages["headline"]), "markdown": markdown}}

@@ -33,7 +33,7 @@ def show(display: Display, line: str) -> None:
     display.display(printable(line), stderr="json" in str(constants.DEFAULT_STDOUT_CALLBACK))
 
 
-HOW_IT_ENDED = ("failed", "unreachable", "skipped", "diff", "exception")
+TASK_STATUS_KEYS = ("failed", "unreachable", "skipped", "diff", "exception")
 """Keys that Ansible itself reads in a result.
 
 If they were kept, Ansible would apply them to the task that keeps the result.
@@ -46,4 +46,4 @@ def kept(value: Mapping[str, Any]) -> dict[str, Any]:
     The keys that Ansible acts on, including ``diff``, are removed, and ``failed`` is set to false.
     """
     # Without ``failed``, Ansible takes an ``rc`` other than 0 for a failure. The result of a killed module has one.
-    return {**{key: part for key, part in value.items() if key not in HOW_IT_ENDED}, "failed": False}
+    return {**{key: part for key, part in value.items() if key not in TASK_STATUS_KEYS}, "failed": False}

@@ -14,8 +14,8 @@ from typing import Any
 
 from ...module_utils._input.lists import names
 
-LONGEST_TEXT = 600
-_LONGEST_WITH_COMMAND = 20_000
+MAX_TEXT_LENGTH = 600
+_MAX_LENGTH_WITH_COMMAND = 20_000
 _COMMAND = re.compile(r"(?:ansible-playbook|-m) redis_ha\.sentinel\.|redis-cli -h ")
 
 
@@ -43,7 +43,7 @@ def escaped(text: str) -> str:
     return "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in text)
 
 
-def clean(value: object, longest: int = LONGEST_TEXT) -> str:
+def clean(value: object, longest: int = MAX_TEXT_LENGTH) -> str:
     """Return a string or number as one printable line of at most ``longest`` characters; "" for other types.
 
     Characters that change the text direction are removed. Text with a command to paste gets a much higher limit, unless
@@ -51,9 +51,9 @@ def clean(value: object, longest: int = LONGEST_TEXT) -> str:
     """
     if value is None or not isinstance(value, (str, int, float)):
         return ""
-    if longest >= LONGEST_TEXT and _COMMAND.search(str(value)):
+    if longest >= MAX_TEXT_LENGTH and _COMMAND.search(str(value)):
         # A truncated command could still run, but without safety options such as expected_master.
-        longest = _LONGEST_WITH_COMMAND
+        longest = _MAX_LENGTH_WITH_COMMAND
     text = str(value)[: longest * 4]
     visible = text if text.isprintable() else "".join(map(_visible, text))
     line = " ".join(visible.split())

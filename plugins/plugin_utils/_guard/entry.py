@@ -99,7 +99,7 @@ class Entry:
         self.is_free = is_open and runs_freely(task, task_vars)
         self.has_company = is_open and not self.is_free and len(task_vars["ansible_play_batch"]) > 1
 
-    def way_in(self, resolver: Resolver, admitted: Admitted, asked: Asked) -> dict[str, Any]:
+    def next_step(self, resolver: Resolver, admitted: Admitted, asked: Asked) -> dict[str, Any]:
         """Return the task file that this host runs next and the data that file needs, after successful validation.
 
         A lone host runs the role directly; several hosts first compare their options. The result is empty unless the
@@ -110,15 +110,17 @@ class Entry:
         nameless = self._missing_master_name(resolver, admitted)
         if nameless and not (self.has_company and admitted.run_once):
             raise GuardError("option_invalid", nameless)
-        if reason := self._unfollowed_keyword(_REFUSING):
+        if reason := self._unsupported_keyword_message(_REFUSING):
             raise GuardError("option_unsupported", f"No server was contacted: {reason}")
         is_once = self.joined.get("is_once", admitted.run_once and not self.is_free)
-        member = {"member": self._member(resolver, admitted, asked), **self._earlier()} if self.has_company else {}
+        member = (
+            {"member": self._member(resolver, admitted, asked), **self._earlier_results()} if self.has_company else {}
+        )
         # A host without a master name is assumed to share the other hosts' deployment, unless its servers differ.
         member |= {"nameless": nameless} if nameless else {}
         if self.joined:
             remember(self._variables)
-        return {**self._way("run.yml"), **member, "run_once": admitted.run_once, "is_once": is_once}
+        return {**self._next_tasks("run.yml"), **member, "run_once": admitted.run_once, "is_once": is_once}
 
     def _missing_master_name(self, resolver: Resolver, admitted: Admitted) -> str:
         """Return an error message if the role requires a master name and this host has none; otherwise ""."""
@@ -129,21 +131,21 @@ class Entry:
         limit = f" Or select a group that sets it, as with --limit {groups[0]}." if groups else ""
         return f"No server was contacted: set redis_ha_master_name to the name of the master in Sentinel.{limit}"
 
-    def _unfollowed_keyword(self, roles: _Roles) -> str:
+    def _unsupported_keyword_message(self, roles: _Roles) -> str:
         """Explain how the play's ``when`` or ``run_once`` would break the current role.
 
         Return an empty string if it would not, or if ``roles`` does not list the role for that keyword.
         """
-        reason = self._changing_condition() if self._role in roles.condition else ""
+        reason = self._changing_condition_message() if self._role in roles.condition else ""
         is_asked = self.has_company and self._role in roles.include
-        return reason or (OtherHosts(self._task, self._templar, self._variables).unheard() if is_asked else "")
+        return reason or (OtherHosts(self._task, self._templar, self._variables).run_once_error() if is_asked else "")
 
-    def _earlier(self) -> dict[str, Any]:
+    def _earlier_results(self) -> dict[str, Any]:
         """Collect the result variables of the role's previous run, for :func:`with_earlier_results` to restore."""
         names = (name for name in ROLE_RESULTS if name.startswith(self._role))
         return {"earlier": {name: raw for name in names if isinstance(raw := self._variables.get(name), Mapping)}}
 
-    def _changing_condition(self) -> str:
+    def _changing_condition_message(self) -> str:
         """Return an error message if the role's ``when`` uses the lookup ``master``; otherwise an empty string.
 
         The switchover would make such a condition false, and Ansible would skip the post-check and the report.
@@ -162,14 +164,14 @@ class Entry:
             "The rest of the role is then skipped. Put the condition on include_role, or leave it out."
         )
 
-    def way_out(self) -> dict[str, Any]:
+    def next_step_after_refusal(self) -> dict[str, Any]:
         """Return the task file that this host runs next after its variables were rejected.
 
         A lone host fails at once. In a batch, it first goes through the comparison with the other hosts.
         """
-        return self._way("../../window/tasks/fail.yml")
+        return self._next_tasks("../../window/tasks/fail.yml")
 
-    def _way(self, if_alone: str) -> dict[str, Any]:
+    def _next_tasks(self, if_alone: str) -> dict[str, Any]:
         tasks = "../../window/tasks/together.yml" if self.has_company else if_alone
         # The task id distinguishes this run of the role from an earlier one, whose result a host may still have.
         return {"role": self._role, "task": self._task._uuid, "next_tasks": tasks}
@@ -211,7 +213,7 @@ class Entry:
     def warnings(self, resolver: Resolver) -> Iterator[str]:
         """Yield warnings about unsupported play keywords, and those from merging the options of several hosts."""
         yield from self.joined.get("warnings", ())
-        if self._task.args.get("enters") and (reason := self._unfollowed_keyword(_WARNING)):
+        if self._task.args.get("enters") and (reason := self._unsupported_keyword_message(_WARNING)):
             yield reason
         is_delegated = self._task.args.get("enters") and self._task.delegate_to not in (None, CONTROLLER, "127.0.0.1")
         if is_delegated and setting(resolver, self._role, "delegate_to").value is None:

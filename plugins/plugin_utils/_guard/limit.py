@@ -25,7 +25,7 @@ from .._common.host_match import ADDRESS
 from . import catalog
 from .delegates import LOOPBACK_HOSTS, candidates
 from .inventory import CONTROLLER, Inventory
-from .play_vars import lend, lent_selection
+from .play_vars import lent_selection, write_borrowed_variables
 from .resolver import OptionError, Resolver
 from .selection import OFFLINE_PLAYBOOKS, SELECTION, SelectedHost, select
 from .variables import Variables, evaluate
@@ -66,7 +66,7 @@ def chosen_hosts(play_vars: Mapping[str, Any], templar: Any) -> list[str]:
         # The variables of a play include the defaults of its roles, which localhost may override.
         defaults = {name: value for role in catalog.ROLES for name, value in catalog.role_defaults(role).items()}
         set_by_the_play = [name for name in play_vars if name not in defaults or play_vars[name] != defaults[name]]
-        lend(limit.borrowed(selection["chosen"], set_by_the_play), selection)
+        write_borrowed_variables(limit.borrowed(selection["chosen"], set_by_the_play), selection)
     return [_as_pattern(host) for host in _chosen(play_vars)] or play_hosts(play_vars)
 
 

@@ -250,13 +250,13 @@ def not_followed(said: Iterable[str], followed: Collection[str], known: Known, p
     """
     options = (known.roles | known.plain | known.words) - known.others - RESERVED_BY_ANSIBLE.keys()
     return tuple(
-        f"{name} is not an option of {playbook}{_instead(name, followed)}"
+        f"{name} is not an option of {playbook}{_suggest_alternatives(name, followed)}"
         for name in sorted(said)
         if name in options and name not in followed
     )
 
 
-def _instead(name: str, followed: Collection[str]) -> str:
+def _suggest_alternatives(name: str, followed: Collection[str]) -> str:
     word = next((name.removeprefix(prefix) for prefix in PREFIXES if name.startswith(prefix)), name)
     prefixed = (prefix + infix + word for prefix in PREFIXES for infix in ("", "move_"))
     meant = [other for other in (word, *prefixed) if other in followed]

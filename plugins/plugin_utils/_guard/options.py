@@ -70,7 +70,7 @@ _READERS: dict[str, Callable[[Any], Any]] = {
 """Parsers for options that need more than a type conversion, keyed by option or variable name."""
 
 
-def _typed(value: Any, rules: Mapping[str, Any]) -> Any:
+def _convert_type(value: Any, rules: Mapping[str, Any]) -> Any:
     """Convert a value to the type in the argument specification ``rules``, or raise :class:`InputError`.
 
     This uses Ansible's own conversion, so a value such as ``yes`` means the same here as in the role's validation.
@@ -111,10 +111,12 @@ class Reader:
             if f"{role}_{option}" in self.resolver.variables.blank and self.resolver.variables.is_set_by_the_play(
                 f"{role}_{option}"
             ):
-                raise OptionError(_hides(f"{role}_{option}"))
+                raise OptionError(_blank_override_message(f"{role}_{option}"))
             # These options are shown and registered. The tasks that run a command read it themselves.
             options[option] = Mask(self.resolver.secrets(os.environ))(options[option])
-        found = {inner: self._inherited(inner, role, options) for inner in ROLES[role].runs if inner in CHECK_ROLES}
+        found = {
+            inner: self._check_role_options(inner, role, options) for inner in ROLES[role].runs if inner in CHECK_ROLES
+        }
         if "precheck" in found:
             # A check that is waived in the pre-check is waived in the switchover too.
             options["waivers"] = found["precheck"]["waivers"]
@@ -154,7 +156,7 @@ class Reader:
             if value or own not in _FROM_MODULE_DEFAULTS:
                 return value
             default = self.resolver.variables.module_default(role, option)
-            return self._converted(Found(f"module_defaults: {option}", default), role, option)
+            return self._convert_option(Found(f"module_defaults: {option}", default), role, option)
         if option == "waivers":
             return list(dict.fromkeys([*self._variable(shared, role, option), *self._variable(own, role, option)]))
         # A survey answers every question, if only with its default. Such an answer does not beat the role's own
@@ -173,16 +175,16 @@ class Reader:
         """
         found = self.resolver.find(variable)
         try:
-            read = self._converted(found, role, option)
+            read = self._convert_option(found, role, option)
         except OptionError:
             # Sites have a variable of this name for the packages that they install.
             if found.name != "client_libraries" or self.resolver.is_explicit(found.name):
                 raise
-            read = self._converted(Found(variable, self.resolver.variables.value(variable)), role, option)
-        _refuse_two_values(self.resolver, variable, lambda found: self._converted(found, role, option))
+            read = self._convert_option(Found(variable, self.resolver.variables.value(variable)), role, option)
+        _refuse_two_values(self.resolver, variable, lambda found: self._convert_option(found, role, option))
         return read
 
-    def _converted(self, found: Found, role: str, option: str) -> Any:
+    def _convert_option(self, found: Found, role: str, option: str) -> Any:
         """Convert a variable's value to the type of the role's ``option``. A blank value gives the default."""
         rules = own_specs(role)[option]
         if is_blank(found.value):
@@ -192,12 +194,12 @@ class Reader:
                 return in_utc(deadline_s(found.value, self.began_s) or 0.0)
             if reader := _READERS.get(f"{role}_{option}") or _READERS.get(option):
                 return reader(found.value)
-            typed = _typed(found.value, rules)
+            typed = _convert_type(found.value, rules)
             return _targets(typed) if option == "targets" else typed
         except InputError as error:
             raise OptionError(f"{found.name}={shown(found.value)}: {error}") from None
 
-    def _inherited(self, role: str, outer_role: str, outer: Mapping[str, Any]) -> dict[str, Any]:
+    def _check_role_options(self, role: str, outer_role: str, outer: Mapping[str, Any]) -> dict[str, Any]:
         """Return the options of the pre-check or post-check ``role`` when ``outer_role`` runs it.
 
         It inherits the master name, the waivers and any non-default thresholds from the options ``outer``.
@@ -233,7 +235,7 @@ class Reader:
         for option in sorted(own_specs(role).keys() & READ_LATE):
             own, shared = f"{role}_{option}", f"redis_ha_{option}"
             if own in variables.blank and variables.all.get(own):
-                raise OptionError(_hides(own))
+                raise OptionError(_blank_override_message(own))
             if (
                 shared in variables.extra
                 and own not in variables.extra
@@ -254,7 +256,7 @@ def _refuse_out_of_range(postcheck: Mapping[str, Any]) -> None:
             raise OptionError(f"postcheck_{option}={value:g}: write a number from {limits[0]:g} to {limits[1]}")
 
 
-def _hides(name: str) -> str:
+def _blank_override_message(name: str) -> str:
     return f"the extra variable {name} is blank, and would hide its value from elsewhere: leave it out"
 
 
@@ -279,7 +281,7 @@ def check_connection(resolver: Resolver, master_name: str = "") -> None:
         name, value = resolver.find(f"redis_ha_{option}")
         # Behind a blank extra variable, the lookup that hands the value to the modules finds only the inventory.
         if value is not None and name in variables.blank and variables.raw(name) != variables.in_inventory(name):
-            raise OptionError(_hides(name))
+            raise OptionError(_blank_override_message(name))
         _refuse_two_values(resolver, f"redis_ha_{option}", lambda found: found.value)
         if value is not None and rules["type"] in ("bool", "float", "dict"):
             _require_type(name, value, rules)
@@ -293,7 +295,7 @@ def check_connection(resolver: Resolver, master_name: str = "") -> None:
 
 def _require_type(name: str, value: Any, rules: Mapping[str, Any]) -> None:
     try:
-        _typed(value, rules)
+        _convert_type(value, rules)
     except InputError as error:
         raise OptionError(f"{name}{'' if is_secret(name) else '=' + shown(value)}: {error}") from None
 

@@ -42,7 +42,7 @@ class OtherHosts:
         self._task, self._templar, self._variables = task, templar, task_vars
         self._role = str(task.args["role"])
 
-    def unheard(self) -> str:
+    def run_once_error(self) -> str:
         """Return an error message if ``run_once`` on the role's include would drop another host's options; else "".
 
         For example, db1 and db2 each set ``drain_hosts`` to themselves. Only db1 enters the role, so db2 would go into
@@ -52,7 +52,7 @@ class OtherHosts:
             return ""
         names = [name for option in JOINED_OPTIONS if (name := f"{self._role}_{option}") in self._variables]
         for host in self._variables["ansible_play_batch"]:
-            theirs, templar = self._of(host)
+            theirs, templar = self._variables_and_templar_of(host)
             for name in names:
                 # If the variable is undefined for a host, that host has no request to lose.
                 with contextlib.suppress(AnsibleError):
@@ -75,13 +75,13 @@ class OtherHosts:
         """
         for host in self._variables["ansible_play_hosts_all"]:
             if host != self._variables["inventory_hostname"]:
-                theirs, templar = self._of(host)
+                theirs, templar = self._variables_and_templar_of(host)
                 # A host whose variables are invalid moves nothing.
                 with contextlib.suppress(OptionError):
                     if self._may_meet_the_conditions(templar):
                         yield host, self._route(theirs, templar)
 
-    def _of(self, host: str) -> tuple[dict[str, Any], Any]:
+    def _variables_and_templar_of(self, host: str) -> tuple[dict[str, Any], Any]:
         theirs = Inventory(self._variables).variables(host, play=self._task.get_play(), task=self._task)
         return theirs, self._templar.copy_with_new_env(available_variables=theirs)
 
@@ -96,7 +96,7 @@ class OtherHosts:
         for condition in (condition for task in (self._task, *self._includes()) for condition in task.when):
             # The host may not yet have registered what a condition reads.
             with contextlib.suppress(AnsibleError):
-                if not _holds(templar, condition):
+                if not _evaluate_condition(templar, condition):
                     return False
         return True
 
@@ -120,7 +120,7 @@ _OF_ONE_MASTER = ("failover", "drill")
 """The roles that act on a single master, even if the Sentinels monitor several."""
 
 
-def _holds(templar: Any, condition: Any) -> bool:
+def _evaluate_condition(templar: Any, condition: Any) -> bool:
     # ansible-core 2.19 has brought this method, and evaluates no template that a plugin has put together.
     if hasattr(templar, "evaluate_conditional"):
         return bool(templar.evaluate_conditional(condition))

@@ -50,7 +50,9 @@ def part_at(value: Any, path: Sequence[int]) -> Any:
     return value
 
 
-def lend(borrowed: Mapping[str, Mapping[str, Any]], selection: Mapping[str, Any] | None = None) -> None:
+def write_borrowed_variables(
+    borrowed: Mapping[str, Mapping[str, Any]], selection: Mapping[str, Any] | None = None
+) -> None:
     """Write a temporary variables file for each host, with the variables that it inherits from localhost.
 
     ``borrowed`` maps hosts to those variables. ``selection`` is the value of ``SELECTION``, and is needed only if no
@@ -62,11 +64,11 @@ def lend(borrowed: Mapping[str, Mapping[str, Any]], selection: Mapping[str, Any]
     plain = {SELECTION: json.loads(json.dumps(selection))} if selection else {}
     (folder / _SELECTION_FILE).write_text(json.dumps(selection), "utf-8")
     for host, variables in borrowed.items():
-        values = {str(name): _lent(name, value) for name, value in variables.items()}
+        values = {str(name): _value_for_file(name, value) for name, value in variables.items()}
         (folder / _file_name(host)).write_text(yaml_dump({**values, **plain}), "utf-8")
 
 
-def _lent(name: str, value: Any, *path: int) -> Any:
+def _value_for_file(name: str, value: Any, *path: int) -> Any:
     """Return the value to write to the generated file for localhost's variable ``name``, or its element at ``path``.
 
     This is usually a template that refers to the original. A variable that is a non-secret number is copied.
@@ -77,9 +79,9 @@ def _lent(name: str, value: Any, *path: int) -> Any:
     is_split = _EVALUATES_PARTS and _has_template(value)
     if is_split and isinstance(value, Mapping) and all(isinstance(key, (str, int)) for key in value):
         keys = json.loads(json.dumps(list(value)))
-        return {key: _lent(name, part, *path, at) for at, (key, part) in enumerate(zip(keys, value.values()))}
+        return {key: _value_for_file(name, part, *path, at) for at, (key, part) in enumerate(zip(keys, value.values()))}
     if is_split and isinstance(value, list):
-        return [_lent(name, part, *path, at) for at, part in enumerate(value)]
+        return [_value_for_file(name, part, *path, at) for at, part in enumerate(value)]
     return reference(name, *path)
 
 
@@ -90,7 +92,7 @@ def _has_template(value: Any) -> bool:
 
 
 def lent_selection() -> Mapping[str, Any] | None:
-    """Return the ``--limit`` selection stored by the latest call of :func:`lend`, or ``None`` if there is none."""
+    """Return the ``--limit`` selection last stored by :func:`write_borrowed_variables`, or ``None``."""
     return next((json.loads((folder / _SELECTION_FILE).read_text("utf-8")) for folder in _last_folder()), None)
 
 

@@ -112,7 +112,7 @@ class Variables:
             try:
                 self._values[name] = evaluate(self._templar, raw)
             except AnsibleError as error:
-                raise OptionError(_why_not(name, raw, error)) from None
+                raise OptionError(_evaluation_error_message(name, raw, error)) from None
         return self._values[name]
 
     def is_set_by_the_play(self, name: str) -> bool:
@@ -132,10 +132,10 @@ class Variables:
             options = evaluate(self._templar, given) if isinstance(given, str) else given
             return evaluate(self._templar, options.get(option)) if isinstance(options, Mapping) else None
         except AnsibleError as error:
-            raise OptionError(_why_not(f"{option} in module_defaults", given, error)) from None
+            raise OptionError(_evaluation_error_message(f"{option} in module_defaults", given, error)) from None
 
 
-def _why_not(name: str, raw: Any, error: AnsibleError) -> str:
+def _evaluation_error_message(name: str, raw: Any, error: AnsibleError) -> str:
     """Return the error message for a variable whose template cannot be evaluated.
 
     Ansible's message may quote the template, so for a secret only the name of the undefined variable is taken from it.

@@ -55,8 +55,8 @@ def warnings_of(resolver: Resolver, role: str, connects: bool) -> tuple[str, ...
         rules |= {f"report_{option}": (option, it) for option, it in catalog.own_specs("report").items()}
     texts = [variable for variable, (option, it) in rules.items() if _is_text(option, it)]
     return (
-        *(text for variable in guards for text in _empty_template(resolver, variable)),
-        *(text for variable in texts for text in _not_text(resolver, variable)),
+        *(text for variable in guards for text in _empty_template_warnings(resolver, variable)),
+        *(text for variable in texts for text in _non_string_warnings(resolver, variable)),
         *_unused_master_name(resolver),
         *(_unchecked_certificates(resolver) if connects else ()),
     )
@@ -95,7 +95,7 @@ def _is_text(option: str, rules: Mapping[str, Any]) -> bool:
     return option != "not_after" and (rules["type"] in ("str", "path") or rules.get("elements") == "str")
 
 
-def _empty_template(resolver: Resolver, variable: str) -> Iterator[str]:
+def _empty_template_warnings(resolver: Resolver, variable: str) -> Iterator[str]:
     """Yield a warning if a variable's template, or an entry of its list, evaluates to null or an empty string.
 
     Both are treated alike, because up to ansible-core 2.18 a template turns null into an empty string.
@@ -112,7 +112,7 @@ def _empty_template(resolver: Resolver, variable: str) -> Iterator[str]:
             return
 
 
-def _not_text(resolver: Resolver, variable: str) -> Iterator[str]:
+def _non_string_warnings(resolver: Resolver, variable: str) -> Iterator[str]:
     """Yield a warning if YAML parsed a string option as a number, a boolean or a date.
 
     For example, 0012345 becomes 5349. From ansible-core 2.19 on, this happens even if AWX has quoted the value.

@@ -25,7 +25,7 @@ from ...module_utils._model.errors import FailoverError, ServerError
 
 
 @contextlib.contextmanager
-def opened_fleet(values: Mapping[str, Any], names: InventoryNames | None = None) -> Iterator[ConnectionPool]:
+def open_connection_pool(values: Mapping[str, Any], names: InventoryNames | None = None) -> Iterator[ConnectionPool]:
     """Yield a connection pool for a deployment's Sentinels and nodes, and close it at the end of the block.
 
     Args:

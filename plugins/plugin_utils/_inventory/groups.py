@@ -46,19 +46,19 @@ class Groups:
         """
         called = f"{deployment}_{name}" if deployment else name
         thing = f"master {name} of deployment {deployment}" if deployment else f"master {name}"
-        whole = self._take(called, thing)
+        whole = self._reserve_name(called, thing)
         if deployment:
             self.parents[whole] = self._of_deployment(deployment)
         if not part:
             return whole
-        group = self._take(part + called, f"{part.replace('_', ' ')}{thing}")
+        group = self._reserve_name(part + called, f"{part.replace('_', ' ')}{thing}")
         self.parents[group] = whole
         return group
 
     def _of_deployment(self, deployment: str) -> str:
-        return self._take(deployment, f"deployment {deployment}")
+        return self._reserve_name(deployment, f"deployment {deployment}")
 
-    def _take(self, wanted: str, thing: str) -> str:
+    def _reserve_name(self, wanted: str, thing: str) -> str:
         group = re.sub(r"[^A-Za-z0-9_]", "_", self._prefix + wanted)
         if self._taken.setdefault(group, thing) != thing:
             raise GroupNameTakenError(f"The group {group} would be for {self._taken[group]} and for {thing}")

@@ -38,10 +38,10 @@ class Agreement:
     @property
     def reason(self) -> str:
         """The error message for when no majority agrees on a master, including each Sentinel's answer."""
-        return f"{self._what}. {'; '.join(self.said)}."
+        return f"{self._summary}. {'; '.join(self.said)}."
 
     @property
-    def _what(self) -> str:
+    def _summary(self) -> str:
         if not self.answered:
             return f"No Sentinel can be asked for the master of {self.master_name}"
         if not self.knowing:

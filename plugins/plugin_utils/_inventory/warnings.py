@@ -38,10 +38,14 @@ def warnings(snapshots: Mapping[str, Snapshot]) -> list[str]:
         for view in (*snapshot.present_sentinels, *snapshot.unlisted_sentinels)
     }
     nodes = {node.address: node.error for snapshot in snapshots.values() for node in snapshot.nodes}
-    return found + [text for text in (_unasked("Sentinels", sentinels), _unasked("nodes", nodes)) if text]
+    return found + [
+        text
+        for text in (_query_failure_warning("Sentinels", sentinels), _query_failure_warning("nodes", nodes))
+        if text
+    ]
 
 
-def _unasked(kind: str, errors: Mapping[Address, str]) -> str:
+def _query_failure_warning(kind: str, errors: Mapping[Address, str]) -> str:
     failed = {address: error for address, error in errors.items() if error}
     if not failed:
         return ""

@@ -25,7 +25,7 @@ from lab.machine import times_slower
 from lab.modules import PYTHON
 from lab.playbooks import Workspace
 
-LONGEST_SILENCE_S = 3.0
+MAX_SILENCE_S = 3.0
 TOLD = ("discover    Query", "discover    still running")
 # A line that tells of a step. Before the first step a line says only that the run is at work, and does not match.
 STEP = re.compile(rf" *\d+\.\d+ s +({'|'.join(step.name for step in STEPS)}) +(.+)")
@@ -146,7 +146,7 @@ def test_a_run_tells_each_step_while_it_lasts() -> None:
         result = shown.first("localhost | CHANGED")
         assert result.at_s - shown.first(" s  settle ").at_s > 2.0, "it was shown while it lasted"
         assert all(line.at_s <= result.at_s for line in shown.told)
-        assert shown.longest_silence_s <= LONGEST_SILENCE_S * times_slower(), shown.text
+        assert shown.longest_silence_s <= MAX_SILENCE_S * times_slower(), shown.text
         assert not list((workspace.home / "ansible").glob("tmp/*")), "the file is gone"
 
         fenced = ad_hoc(workspace, arguments)
@@ -163,7 +163,7 @@ def test_a_run_that_hangs_says_that_it_is_at_work() -> None:
         shown = at_a_terminal(command, {**os.environ, **workspace.environment()}, silent.see)
     assert '"error": "sentinel_unreachable"' in shown.text
     assert "the reply timed out" not in shown.text, "the line was shown twice before the time was up"
-    assert shown.longest_silence_s <= LONGEST_SILENCE_S * times_slower(), shown.text
+    assert shown.longest_silence_s <= MAX_SILENCE_S * times_slower(), shown.text
 
 
 def test_a_job_of_awx_tells_it_too() -> None:

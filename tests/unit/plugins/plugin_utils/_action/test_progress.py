@@ -15,7 +15,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import FENCE, STEPS
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import (
-    LONGEST_SILENCE_S,
+    MAX_SILENCE_S,
     GrowingFile,
     MoveFormatter,
     ProgressPrinter,
@@ -142,7 +142,7 @@ def test_a_silent_run_is_said_to_be_at_work(tmp_path: Path, monkeypatch: pytest.
         shown.append(len(lines))
         now_s += 0.25
     assert lines[1] == "      3.0 s  fence       still running"
-    assert (len(lines) - 1) == int(39 * 0.25 / LONGEST_SILENCE_S)
+    assert (len(lines) - 1) == int(39 * 0.25 / MAX_SILENCE_S)
 
 
 def test_before_the_first_entry_it_says_where_the_work_is(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -150,7 +150,7 @@ def test_before_the_first_entry_it_says_where_the_work_is(monkeypatch: pytest.Mo
     monkeypatch.setattr(time, "monotonic", lambda: now_s)
     lines: list[str] = []
     telling = ProgressPrinter(lines.append, "sentinel1", None, MoveFormatter())
-    now_s += LONGEST_SILENCE_S
+    now_s += MAX_SILENCE_S
     telling.poll()
     assert lines == ["      2.5 s  running on sentinel1"]
 

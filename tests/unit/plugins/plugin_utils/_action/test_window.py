@@ -19,7 +19,7 @@ from ansible.template import Templar
 from ansible_collections.redis_ha.sentinel.plugins.action.close_window import ActionModule as CloseWindow
 from ansible_collections.redis_ha.sentinel.plugins.action.record_moves import ActionModule as RecordMoves
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.invocation import RUNNER
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.report import LONGEST_ARTIFACT_BYTES
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.report import MAX_ARTIFACT_BYTES
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.delegates import note_failure
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.retry import finish
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
@@ -87,7 +87,7 @@ def test_one_record_gives_verdict_report_history_and_artifacts():
 def test_the_report_as_an_artifact_is_bounded_and_no_template():
     ended = drain(*(moved(f"{{{{ master-{number}") for number in range(600)), options={"history_file": ""})
     page = ended["ansible_stats"]["data"]["redis_ha_report"]["markdown"]
-    assert LONGEST_ARTIFACT_BYTES - 200 < len(page.encode()) <= LONGEST_ARTIFACT_BYTES
+    assert MAX_ARTIFACT_BYTES - 200 < len(page.encode()) <= MAX_ARTIFACT_BYTES
     assert page.endswith("left out, because it is too long.\n")
     assert "{{" not in page
 

@@ -15,7 +15,11 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.inventory import Inventory
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.limit import Limit, chosen_hosts, play_hosts
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.main import Asked, GuardError, admit
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.play_vars import file_of, lend, reference
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.play_vars import (
+    file_of,
+    reference,
+    write_borrowed_variables,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.selection import SELECTION, selection_in
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.variables import Variables
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.status import artifact
@@ -101,7 +105,7 @@ def test_localhost_lends_what_the_host_lacks_but_not_its_connection(chosen, monk
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
     own = {"ticket": 1, "token": "secret", "of_the_play": "x", "redis_ha_address": "192.0.2.9"}
     found = chosen("staging", staging=BY_DNS, localhost={**PRODUCTION, **own})["stg1"]
-    lend(Limit(NoTemplates(), found, ["stg1", "stg2"]).borrowed(["stg1"], ["of_the_play"]))
+    write_borrowed_variables(Limit(NoTemplates(), found, ["stg1", "stg2"]).borrowed(["stg1"], ["of_the_play"]))
     lent = yaml.safe_load(file_of(found).read_text())
     assert lent == {"ticket": 1, "token": reference("token")}
     assert Variables(NoTemplates(), {**found, **lent}).value("token") == "secret"

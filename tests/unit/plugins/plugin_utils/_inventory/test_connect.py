@@ -17,7 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.redis_py
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError, failure
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory import connect as _access
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.connect import opened_fleet
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.connect import open_connection_pool
 
 
 @pytest.fixture(autouse=True)
@@ -28,14 +28,14 @@ def _bare_environment(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def refusal(**values: Any) -> str:
-    with pytest.raises(AnsibleError) as caught, opened_fleet(values):
+    with pytest.raises(AnsibleError) as caught, open_connection_pool(values):
         pytest.fail("it opens")
     return str(caught.value)
 
 
 def test_what_is_not_given_comes_from_the_environment_or_is_the_default(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("REDIS_PASSWORD", "hidden")
-    with opened_fleet({"sentinels": ["192.0.2.11"], "redis_username": "ops", "redis_password": None}) as pool:
+    with open_connection_pool({"sentinels": ["192.0.2.11"], "redis_username": "ops", "redis_password": None}) as pool:
         assert pool.options.sentinels == (Address("192.0.2.11", 26379),)
         assert pool.options.node_access == Access("ops", "hidden")
         assert pool.options.connect_timeout_s == 3.0
@@ -48,9 +48,9 @@ def test_it_is_closed_at_the_end_whatever_happens(monkeypatch: pytest.MonkeyPatc
         closed.append(pool)
 
     monkeypatch.setattr(ConnectionPool, "close", close)
-    with opened_fleet({}) as pool:
+    with open_connection_pool({}) as pool:
         assert closed == []
-    with pytest.raises(ZeroDivisionError), opened_fleet({}) as other:
+    with pytest.raises(ZeroDivisionError), open_connection_pool({}) as other:
         raise ZeroDivisionError
     assert closed == [pool, other]
 
@@ -92,7 +92,7 @@ def test_a_certificate_that_cannot_be_used_is_named(tmp_path: Path) -> None:
     ids=["connection", "answer", "deployment"],
 )
 def test_what_goes_wrong_meanwhile_is_an_error_of_ansible(error: Exception, said: str) -> None:
-    with pytest.raises(AnsibleError) as caught, opened_fleet({}):
+    with pytest.raises(AnsibleError) as caught, open_connection_pool({}):
         raise error
     assert said in str(caught.value)
     assert caught.value.__cause__ is None, "Ansible would print the cause, which is not masked"

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import LONGEST_TEXT, clean
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import MAX_TEXT_LENGTH, clean
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import (
     MOST_ENTRIES,
     NOT_CHECKED,
@@ -49,7 +49,7 @@ def test_text_is_one_visible_line(raw: object, shown: str) -> None:
 
 def test_text_is_not_endless() -> None:
     shown = clean("x" * 10_000)
-    assert len(shown) == LONGEST_TEXT
+    assert len(shown) == MAX_TEXT_LENGTH
     assert shown.endswith("…")
 
 
