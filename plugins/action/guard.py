@@ -158,8 +158,8 @@ class ActionModule(LocatingAction):
             raise GuardError(
                 "option_unsupported",
                 f"Nothing was changed: with the strategy {self._task.get_play().strategy} the hosts do not wait for "
-                f"each other, and {rivals[0]} "
-                f"runs the role {asked.role} for the same deployment. Give the play strategy: linear, or serial: 1.",
+                f"each other, and {rivals[0]} runs the role {asked.role} for the same deployment. Give the play "
+                "strategy: linear, or serial: 1.",
             )
 
     def _verify_ignored_guards(

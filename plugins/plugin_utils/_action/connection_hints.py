@@ -120,8 +120,8 @@ def _missing_option_hint(option: str, context: ModuleContext) -> str:
         )
     if option.endswith("password") and "redis_ha_playbook" in context.variables:
         return (
-            f"{variable} is not set for this run. The playbook reads the variables of the group all, "
-            "or of the hosts that --limit selects. "
-            "It finds group_vars beside the inventory, but not beside a playbook that imports it."
+            f"{variable} is not set for this run. The playbook reads the variables of the group all, or of the hosts "
+            "that --limit selects. It finds group_vars beside the inventory, but not beside a playbook that imports "
+            "it."
         )
     return ""

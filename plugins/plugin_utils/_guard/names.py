@@ -266,7 +266,6 @@ def _suggest_alternatives(name: str, followed: Collection[str]) -> str:
 def refusal_of_module_defaults(options: Collection[str]) -> str:
     """Return the error message for ``options`` that the play sets in ``module_defaults`` but a role would ignore."""
     return (
-        f"No server was contacted: module_defaults of the play set {', '.join(sorted(options))}, "
-        "which the roles do not use. "
-        f"Set {', '.join(f'redis_ha_{name}' for name in sorted(options))}, too."
+        f"No server was contacted: module_defaults of the play set {', '.join(sorted(options))}, which the roles do "
+        f"not use. Set {', '.join(f'redis_ha_{name}' for name in sorted(options))}, too."
     )

@@ -104,9 +104,8 @@ def several_deployments(selection: Selection) -> str:
     """Return the error message for a ``--limit`` that spans several deployments."""
     return (
         "No server was contacted: --limit selects several deployments. "
-        f"{abridged([selection.hosts[0], *selection.rivals])} differ in "
-        "their Sentinels or in master_name. Limit the run to the hosts of one, "
-        "or use the playbook redis_ha.sentinel.fleet."
+        f"{abridged([selection.hosts[0], *selection.rivals])} differ in their Sentinels or in master_name. Limit the "
+        "run to the hosts of one, or use the playbook redis_ha.sentinel.fleet."
     )
 
 
@@ -114,18 +113,15 @@ def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
     """Return the error message for ``--limit`` hosts that are not in the deployment which their variables point to."""
     return (
         f"Nothing was changed: no host of --limit ({abridged(selection.hosts)}) is a node or Sentinel of the "
-        f"deployment on {abridged(servers)}. "
-        "Set redis_ha_sentinels in the group_vars of the selected hosts. If they do belong to it, "
-        "set redis_ha_address on each to "
-        "the address that Sentinel shows."
+        f"deployment on {abridged(servers)}. Set redis_ha_sentinels in the group_vars of the selected hosts. If they "
+        "do belong to it, set redis_ha_address on each to the address that Sentinel shows."
     )
 
 
 def unverified(selection: Selection, cause: str) -> str:
     """Return the error message for when the Sentinels cannot be asked whether a ``--limit`` host is one of theirs."""
     return (
-        "Nothing was changed: "
-        f"the Sentinels could not confirm that a host of --limit ({abridged(selection.hosts)}) belongs to their "
-        f"deployment. {cause} No confirmation is needed if --limit names the whole group whose group_vars set "
-        "redis_ha_sentinels."
+        f"Nothing was changed: the Sentinels could not confirm that a host of --limit ({abridged(selection.hosts)}) "
+        f"belongs to their deployment. {cause} No confirmation is needed if --limit names the whole group whose "
+        "group_vars set redis_ha_sentinels."
     )

@@ -150,7 +150,6 @@ def _unchecked_certificates(resolver: Resolver) -> Iterator[str]:
     name, value = resolver.find("redis_ha_validate_certs")
     if name == "validate_certs" and not resolver.is_explicit(name) and not asks_for_something(value):
         yield (
-            "Certificates are not checked, because the inventory sets validate_certs to false. "
-            "If that is meant for another program, "
-            "give -e validate_certs=true."
+            "Certificates are not checked, because the inventory sets validate_certs to false. If that is meant for "
+            "another program, give -e validate_certs=true."
         )
