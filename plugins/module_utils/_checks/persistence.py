@@ -35,6 +35,6 @@ def check_persistence(context: CheckContext) -> list[Check]:
             "its data, and so does every replica",
             f"On every node, send CONFIG SET appendonly yes and {how_to_save(*context.nodes)}."
             " Or let nothing restart a crashed node automatically."
-            " If you have seen to that, or the data may be lost, add persistence to waivers.",
+            " If that is already so, or the data may be lost, add persistence to waivers.",
         )
     ]

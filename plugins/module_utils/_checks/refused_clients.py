@@ -53,4 +53,4 @@ def _refused_writes(context: CheckContext, replica: NodeView) -> str:
     rows = [row for row in context.probes.clients.get(replica.address) or () if row.idle_s <= MAX_IDLE_S]
     if found := writers(rows, MAY_WRITE if count else ()):
         return f"the writes of {clients_in_words(found)}"
-    return f"writes ({count} during this check) of clients that its list does not show" if count else ""
+    return f"writes ({count} during this check) from clients that CLIENT LIST omits" if count else ""

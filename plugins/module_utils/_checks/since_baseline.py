@@ -62,7 +62,7 @@ def check_master_moved(context: CheckContext) -> list[Check]:
                 WARNING,
                 f"{now} was the master in the baseline, too (configuration epoch {context.baseline.config_epoch}, now "
                 f"{epoch})",
-                "If it should have moved, the result of redis_ha.sentinel.failover says why it was not.",
+                "If it should have moved, the result of redis_ha.sentinel.failover says why it did not.",
             )
         ]
     if epoch > context.baseline.config_epoch:

@@ -24,7 +24,7 @@ CASES = [
         "warning",
         "the master 10.0.0.1:6379 saves nothing: if it is restarted before Sentinel has replaced it, it loses its data, and so does every replica",
         "On every node, send CONFIG SET appendonly yes and CONFIG REWRITE. Or let nothing restart a crashed node automatically."
-        " If you have seen to that, or the data may be lost, add persistence to waivers.",
+        " If that is already so, or the data may be lost, add persistence to waivers.",
         save="",
     ),
 ]

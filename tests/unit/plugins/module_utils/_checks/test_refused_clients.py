@@ -41,7 +41,7 @@ CASES = [
         context=after(clients={OM: (client("get"),)}, refusals={OM: Refusals(3)}),
         status="warning",
         details=(
-            "the replica 10.0.0.1:6379 refuses writes (3 during this check) of clients that its list does not show",
+            "the replica 10.0.0.1:6379 refuses writes (3 during this check) from clients that CLIENT LIST omits",
         ),
     ),
 ]

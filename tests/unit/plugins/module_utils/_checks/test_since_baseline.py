@@ -54,7 +54,7 @@ CASES = [
         context=after(views_after(current=OM, master=master_entry()), nodes_after(master_node(OM), follower(R))),
         status="warning",
         details=("10.0.0.1:6379 was the master in the baseline, too (configuration epoch 1, now 1)",),
-        remedy="If it should have moved, the result of redis_ha.sentinel.failover says why it was not.",
+        remedy="If it should have moved, the result of redis_ha.sentinel.failover says why it did not.",
     ),
     case_after(
         id="moved without Sentinel",
