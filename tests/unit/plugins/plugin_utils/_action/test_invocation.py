@@ -53,7 +53,7 @@ def command_line(tmp_path, monkeypatch):
     monkeypatch.setattr(context, "CLIARGS", UserDict(args=("redis_ha.sentinel.status",), subset="staging"))
 
 
-def reader(connection=CONNECTION, **variables):
+def reader(connection=CONNECTION, **variables):  # pylint: disable=dangerous-default-value
     usual = {"inventory_hostname": "stg1", "hostvars": HOSTVARS, "redis_ha_playbook": "status"}
     return InvocationReader(DataLoader(), Templar(loader=DataLoader()), {**usual, **variables}, connection)
 
@@ -78,7 +78,7 @@ def test_a_playbook_prints_a_playbook_wherever_the_command_stands():
         "msg": f"Down. {text}",
         "checks": [{"remedy": text, "remedy_commands": [line, "redis-cli 'a b'"]}, {"remedy": None}],
     }
-    assert type(result["checks"][0]["remedy"]) is str
+    assert type(result["checks"][0]["remedy"]) is str  # pylint: disable=unidiomatic-typecheck  # no subclass
 
 
 def test_of_several_deployments_a_command_selects_its_own():

@@ -19,7 +19,7 @@ def run():
     """Runs one task on a host, and returns its result and the options of each call of failover outside check mode."""
     task_id = uuid.uuid4().hex
 
-    def on(host, batch="ab", run_ids="12", nodes=(), result=MOVED, **options):
+    def on(host, batch="ab", run_ids="12", nodes=(), result=MOVED, **options):  # pylint: disable=dangerous-default-value
         calls = []
 
         def module(task):
