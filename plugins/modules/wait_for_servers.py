@@ -157,7 +157,15 @@ from ..module_utils._client.snapshots import take_snapshots, watched_masters
 from ..module_utils._model.errors import LinkError, RefusedError
 from ..module_utils._model.snapshot import Snapshot
 from ..module_utils._wait.second_masters import CHANGES_OF_ROLE, second_masters
-from ..module_utils._wait.servers import TIME, Expected, Missing, everything, missing, no_sentinel, progress_token
+from ..module_utils._wait.servers import (
+    WAIT_REMEDY,
+    Expected,
+    Missing,
+    everything,
+    missing,
+    no_sentinel,
+    progress_token,
+)
 
 PASSING = ("unreachable", "clients")
 """The error codes of Sentinel connections that may clear up without help, unlike a refused login."""
@@ -214,7 +222,7 @@ def poll(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
         for node, master in second_masters(snapshots[name], servers.nodes).items()
     ]
     demoted = [
-        Missing(name, str(node), f"came back as a master, and was made a replica of {master}", TIME)
+        Missing(name, str(node), f"came back as a master, and was made a replica of {master}", WAIT_REMEDY)
         for name, node, master in (strays if module.params["demote"] and not module.check_mode else ())
         if demote(pool.node(node), master, CHANGES_OF_ROLE, module.params["rewrite_config"])
     ]

@@ -24,7 +24,7 @@ from .._model.address import Address
 from .._model.errors import LinkError, ServerError
 from .._model.replies import parse_role
 from .._model.snapshot import SentinelView, Snapshot
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 from .._state.commands import PROBED_COMMANDS, is_reachable
 from .._state.markers import is_cordon
 from .plan import UNSAVED, UNSAVED_SETTING, CordonRequest, NodeChange, change_from, nodes_on, plan_cordon, plan_notes
@@ -176,7 +176,10 @@ def _wait_for_sentinels(
         if not behind:
             break
     return [
-        replace(it, problem=f"Sentinel {joined(behind[it])} has not read its priority within {timeout_s:g} s")
+        replace(
+            it,
+            problem=f"{with_verb(behind[it], 'has', 'have', 'Sentinel')} not read its priority within {timeout_s:g} s",
+        )
         if it in behind
         else it
         for it in changes

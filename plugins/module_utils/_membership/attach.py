@@ -25,7 +25,7 @@ from .._model.errors import ServerError, failure
 from .._model.finding import CRITICAL, Check
 from .._model.notes import warning
 from .._model.snapshot import NodeView, Snapshot
-from .._model.wording import joined
+from .._model.wording import with_verb
 from .._state.markers import OVERRIDE_PRIORITY, without_override
 from .._state.node_state import node_state
 from .._wait.deadline import Verdict
@@ -206,4 +206,5 @@ def _not_listed(snapshot: Snapshot, node: NodeView) -> list[Check]:
         "Check that the Sentinels can reach it at the address that it announces, and that it accepts their password"
         " (auth-pass)."
     )
-    return [Check("sentinel_agrees", CRITICAL, f"Sentinel {joined(missing)} does not list it as in sync yet", remedy)]
+    detail = f"{with_verb(missing, 'does', 'do', 'Sentinel')} not list it as in sync yet"
+    return [Check("sentinel_agrees", CRITICAL, detail, remedy)]

@@ -20,7 +20,7 @@ from .._model.hold import PLACEHOLDER_AUTH, Hold, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.request import command
 from .._model.snapshot import NodeView
-from .._model.wording import counted, joined
+from .._model.wording import counted, joined, with_verb
 from .._state.markers import own_priority
 from .._state.node_history import has_had_no_link, replication_of
 from .._state.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s, silence_ms
@@ -120,7 +120,7 @@ class Advice:
 
     def _unrelated_master_errors(self) -> Iterator[FailoverError]:
         if self.members.doubtful and not self.request.keep_diverged:
-            text = f"the second master {joined(self.members.doubtful)} has an unrelated history"
+            text = f"the {with_verb(self.members.doubtful, 'has', 'have', 'second master')} an unrelated history"
             yield FailoverError("foreign_node", text, "If it is not yours, see docs/runbooks/master-down.md.")
 
     def _data_loss_errors(self, choice: Choice) -> Iterator[FailoverError]:
@@ -129,7 +129,9 @@ class Advice:
         if request.target is None and contested:
             loading = [node.address for node in choice.contested if is_loading(node)]
             text = self._why_emptied(choice.master) or (risk if choice.likely else _UNDECIDED)
-            yield FailoverError("target_needed", f"{joined(loading)} is still loading" if loading else text, "")
+            yield FailoverError(
+                "target_needed", f"{with_verb(loading, 'is', 'are')} still loading" if loading else text, ""
+            )
         elif request.target is None and is_barred_from_promotion(self.evidence.snapshot, choice.master):
             why = "was set aside as diverged" if is_held_as_diverged(choice.master) else "has replica-priority 0"
             yield FailoverError("target_needed", f"{master} has the newest data that can be read, but {why}", "")

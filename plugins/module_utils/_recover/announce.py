@@ -17,7 +17,7 @@ from .._model.errors import ServerError, failure
 from .._model.notes import warning
 from .._model.replies import parse_info, parse_master_entry
 from .._model.snapshot import NodeView, Snapshot
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 from .hellos import detour_address, hello_commands, hello_sender, needs_detour, next_epoch
 from .members import is_agreed_master
 
@@ -67,8 +67,8 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
 
     if scripted := _sentinels_with_reconfig_script(snapshot):
         text = (
-            f"Sentinel {joined(scripted)} calls its client-reconfig-script only if the master's address changes, and"
-            " here never as leader"
+            f"{with_verb(scripted, 'calls its', 'call their', 'Sentinel')} client-reconfig-script only if the"
+            " master's address changes, and here never as leader"
         )
         job.note(warning(f"{text}. Check that what the script moves, such as a virtual address, leads to {master}"))
     left = {}
@@ -114,7 +114,10 @@ def _prepare_temporary_master_switch(
     doubting, detour = _sentinels_about_to_fail_over(job, snapshot, master), detour_address(snapshot, master)
     if not doubting or detour is None:
         return {}
-    text = f"Sentinel {joined(doubting)} was about to fail over {master}, and was led to {detour} and back to stop that"
+    text = (
+        f"{with_verb(doubting, 'was', 'were', 'Sentinel')} about to fail over {master}."
+        f" To stop that, {detour} was briefly announced as the master"
+    )
     job.note(warning(f"{text}: scripts and subscribers of +switch-master have heard of both"))
     away = {view.address: hello_commands(snapshot, view, detour, epoch) for view in snapshot.monitoring_sentinels}
     if scripted := _sentinels_with_reconfig_script(snapshot):

@@ -18,7 +18,7 @@ from .._model.errors import FailoverError, failure
 from .._model.finding import critical, refuse
 from .._model.hold import hold_of, is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot, is_loopback
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 from .._state.access import access_check
 from .._state.commands import command_checks, is_out_of_memory
 from .._state.deployment_state import Situation, deployment_state
@@ -161,7 +161,8 @@ def require_no_rival(members: Members, snapshot: Snapshot) -> None:
         if node.is_master and members.strangers.get(node.address, "").endswith(UNKNOWN_SENTINELS)
     ]
     if rivals and len(members.answering) == 1 and not members.silent:
-        text = f"the master has no replica, and {joined(rivals)} is a master that other Sentinels monitor"
+        who = with_verb(rivals, "is a master", "are masters")
+        text = f"the master has no replica, and {who} that other Sentinels monitor"
         raise failure(
             "foreign_node", text, remedy="Add those to sentinels if it is yours, or else take it out of nodes."
         )
@@ -214,11 +215,14 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> st
     if restarted := sorted(
         node.address for node in choice.nodes if node.address in choice.given_up and is_loading(node)
     ):
-        return f"{joined(restarted)} has restarted or was replaced, and its last writes may be lost"
-    if members.silent:
-        return (
-            f"{joined(node.address for node in members.silent)} does not answer, and writes that only it has are lost"
+        who = with_verb(
+            restarted, "has restarted or was replaced, and its", "have restarted or were replaced, and their"
         )
+        return f"{who} last writes may be lost"
+    if members.silent:
+        silent = [node.address for node in members.silent]
+        owner = "it has" if len(silent) == 1 else "they have"
+        return f"{with_verb(silent, 'does', 'do')} not answer, and writes that only {owner} are lost"
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:
         return "most Sentinels do not answer, and may have another master"
     if _was_clean_switchover(snapshot, choice):

@@ -13,7 +13,7 @@ from .._model.errors import ErrorKind
 from .._model.identity import own_nodes
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 from .eligibility import assess_replicas
 from .node_state import DEAD_AFTER_MS, is_loading, is_unlinked_since_start
 
@@ -103,15 +103,15 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
     candidates = _promotion_candidates(snapshot, request)
     if not candidates:
         return ""
-    who, others = (
-        joined(node.address for node in candidates),
-        [it.address for it in own_nodes(snapshot) if it not in candidates],
-    )
+    addresses = [node.address for node in candidates]
+    others = [it.address for it in own_nodes(snapshot) if it not in candidates]
     if all(map(is_unlinked_since_start, candidates)):
-        return f"{who} has had no link to the master since it started, so newer data may be on {joined(others)}"
+        who = with_verb(addresses, "has", "have")
+        return f"{who} had no link to the master since starting, so newer data may be on {joined(others)}"
     earlier_s = min(cut_off_before_s(snapshot, node) for node in candidates)
     if earlier_s and not (master.reachable or snapshot.master_is_down):
-        return f"{who} lost its link {earlier_s} s before the master fell silent, and the master may only be restarting"
+        who = with_verb(addresses, "lost its", "lost their")
+        return f"{who} link {earlier_s} s before the master fell silent, and the master may only be restarting"
     return ""
 
 

@@ -33,7 +33,7 @@ MAX_SHOWN = 3
 """The maximum number of unmet conditions shown in one progress line."""
 
 SILENT = "Start it, or make it reachable. Check first what the maintenance tasks did to it."
-TIME = "Wait. If that does not help, read its log and the master's."
+WAIT_REMEDY = "Wait. If that does not help, read its log and the master's."
 AGREEMENT_REMEDY = "The Sentinels normally agree within 30 s. If they do not, check with topology_info."
 
 
@@ -118,7 +118,7 @@ def _node_problems(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> 
     """Return the reason why a node is not ready, or an empty list if it is the master or a replica in sync."""
     name = snapshot.master_name
     if snapshot.node(address) is None:
-        return [Missing(name, str(address), "is listed by no Sentinel", TIME)]
+        return [Missing(name, str(address), "is listed by no Sentinel", WAIT_REMEDY)]
     state = node_state(snapshot, address, max_lag_bytes)
     if state.in_sync or state.condition in (Condition.MASTER, Condition.CANNOT_SAVE):
         return []
@@ -131,11 +131,11 @@ def _sentinel_problem(snapshot: Snapshot, expected: Expected, address: Address) 
     announcing = [view for view in snapshot.sentinels if snapshot.same(_announced(snapshot)[view.address], address)]
     view = next(iter(asked or announcing), None)
     if view is None:
-        return "is a Sentinel that no other lists", TIME
+        return "is a Sentinel that no other lists", WAIT_REMEDY
     if not view.reachable:
         return f"is a Sentinel that does not answer ({view.error})", _silent_sentinel_remedy(view.error_kind)
     if view.master is None:
-        return "is a Sentinel that does not know this master", TIME
+        return "is a Sentinel that does not know this master", WAIT_REMEDY
     if view.master.failover_in_progress:
         return "is a Sentinel that leads a failover", AGREEMENT_REMEDY
     if refusing := [node.address for node in snapshot.nodes if view.address in locked_out(snapshot, node.address)]:
@@ -149,10 +149,10 @@ def _sentinel_link_problem(
     if master.flags & CALLED_DOWN:
         return "is a Sentinel that sees the master down", AGREEMENT_REMEDY
     if "disconnected" in master.flags:
-        return "is a Sentinel that has no connection to the master yet", TIME
+        return "is a Sentinel that has no connection to the master yet", WAIT_REMEDY
     unseen = _unseen_by(snapshot, view, expected)
     if unseen:
-        return f"is a Sentinel that does not see {', '.join(map(str, unseen))} up yet", TIME
+        return f"is a Sentinel that does not see {', '.join(map(str, unseen))} up yet", WAIT_REMEDY
     return ("", "") if view.quorum_ok else (f"is a Sentinel without a quorum: {view.quorum_detail}", AGREEMENT_REMEDY)
 
 

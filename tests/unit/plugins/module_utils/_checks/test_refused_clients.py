@@ -40,9 +40,7 @@ CASES = [
         name="refused_clients",
         context=after(clients={OM: (client("get"),)}, refusals={OM: Refusals(3)}),
         status="warning",
-        details=(
-            "the replica 10.0.0.1:6379 refuses writes (3 during this check) from clients that CLIENT LIST omits",
-        ),
+        details=("the replica 10.0.0.1:6379 refuses writes (3 during this check) from clients that CLIENT LIST omits",),
     ),
 ]
 

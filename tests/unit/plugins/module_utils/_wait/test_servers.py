@@ -23,7 +23,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.deadline import Verdict
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import (
     SILENT,
-    TIME,
+    WAIT_REMEDY,
     Expected,
     ServersWait,
     everything,
@@ -251,7 +251,9 @@ def test_what_is_left_is_said_the_first_of_it_and_how_much_more() -> None:
 
 
 def test_who_does_not_answer_comes_before_those_who_do_not_see_him_and_each_server_before_one_is_named_again() -> None:
-    seen_by = [(f"192.0.2.{number}:26379", "does not see 192.0.2.5:26379 up yet", TIME) for number in range(1, 4)]
+    seen_by = [
+        (f"192.0.2.{number}:26379", "does not see 192.0.2.5:26379 up yet", WAIT_REMEDY) for number in range(1, 4)
+    ]
     silent = [("192.0.2.5:26379", "does not answer", SILENT), ("192.0.2.5:6379", "does not answer", SILENT)]
     rows = [
         {"master_name": name, "server": server, "detail": detail, "remedy": remedy, "silent": remedy == SILENT}
