@@ -43,7 +43,7 @@ def moved(name="shop", old=A, new=B, **more):
     return {"name": name, "old_master": old, "new_master": new, **proved, **more}
 
 
-def act(kind, role="drain", said=None, *, options=None, run=1, connection=CONNECTION, variables=None, **args):
+def act(kind, role="drain", said=None, *, options=None, run=1, connection=CONNECTION, variables=None, **args):  # pylint: disable=dangerous-default-value
     guard = {"began_s": run, "options": {"history_file": "moves.jsonl", "master_name": "shop", **(options or {})}}
     started = Started(kind, {"window": {"role": role, "title": "Drain", "guard": guard, **(said or {})}, **args})
     started.plugin._loader = DataLoader()

@@ -80,7 +80,7 @@ def run(failed: bool = False, cause: Any = None, **seen: Any) -> dict[str, Any]:
     before, move, calls = seen.pop("precheck", BEFORE), seen.get("move", {}), []
 
     def again(changes: Any, only_plans: bool) -> dict[str, Any]:
-        calls.append({**request, **changes})
+        calls.append({**request, **changes})  # pylint: disable=used-before-assignment
         return seen.get("place", {}) if only_plans else seen["move"]
 
     if "first" in seen:
