@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One run: the services that its steps use, and the record that they fill.
+"""Defines ``Run``, the context that every step of a switchover receives.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -39,14 +39,15 @@ Subscribe = Callable[[Address, Callable[[Address, float, Event], None]], None]
 
 @dataclass(frozen=True)
 class Shared:
-    """What a run shares with runs that move other masters at the same time. A single run shares nothing.
+    """Resources shared by switchovers that run in parallel, as in a drain. A standalone run uses the defaults.
 
     Attributes:
         snapshot: A recent snapshot, so that nobody has to be asked again.
         listen: Subscribes to a Sentinel over a connection that all runs share. ``None`` if the run opens its own.
-        write_pause: A context for the time in which writes are stopped and the module moves the master. Only one run at a time is
-            inside it, so each write pause is as short as that of a single run.
-        take_over: Takes over the waiting for clients that come back to the old master. ``None`` if the run waits itself.
+        write_pause: A context for the time in which writes are stopped and the module moves the master. Only one run at
+            a time is inside it, so each write pause is as short as that of a single run.
+        take_over: Takes over the waiting for clients that come back to the old master. ``None`` if the run waits
+            itself.
     """
 
     snapshot: Snapshot | None = None
@@ -56,34 +57,40 @@ class Shared:
 
     @property
     def is_alone(self) -> bool:
-        """Whether no other master is moved at the same time."""
+        """Return whether no other master is moved at the same time."""
         return self.listen is None
 
 
 @dataclass
 class Run:
-    """What every step of a run needs.
+    """The connections, options and mutable state of one switchover.
 
     Attributes:
-        pool: The clients.
-        request: What the caller asks for.
+        pool: The connections to nodes and Sentinels.
+        request: The user's options.
         clock: The clock.
         timeline: The timeline, which gets the entries.
-        stop_requested: Whether the user wants the run to end. It is asked until the fence goes up.
-        snapshot: What everybody said when the run began.
+        stop_requested: Returns whether the user has cancelled the run. It is checked until writes are stopped.
+        snapshot: The state of all Sentinels and nodes when the run began.
         record: What the result is made from.
         shared: What this run shares with runs that move other masters.
         unsubscribed: The Sentinels that send no events. ``None`` before the run has subscribed.
         clients: The connections of the old master right before the fence.
         checked_replid: Its replication id then. A master draws a new one whenever it starts, or is promoted.
-        prepared_orders: The order that promotes a replica, with the connections that it had right before the fence.
-        sent_order: The last order to promote, until the connections that it left open are closed.
-        end_held_pause: Ends the pause on the old master if it is held beyond the demotion, and returns whether it was. Before that it does nothing.
+        prepared_orders: The promotion commands for each replica, built from its connections right before writes
+            stopped.
+        sent_order: The last promotion that was sent. It is kept until the node's remaining old connections are closed.
+        end_held_pause: Ends the pause on the old master if it is held beyond the demotion, and returns whether it was.
+            Before that it does nothing.
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
-        refused_clients: Those that it still refused when the run gave up on them. ``None`` if a drain goes on watching.
-        run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it nothing.
-        announced_in_vain: A replica that a hello of this move named, and that was not promoted. Sentinel's ``+switch-master`` to it shows no master.
-        restart_fences: The replicas that have restarted while Sentinel promoted, each with the settings to restore. Empty ones if it is not fenced.
+        refused_clients: The clients whose writes the old master still rejected when the run stopped waiting. ``None``
+            if a drain keeps watching them.
+        run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it
+            nothing.
+        announced_in_vain: A replica that this run announced to the Sentinels, but that was never promoted. A
+            ``+switch-master`` event for it does not mean that it was a master.
+        restart_fences: The replicas that have restarted while Sentinel promoted, each with the settings to restore.
+            Empty ones if it is not fenced.
     """
 
     pool: ConnectionPool
@@ -125,11 +132,15 @@ class Run:
         deadline_s: float = math.inf,
         strict: bool = False,
     ) -> Iterator[Wait]:
-        """The loop of ``_client/polling.py`` on the clock of this run. It reports what the caller puts into ``Wait.pending``."""
+        """Yield once per attempt, sleeping ``interval_s`` in between, until the timeout or deadline.
+
+        Set ``pending`` on the yielded ``Wait`` to show the user what the run is waiting for. See ``_client/polling.py``
+        for the arguments.
+        """
         wait = Wait(self)
 
         def before_sleep() -> None:
-            # A run that has to wait is late, and clients must not wait with it.
+            # The switchover is delayed, so end the write pause instead of keeping clients blocked.
             self.end_held_pause()
             wait.report()
 
@@ -140,41 +151,47 @@ class Run:
             wait.is_retry = True
 
     def note(self, text: str) -> None:
-        """Add a note: something that the caller should know. A note that is there already is not repeated."""
+        """Add a note for the user to the result, unless the same note is already there."""
         self.record.note(text)
 
     def left(self, text: str) -> None:
-        """Add something that is left to do."""
+        """Record unfinished work that the operator has to complete. This makes the run fail at its end."""
         self.record.leave(text)
 
     def left_or_noted(self, text: str) -> None:
-        """Add something that is left to do. If the master was not moved, it is only a note."""
+        """Record unfinished work, which fails the run, if the master has moved. Otherwise add only a note."""
         (self.left if self.record.moved else self.note)(text)
 
     def stop_if_requested(self) -> None:
-        """End the run here if the user wants it to end.
+        """Abort the run if the user has cancelled it.
 
         Raises:
-            RefusedError: The user wants it to end.
+            RefusedError: The run was cancelled.
         """
         if self.stop_requested():
             raise failure("interrupted", "the run was cancelled")
 
     def same_now(self, one: Address | None, other: Address | None) -> bool:
-        """Whether two addresses are one server. A name that is not in the snapshot is resolved now."""
+        """Return whether two addresses refer to the same server; ``False`` if either is ``None``.
+
+        A host name that is not in the snapshot is resolved now.
+        """
         if one is None or other is None:
             return False
         return self.snapshot.same(one, other) or self.pool.endpoint(one) == self.pool.endpoint(other)
 
     def run_id_of(self, address: Address) -> str:
-        """The run id of a node when it caught up, or else when the run began. Empty if it is not known."""
+        """Return the ``run_id`` that a node had when it caught up with the master, or else when this run began.
+
+        Return an empty string if it is unknown.
+        """
         known = self.snapshot.node(address)
         caught_up = (run_id for it, run_id in self.run_ids.items() if self.snapshot.same(it, address))
         return next(caught_up, known.run_id if known is not None else "")
 
     @property
     def sentinels(self) -> list[Address]:
-        """The Sentinels that answered when the run began, and know this master."""
+        """Return the Sentinels that answered when the run began, and know this master."""
         return [view.address for view in self.snapshot.monitoring_sentinels]
 
 
@@ -214,5 +231,5 @@ class Wait:
 
 
 def each(states: Mapping[Address, object], kind: str = "") -> str:
-    """The state of each of several servers, as one text for a person. ``kind`` stands before each address."""
+    """Format ``states`` as "address: state; address: state", with ``kind`` as a prefix of each address."""
     return "; ".join(f"{kind}{address}: {text}" for address, text in states.items())

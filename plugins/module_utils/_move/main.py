@@ -1,12 +1,18 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Carries out one run, from the first question to the result.
+"""Runs one switchover, from discovery to the module's result.
 
 The one rule: the old master stops being a master before the new one becomes one.
 
-From the top: ``strategies/`` put the ``steps/`` in order. A step handles ``faults/``, changes servers through ``commands/``, and asks them through
-``queries/``. Steps share the types of ``values.py``, and write what they find into the ``Record``.
+From the top: ``strategies/`` put the ``steps/`` in order. A step handles ``faults/``, changes servers through
+``commands/``, and asks them through ``queries/``. Steps share the types of ``values.py``, and write what they find into
+the ``Record``.
+
+Terms used in this package: the "fence" stops writes on the old master, and its "lease" is the timeout of
+``CLIENT PAUSE``. A "candidate" is a replica that may be promoted, and so has to catch up. The "leader" is the Sentinel
+that runs the failover. A "hello" is the message on ``__sentinel__:hello`` with which Sentinels, and this module,
+announce a master and its epoch. A "position" is a replication id with an offset.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -22,10 +28,10 @@ from .strategies.preparation import prepare
 
 
 def fail_over(run: Run, check_mode: bool = False) -> dict[str, Any]:
-    """Do what the request asks for, or in check mode only plan it.
+    """Carry out the requested switchover, or only plan it in check mode.
 
-    If Sentinel promoted another replica than the one that was asked for, and all else is well, it is moved again from there. This happens
-    once, by a complete second move.
+    If Sentinel promotes another replica than the requested one, and nothing else went wrong, one more complete
+    switchover moves the master on to the requested replica.
 
     Args:
         run: The services and the request.

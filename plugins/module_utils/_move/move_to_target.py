@@ -31,7 +31,10 @@ from .steps.discover import ask_everybody, snapshot_when_reconnected
 from .strategies.preparation import prepare
 
 SECOND_MOVE_WAIT_S = 15.0
-"""Sentinel polls a replica every ten seconds. If the link of the replica was down, Sentinel sees it up only at the next poll."""
+"""Sentinel polls a replica every ten seconds.
+
+If the link of the replica was down, Sentinel sees it up only at the next poll.
+"""
 SECOND_MOVE_POLL_S = 0.5
 
 MOVED_SINCE = ("master_changed", "expected_master_mismatch", "failover_started")
@@ -39,7 +42,7 @@ MOVED_SINCE = ("master_changed", "expected_master_mismatch", "failover_started")
 
 
 def needs_second_move(run: Run, ended: Mapping[str, Any]) -> bool:
-    """Whether a move of the module has ended well, but at another node than was asked for.
+    """Return whether a second switchover is needed, because the first (result ``ended``) promoted the wrong replica.
 
     If somebody else began the failover and this run joined it, the master stays where that failover led it.
     """
@@ -54,7 +57,7 @@ def needs_second_move(run: Run, ended: Mapping[str, Any]) -> bool:
 
 
 def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
-    """Move the master on to where the caller wants it. Return one result for both moves."""
+    """Run a second switchover to the requested node, and merge its result with ``ended``, the result of the first."""
     here, request = run.record.new_master, run.request
     run.timeline.add(
         EntryKind.GOES_ON, here, f"{here} became the master, but another node was asked for: it is moved again"
@@ -64,9 +67,11 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         request=replace(
             request,
             expected_master=here,
-            # With a target, ``avoid`` is dropped: otherwise a master that is on none of these hosts would stay where it is.
+            # With a target, ``avoid`` is dropped: otherwise a master that is on none of these hosts would stay where it
+            # is.
             avoid=() if request.target else request.avoid,
-            # If the master dies now, Sentinel fails over by itself. This run must not do it in a way that may lose writes.
+            # If the master dies now, Sentinel fails over by itself. This run must not do it in a way that may lose
+            # writes.
             strategy=Strategy.FENCED,
             promotion=PromotedBy.SENTINEL if _was_too_slow(run.record) else request.promotion,
         ),
@@ -94,10 +99,10 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
 
 
 def _was_too_slow(record: Record) -> bool:
-    """Whether the module was to promote, and Sentinel did.
+    """Return whether the module planned to promote the replica itself, but Sentinel got there first.
 
-    This host would probably be too slow for the next move, too. Sentinel is slower, but it promotes the target for certain: the priorities of all
-    other replicas are raised first.
+    This host would probably be too slow for the next move, too. Sentinel is slower, but it promotes the target for
+    certain: the priorities of all other replicas are raised first.
     """
     return (
         record.plan is not None
@@ -107,10 +112,10 @@ def _was_too_slow(record: Record) -> bool:
 
 
 def _decided_anew(run: Run) -> Plan:
-    """The plan of a second move right after the first. The Sentinels may not know the replicas of the new master yet, so they are waited for.
+    """Plan the second switchover, waiting if necessary until the Sentinels know the new master's replicas.
 
     Raises:
-        RefusedError: Something still speaks against the move after ``SECOND_MOVE_WAIT_S``.
+        RefusedError: The switchover is still refused after ``SECOND_MOVE_WAIT_S``.
     """
     with run.step(DISCOVER):
         for wait in run.polling_loop(SECOND_MOVE_POLL_S, SECOND_MOVE_WAIT_S):
@@ -126,7 +131,10 @@ def _decided_anew(run: Run) -> Plan:
 
 
 def _refusal(run: Run) -> FailoverError | None:
-    """What speaks against a move now. If nothing does, return ``None``, and keep the snapshot for the plan."""
+    """Take a new snapshot, and return the error that prevents a switchover right now.
+
+    If there is none, return ``None`` and keep the snapshot in ``run.shared`` for planning.
+    """
     snapshot = snapshot_when_reconnected(run, ask_everybody(run))
     try:
         plan = decide(snapshot, run.request, run.unsubscribed or ())

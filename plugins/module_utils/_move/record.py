@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The state of a run: how far it has come, and what it has found out and done. Only the methods of ``Record`` change it.
+"""The state of a run: how far it has come, and what it has found out and done.
+
+Only the methods of ``Record`` change it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -24,7 +26,8 @@ from .values import Promotion
 class Stage(IntEnum):
     """How far a run has come. It never goes back, also not with a rollback.
 
-    A move has begun when writes were stopped, by this run or by the one that it resumes, or when a Sentinel leads a failover.
+    A move has begun when writes were stopped, by this run or by the one that it resumes, or when a Sentinel leads a
+    failover.
     """
 
     PREPARING = 0
@@ -34,7 +37,7 @@ class Stage(IntEnum):
 
 @dataclass(frozen=True)
 class Outage:
-    """Why no write succeeds when the run ends, and what to do. The result says that first."""
+    """The reason why writes still fail when the run ends, and the remedy. The error message starts with it."""
 
     message: str
     remedy: str
@@ -51,7 +54,8 @@ class Record:
         promotion: Who promotes; ``None`` if no replica is promoted.
         promotion_reason: Why the module or Sentinel promotes.
         was_fenced: Whether this run has stopped writes.
-        fenced_at_s: When writes stopped, in monotonic seconds. If the move was rolled back and repeated, for the last time.
+        fenced_at_s: When writes stopped, in monotonic seconds. If the move was rolled back and repeated, for the last
+            time.
         earlier_pause_ms: The longest write pause of an attempt that was rolled back.
         agreed_at_s: When every Sentinel reported the new master, and it was a master.
         unpaused_at_s: When a pause that was held until then had ended.
@@ -61,20 +65,24 @@ class Record:
         unseen_remedy: What to do because Sentinels get no answer from the new master. Empty if they do.
         saved: The nodes whose configuration files this run has rewritten.
         has_rewritten: Whether this run has rewritten any file. That is a change, even if the master has stayed.
-        unwritable: The nodes that have refused to rewrite their files, each with its error. A retry does not help there.
+        unwritable: The nodes that have refused to rewrite their files, each with its error. A retry does not help
+            there.
         maybe_unsaved: The nodes that could not rewrite their files in a run that changed no role.
-        demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing since.
-        split_was_resolved: Whether Sentinels that reported two masters were told of one. Their failovers have ended then, and no Sentinel leads the replicas.
+        demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing
+            since.
+        split_was_resolved: Whether Sentinels that reported two masters were told of one. Their failovers have ended
+            then, and no Sentinel leads the replicas.
         restarted: Whether the new master has restarted, or has copied a node that has. It may have lost all data.
         lossless: Whether the new master is shown to have every acknowledged write.
-        loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to that.
-        second_master: A replica that this run or an earlier one promoted, and that did not stay the master. It is removed once it is shown that nothing was
-            written there.
+        loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to
+            that.
+        second_master: A replica that this or an earlier run promoted, but that did not stay the master. It is cleared
+            once that node has been demoted and checked for writes.
         clients: Who was connected to the old master.
         repaired: What an interrupted run had left and this run restored.
         altered: Whether a setting may still have the value that this run gave it, because it could not be restored.
-        notes: What the caller should know.
-        left: What is left to do.
+        notes: Notes and warnings for the user.
+        left: Unfinished work that the operator has to complete.
         promotion_failures: Those of the notes that say why a Sentinel has not promoted.
     """
 
@@ -128,12 +136,12 @@ class Record:
 
     @property
     def has_begun(self) -> bool:
-        """Whether the deployment may be in the middle of a move."""
+        """Return whether the deployment may be in the middle of a move."""
         return self.stage >= Stage.BEGUN
 
     @property
     def moved(self) -> bool:
-        """Whether there is a new master."""
+        """Return whether there is a new master."""
         return self.stage == Stage.MOVED
 
     def start(self, at: str, understood: str) -> None:
@@ -150,7 +158,10 @@ class Record:
         self.server_versions = snapshot.server_versions
 
     def planned(self, plan: Plan) -> None:
-        """Take over a plan. Until a replica is promoted, ``new_master`` is the planned one."""
+        """Store the plan, and copy its strategy, nodes and notes into the record.
+
+        Until a replica is promoted, ``new_master`` is the planned one.
+        """
         self.plan, self.strategy, self.clients = plan, plan.strategy, plan.clients
         self.promotion, self.promotion_reason = plan.promotion, plan.promotion_reason
         self.old_master, self.new_master = plan.old_master, plan.new_master
@@ -168,7 +179,7 @@ class Record:
         self.was_fenced, self.fenced_at_s, self.fenced_at = True, at_s, at
 
     def paused_in_vain(self, pause_ms: float) -> None:
-        """Record the write pause of an attempt that moved nothing."""
+        """Record the write pause of an attempt that was aborted or rolled back. The longest one is kept."""
         self.earlier_pause_ms = max(self.earlier_pause_ms, pause_ms)
 
     def explain_promotion(self, reason: str) -> None:
@@ -178,13 +189,13 @@ class Record:
         self.stage, self.new_master = Stage.MOVED, master
 
     def promoted(self, promotion: Promotion, demoted_first: bool) -> None:
-        """Record the new master. ``demoted_first`` says that the old one was a replica before."""
+        """Record the new master. ``demoted_first`` says that the old master was demoted before the promotion."""
         self.moved_to(promotion.master)
         self.leader, self.promotion = promotion.leader, promotion.by
         self.demoted_first, self.second_master = demoted_first, promotion.second_master
 
     def master_is(self, master: Address | None) -> None:
-        """Record where the master is, although this run has not moved it there. ``None`` if there is none."""
+        """Record where the master is, although this run has not moved it there. Return ``None`` if there is none."""
         self.new_master = master
 
     def sentinel_prevailed(self, master: Address) -> None:
@@ -210,11 +221,14 @@ class Record:
         self.lossless, self.lossless_reason = True, proof
 
     def deny_lossless(self, reason: str) -> None:
-        """Record that it is not, or no longer, shown that nothing was lost."""
+        """Mark the switchover as not proven lossless, replacing any earlier proof with ``reason``."""
         self.lossless, self.lossless_reason = False, reason
 
     def may_have_lost(self, why: str) -> str:
-        """Record that acknowledged writes may be lost, whether or not the master is moved. Return ``why``, for the error."""
+        """Record that acknowledged writes may be lost, whether or not the master is moved.
+
+        Return ``why``, for the error.
+        """
         self.loss = why
         return why
 
@@ -239,25 +253,25 @@ class Record:
         self.stuck = outage
 
     def new_master_unseen(self, why: str, remedy: str) -> None:
-        """Record that Sentinels get no answer from the new master. That comes first among what is left to do."""
+        """Record that Sentinels cannot reach the new master, as the first item of unfinished work."""
         self.left.insert(0, why)
         self.unseen_remedy = remedy
 
     # ---- what the caller is told ----
 
     def note(self, text: str) -> None:
-        """Add something that the caller should know, once."""
+        """Add a note for the user, unless the same note is already there."""
         if text not in self.notes:
             self.notes.append(text)
 
     def note_failed_promotion(self, why: str) -> None:
-        """Add a note that the error repeats if in the end nobody promotes."""
+        """Note why a promotion attempt failed. If no attempt succeeds, the final error repeats these reasons."""
         self.note(why)
         if why not in self.promotion_failures:
             self.promotion_failures.append(why)
 
     def leave(self, text: str) -> None:
-        """Add something that is left to do."""
+        """Record unfinished work that the operator has to complete."""
         self.left.append(text)
 
     def add_repair(self, text: str) -> None:
@@ -277,23 +291,23 @@ class Record:
 
     @property
     def unsaved(self) -> list[Address]:
-        """The nodes whose roles are left to save."""
+        """Return the nodes that still need a ``CONFIG REWRITE`` to persist their new role."""
         return sorted({address for _task, address in self._left_by_task})
 
     def now_saved(self, address: Address) -> None:
-        """Record that the file of a node was rewritten. An earlier failure is no longer left to do."""
+        """Record a successful ``CONFIG REWRITE`` on a node, and clear any earlier failure of it."""
         self._done("save", address)
         self.unwritable.pop(address, None)
         self.saved.add(address)
 
     def not_saved(self, address: Address, why: str) -> None:
-        """Record that the file of a node could not be rewritten. That is left to do."""
+        """Record as unfinished work that a node's configuration file could not be rewritten."""
         self._leave_until_done("save", address, f"{address}: {why}")
         self.saved.discard(address)
         self.unwritable.pop(address, None)
 
     def rewrite_refused(self, address: Address, error: str) -> None:
-        """Record that a node has answered CONFIG REWRITE with an error. That is left to do."""
+        """Record as unfinished work that a node answered ``CONFIG REWRITE`` with an error."""
         self.not_saved(address, error)
         self.unwritable[address] = error
 
@@ -303,21 +317,21 @@ class Record:
 
     @property
     def unsettled(self) -> list[str]:
-        """What is left to do, apart from configuration files that cannot be written."""
+        """Return the messages about unfinished work, except those about unwritable configuration files."""
         of_files = {self._left_by_task["save", address] for address in self.unwritable}
         return [text for text in self.left if text not in of_files]
 
     @property
     def left_summary(self) -> list[str]:
-        """Everything that is left to do, with one entry for all configuration files that cannot be written."""
+        """Return the messages about unfinished work, with all unwritable configuration files merged into one."""
         return [*self.unsettled, roles_not_saved(self.unwritable)] if self.unwritable else self.left
 
     def now_disconnected(self, address: Address) -> None:
-        """Record that the connections of a node were closed. An earlier failure is no longer left to do."""
+        """Record that a node's clients were disconnected, and clear any earlier failure to do so."""
         self._done("disconnect", address)
 
     def not_disconnected(self, address: Address, why: str) -> None:
-        """Record that a demoted master could not be asked to close its connections. That is left to do."""
+        """Record as unfinished work that the clients of a demoted master could not be disconnected."""
         text = f"the connections of {address} could not be closed, its configuration not rewritten: {why}"
         self._leave_until_done("disconnect", address, text)
 
@@ -334,7 +348,11 @@ class Record:
 
     @property
     def proof(self) -> tuple[bool | None, str]:
-        """Whether it is shown that nothing was lost, and what shows it, or why it is not shown. ``None`` if nothing was moved or put at risk."""
+        """Return the result's ``lossless`` and ``lossless_reason``.
+
+        ``lossless`` is ``True`` if no acknowledged write can have been lost, ``False`` if that is not proven, and
+        ``None`` if the master did not move and no data was put at risk.
+        """
         if self.loss:
             return False, self.loss
         if not self.moved:
@@ -347,9 +365,10 @@ class Record:
 
     @property
     def write_gap_ms(self) -> float | None:
-        """How long clients could not write: from the fence until every Sentinel reports the new master, it takes writes, and no write is held.
+        """Return how long clients could not write, or ``None`` if that was not measured or writes still fail.
 
-        If an attempt was rolled back before, the longest of these times.
+        The time runs from stopping writes until every Sentinel reports the new master, that master accepts writes, and
+        the old one is unpaused. After several attempts, the longest pause counts.
         """
         if self.fenced_at_s is None or self.agreed_at_s is None or self.refusal or self.stuck:
             return None

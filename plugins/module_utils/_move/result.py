@@ -26,7 +26,7 @@ NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere", "new_master_unseen")
 
 
 def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, changed: bool) -> dict[str, Any]:
-    """The result of a run, with every key that the documentation calls always returned."""
+    """Return the result of a run, with every key that the documentation calls always returned."""
     old_master = str(record.old_master) if record.old_master else None
     new_master = str(record.new_master) if record.new_master else None
     lossless, lossless_reason = record.proof
@@ -69,7 +69,7 @@ def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, 
 
 
 def failed_result(record: Record, timeline: list[dict[str, Any]], error: FailoverError) -> dict[str, Any]:
-    """The result of a run that ended with an error."""
+    """Return the result of a run that ended with an error."""
     outcome = Outcome.ABORTED if error.outcome == Outcome.REFUSED and record.was_fenced else Outcome(error.outcome)
     has_left_traces = bool(record.repaired) or record.altered or record.has_rewritten
     changed = record.moved or outcome in (Outcome.INCOMPLETE, Outcome.UNKNOWN) or has_left_traces
@@ -94,7 +94,10 @@ def failed_result(record: Record, timeline: list[dict[str, Any]], error: Failove
 
 
 def _with_causes(record: Record, error: FailoverError) -> FailoverError:
-    """The error with what the run knows better than its usual remedy: that no write succeeds, or that files cannot be written."""
+    """Return a copy of ``error`` whose message and remedy include the other problems that the run recorded.
+
+    Examples are possibly lost writes, an ongoing write outage, and unwritable configuration files.
+    """
     message, remedy, seen = error.message, error.remedy, dict(error.seen)
     if record.loss and error.outcome == Outcome.ABORTED and record.loss not in message:
         # The remedies of these errors say that nothing was moved.
@@ -117,15 +120,15 @@ def _with_causes(record: Record, error: FailoverError) -> FailoverError:
 
 
 def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str, Any]:
-    """Join the results of two moves. The first one ended well but in the wrong place, and the second one began there.
+    """Merge the results of two switchovers, where the first promoted the wrong replica and the second corrects that.
 
     Args:
         first: The result of the first move.
         second: The result of the second move, with the timeline of both.
 
     Returns:
-        The result for the caller. The old master is the master before both moves. If the second move came to nothing, the first result stays as it
-        is, with a note, and with any loss of that attempt.
+        The result for the caller. The old master is the master before both moves. If the second move came to nothing,
+        the first result stays as it is, with a note, and with any loss of that attempt.
     """
     steps_ms = dict(first["phases_ms"])
     for name, spent_ms in second["phases_ms"].items():
@@ -157,7 +160,7 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
 
 
 def _why_not(second: Mapping[str, Any]) -> str:
-    """Why a second move came to nothing, in words for a note."""
+    """Return the error message of a failed second switchover, without its remedy, for use in a note."""
     if second["error"] == "program_failed":
         return str(second["msg"])
     # The remedy is meant for a caller who asked for the second move alone.
@@ -165,7 +168,7 @@ def _why_not(second: Mapping[str, Any]) -> str:
 
 
 def _gap_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> tuple[float | None, list[str]]:
-    """Return the longer of two write pauses, or ``None`` if one of them is not known, and a note if there were two."""
+    """Return the longer write pause of two switchovers (``None`` if either is unknown), and a note if both paused."""
     stops_ms = [first["write_gap_ms"]]
     if second["outcome"] == Outcome.ABORTED:
         stops_ms.append(second["seen"].get("stood_ms"))
@@ -179,18 +182,25 @@ def _gap_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> tuple[f
 
 
 def _proof_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str, Any]:
-    """Whether it is shown that neither move lost anything. If not, the reason comes from the first move for which it is not shown."""
+    """Combine ``lossless`` and ``lossless_reason`` of two switchovers.
+
+    The outcome is lossless only if both are. Otherwise the reason comes from the first one that is not.
+    """
     if first["lossless"] and second["lossless"]:
         return {"lossless": True, "lossless_reason": f"{first['lossless_reason']}; {second['lossless_reason']}"}
     if not first["lossless"]:
         return {"lossless": False, "lossless_reason": first["lossless_reason"]}
-    # If it is not known how the second move ended, its record does not say that anything was moved, and ``lossless`` is ``None``.
+    # If it is not known how the second move ended, its record does not say that anything was moved, and ``lossless`` is
+    # ``None``.
     reason = second["msg"] if second["lossless"] is None else second["lossless_reason"]
     return {"lossless": False, "lossless_reason": reason}
 
 
 def tried_again(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str, Any]:
-    """Join the results of two attempts at one move: the result of the second, with the repairs, the notes and any loss of the first."""
+    """Merge the results of a failed switchover and its retry.
+
+    Return the retry's result, plus the repairs, notes and any data loss of the first attempt.
+    """
     return {
         **second,
         **(_proof_of_both(first, second) if first["lossless"] is False else {}),
@@ -202,5 +212,5 @@ def tried_again(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str
 
 
 def nothing_done() -> dict[str, Any]:
-    """The result of a run whose options could not be used."""
+    """Return the base result for a run that never started because its options were invalid."""
     return result_of(Record(step="options"), [], Outcome.REFUSED, changed=False)

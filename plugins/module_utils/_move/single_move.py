@@ -34,7 +34,7 @@ from .strategies.resume import finish
 
 
 def result_of_move(run: Run, planned: Callable[[], Plan], check_mode: bool = False) -> dict[str, Any]:
-    """Make a plan with ``planned``, carry it out, and return the result. Every error becomes a result."""
+    """Call ``planned`` to get a plan, carry it out, and return the module's result. Errors are returned, not raised."""
     run.record.start(run.timeline.utc_at(), understood(run.request))
     try:
         plan = planned()
@@ -50,14 +50,14 @@ def result_of_move(run: Run, planned: Callable[[], Plan], check_mode: bool = Fal
         return result_of_error(
             run, failure("contact_lost_halfway" if run.record.has_begun else "contact_lost", str(error))
         )
-    except Exception as error:  # noqa: BLE001 - a fault must not hide what became of the deployment, nor of the other masters of a drain
+    except Exception as error:  # noqa: BLE001 - a bug must not hide the outcome, also for other masters of a drain
         return result_of_error(
             run, failure("program_failed_halfway" if run.record.has_begun else "program_failed", _fault(error))
         )
 
 
 def _fault(error: Exception) -> str:
-    """The text of an unexpected exception, with the place in the module where it was raised."""
+    """Return the text of an unexpected exception, with the place in the module where it was raised."""
     last = traceback.extract_tb(error.__traceback__)[-1]
     return f"{type(error).__name__} in {last.name}, {os.path.basename(last.filename)} line {last.lineno}: {error}"
 
@@ -116,7 +116,10 @@ def _outcome(run: Run) -> dict[str, Any]:
 
 
 def _why_misplaced(run: Run) -> str:
-    """What is wrong with the place of a master that was moved, in words that follow its address. Empty if nothing is wrong."""
+    """Explain how the new master conflicts with ``target``, ``avoid`` or ``expected_master``.
+
+    The text is appended to "the master is HOST:PORT". It is empty if there is no conflict or the master did not move.
+    """
     master, request = run.record.new_master, run.request
     if not run.record.moved or master is None:
         return ""
@@ -127,13 +130,17 @@ def _why_misplaced(run: Run) -> str:
     if run.snapshot.on_host(master, request.avoid):
         return ", on a host to avoid"
     if request.target is None and run.same_now(request.expected_master, master):
-        # An interrupted run, or somebody else, was about to make this node the master, and the caller wants the master moved away from it.
+        # An interrupted run, or somebody else, was about to make this node the master, and the caller wants the master
+        # moved away from it.
         return ", which it should have left"
     return ""
 
 
 def target_is_avoided(run: Run) -> bool:
-    """Whether the target is on a host to avoid. A new move is refused then, but a move that was begun before is still finished."""
+    """Return whether the target is on a host to avoid.
+
+    A new move is refused then, but a move that was begun before is still finished.
+    """
     target = run.request.target
     return target is not None and run.snapshot.on_host(target, run.request.avoid)
 
@@ -145,7 +152,11 @@ def _end(run: Run, may_fail_back: bool = True) -> list[dict[str, Any]]:
 
 
 def failback_of(run: Run, new_master: Address | None) -> str | None:
-    """The command that moves the master back to where it was. ``None`` if it is there, if one of the two places is not known, or if writes could be lost."""
+    """Return the command line with which the user can fail back to the old master.
+
+    Return ``None`` if the master did not change, if either master is unknown, or if the old one runs an older version,
+    so that a failback could lose writes.
+    """
     old_master = run.record.old_master
     if old_master is None or new_master is None or run.same_now(old_master, new_master):
         return None

@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sends away the clients that come back to a demoted master and stay there, although it refuses their writes.
+"""Disconnects "stranded" clients, which reconnect to a demoted master and stay although it rejects their writes.
 
-A proxy or a virtual address leads to the old master until its health check has noticed the move. A client that reconnects meanwhile is stranded
-if it connects anew only when its connection closes. This module is private to the collection redis_ha.sentinel.
+A proxy or a virtual address leads to the old master until its health check has noticed the move. A client that
+reconnects meanwhile is stranded if it connects anew only when its connection closes. This module is private to the
+collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -32,34 +33,43 @@ from .._model.replies import ClientRow, parse_info
 from .._plan.clients import group_key
 
 LONGEST_S = 15.0
-"""How long clients are sent away at most. keepalived needs up to ten seconds to move an address."""
+"""The maximum time spent disconnecting stranded clients. keepalived needs up to ten seconds to move an address."""
 COMES_BACK_S = 0.5
 """How long a client whose connection was closed may take to show up again, if nothing points to a proxy."""
 QUIET_S = 1.5
-"""For how long nobody must be refused once somebody has come back. Many clients wait for a second before they reconnect."""
+"""How long no write must be rejected before the stranded clients count as gone.
+
+Many clients wait for a second before they reconnect.
+"""
 POLL_S = 0.1
 SLOW_POLL_AFTER_S, SLOW_POLL_S = 7.0, 0.5
-"""With its default counts, HAProxy needs up to six intervals to mark a node down. A client that is still there after that may know no other address."""
+"""With its default counts, HAProxy needs up to six intervals to mark a node down.
+
+A client that is still there after that may know no other address.
+"""
 ANSWER_S = 1.0
 MOST_UNEXPLAINED = 3
-"""After this many polls with refusals that no connection shows, all connections in use are closed. A writer's last command may be a read."""
+"""After this many polls with rejected writes but no identifiable writer, all active connections are closed.
+
+``CLIENT LIST`` shows only the last command of a connection, and that may be a read.
+"""
 
 
 def read_refusals(client: Client) -> tuple[Refusals, bool]:
-    """What a node has refused since its start, and whether it is a master.
+    """Query a node's counters of rejected commands. Return them, and whether the node is a master.
 
     Raises:
-        ServerError: The node cannot be asked.
+        ServerError: The node cannot be queried.
     """
     info = parse_info("\n".join(client.query_many([*REFUSAL_QUESTIONS, ("INFO", "replication")], timeout_s=ANSWER_S)))
     return parse_refusals(info), info.get("role") == "master"
 
 
 def time_to_wait_s(rows: Sequence[ClientRow], now: Refusals, before: Refusals) -> float:
-    """How long to wait for the clients of a demoted master to come back after their connections are closed. 0 if none is expected.
+    """Return how long to watch for clients reconnecting to a demoted master, or 0 if none is expected to.
 
-    A client that asks Sentinel leaves by itself when it is refused. So a writer is expected back if it has stayed although writes are refused, or if
-    a proxy checks this node.
+    A client that asks Sentinel leaves by itself when it is refused. So a writer is expected back if it has stayed
+    although writes are refused, or if a proxy checks this node.
 
     Args:
         rows: The connections before they are closed.
@@ -78,7 +88,7 @@ def time_to_wait_s(rows: Sequence[ClientRow], now: Refusals, before: Refusals) -
 
 
 class Stranded:
-    """The clients that a demoted master still refuses. Each poll closes their connections.
+    """Watches a demoted master, and disconnects clients that keep trying to write to it.
 
     Args:
         address: The demoted master.
@@ -107,17 +117,20 @@ class Stranded:
 
     @property
     def is_pending(self) -> bool:
-        """Whether a client may still come back."""
+        """Return whether polling should continue, because a client may still reconnect to the demoted master."""
         return not self._is_over and self._polled_at_s < self._quiet_at_s
 
     @property
     def still_refused(self) -> tuple[ClientRow, ...]:
-        """One connection of each host, user and library that was refused too recently to count as gone."""
+        """Return the clients whose writes were rejected recently, as one connection per host, user and library."""
         recent = (row for at_s, row in self._last_of_group.values() if self._polled_at_s < at_s + QUIET_S)
         return tuple(recent) if self._is_refusing else ()
 
     def poll_if_due(self, client: Client) -> None:
-        """Close the connections of the clients that were refused since the last poll, if it is time. It never waits, and raises no error."""
+        """Disconnect clients whose writes were rejected since the last poll, if the next poll is due.
+
+        It never waits, and raises no error.
+        """
         now_s = self._clock.now_s()
         if self._is_over or now_s < self._poll_at_s:
             return
@@ -131,7 +144,11 @@ class Stranded:
         self._is_over = self._is_master or now_s >= self._latest_s
 
     def wait(self, client: Client, stop_requested: Callable[[], bool], meanwhile: Callable[[], None]) -> str:
-        """Poll until nobody is refused any more, or the time is over. Return a note for the caller, or an empty text if nobody came back."""
+        """Keep disconnecting clients until the demoted master rejects no more writes, or time runs out.
+
+        ``meanwhile`` is called before each sleep. Return a note for the user, or an empty string if no client
+        reconnected.
+        """
         for sleeps, _unused in enumerate(polling_loop(self._clock, self._until_next_poll_s, before_sleep=meanwhile)):
             if sleeps:
                 self.poll_if_due(client)
@@ -189,6 +206,7 @@ class Stranded:
             else "They reconnect without asking Sentinel, as Lettuce does with MasterReplica or read-from"
         )
         return (
-            f"clients came back to {self.address} and could not write for {took_s:.1f} s ({clients_in_words(self._last)}); their"
+            f"clients came back to {self.address} and could not write for {took_s:.1f} s"
+            f" ({clients_in_words(self._last)}); their"
             f" connections were closed again. {advice} (docs/reference/clients.md)"
         )

@@ -19,7 +19,10 @@ from .._model.replies import (
 from .._model.strategy import PromotedBy
 
 HAS_PROMOTED = frozenset({"reconf_slaves", "update_config"})
-"""The states of a failover whose leader has seen the promotion and has adopted the new epoch (``sentinelRefreshInstanceInfo``)."""
+"""The failover states in which the leader has seen the promotion and adopted the new epoch.
+
+See ``sentinelRefreshInstanceInfo``.
+"""
 
 FenceSettings = tuple[tuple[str, int], ...]
 """The settings that a fence changes, each with the value to restore."""
@@ -29,8 +32,8 @@ FenceSettings = tuple[tuple[str, int], ...]
 class SentinelReply:
     """What one Sentinel said in a poll.
 
-    ``reported`` is the master that it reports to clients. The leader reports the new master as soon as it has seen the promotion. Its ``entry``
-    shows the old master until its failover is over.
+    ``reported`` is the master that it reports to clients. The leader reports the new master as soon as it has seen the
+    promotion. Its ``entry`` shows the old master until its failover is over.
     """
 
     entry: MasterEntry
@@ -43,7 +46,8 @@ class SentinelPoll:
     """What every Sentinel said at about one moment.
 
     Attributes:
-        sent_at_s: When the questions were sent, in monotonic seconds. The answers show every failover that had begun by then.
+        sent_at_s: When the questions were sent, in monotonic seconds. The answers show every failover that had begun by
+            then.
         replies: The answer of each Sentinel that answered.
         unreachable: For each other Sentinel, why it did not answer.
     """
@@ -53,11 +57,14 @@ class SentinelPoll:
     unreachable: Mapping[Address, str]
 
     def in_progress(self) -> list[Address]:
-        """Sentinels that lead a failover."""
+        """Return the Sentinels that are leading a failover."""
         return [address for address, reply in self.replies.items() if reply.entry.failover_in_progress]
 
     def undecided(self) -> list[Address]:
-        """Sentinels that lead a failover and have not seen a promotion yet. After it, a leader only makes replicas follow the node that it names."""
+        """Return the Sentinels that are leading a failover and have not seen a replica promoted yet.
+
+        Only these can still change the master. After the promotion, a leader just repoints the other replicas.
+        """
         return [it for it in self.in_progress() if self.replies[it].entry.failover_state not in HAS_PROMOTED]
 
 
@@ -67,7 +74,8 @@ class Demotion:
 
     Attributes:
         final: The last position that the old master reached as a master.
-        caught_up: Candidates that were seen to have every acknowledged write. Whichever of them is promoted, nothing is lost.
+        caught_up: Candidates that were seen to have every acknowledged write. Whichever of them is promoted, nothing is
+            lost.
         proof: Why no acknowledged write can be missing there, in words.
         poll: The last poll of the Sentinels before the demotion.
         candidate_is_master: Whether the replica to promote is a master already. Perhaps no Sentinel knows it.
@@ -82,7 +90,9 @@ class Demotion:
 
 @dataclass(frozen=True)
 class ReservedEpoch:
-    """Every Sentinel but the leader knows that an epoch is taken. A failover that one of them begins from now on gets a higher epoch.
+    """An epoch that every Sentinel except the leader has been told is in use.
+
+    A failover that one of them begins from now on gets a higher epoch.
 
     Attributes:
         leader: The Sentinel that was not told.
@@ -95,7 +105,7 @@ class ReservedEpoch:
 
 @dataclass(frozen=True)
 class LedFailover:
-    """A Sentinel leads a failover.
+    """A failover in progress, and the Sentinel that leads it.
 
     Attributes:
         leader: The Sentinel.
@@ -114,7 +124,7 @@ class LedFailover:
 
 @dataclass(frozen=True)
 class Promotion:
-    """There is a new master.
+    """A completed promotion: the new master, who promoted it, and which Sentinels know.
 
     Attributes:
         master: Its address.

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which replica is promoted, and which others a Sentinel could choose.
+"""Chooses the replica to promote, and finds the other replicas that Sentinel could choose instead.
+
+A "hidden" replica is one that Sentinel does not list in ``SENTINEL REPLICAS``, but may still promote.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -34,7 +36,7 @@ from .promoter import find_promoter
 from .ranking import best_suited, obstacles
 
 HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
-"""The codes of replicas to which a handover succeeds, and that evict keys or refuse writes afterwards."""
+"""Reason codes for replicas that can be promoted, but would then evict keys or reject writes."""
 
 
 @dataclass(frozen=True)
@@ -42,18 +44,19 @@ class Move:
     """Everything that a strategy needs to know to plan the move.
 
     Attributes:
-        snapshot: What all Sentinels and nodes say.
-        request: What the caller asks for.
+        snapshot: The state of all Sentinels and nodes.
+        request: The user's options.
         old_master: The master now.
         target: The replica to promote.
-        wanted: Whether it must be this replica: the caller names it or hosts to leave, or it is preferred for its host, version, likeness or zone.
+        wanted: Whether exactly this replica must be promoted: the user set ``target`` or ``avoid``, or the replica is
+            preferred for its host, version, zone or similarity to the master.
         others: All other replicas that should follow the new master afterwards.
         electable: The other replicas that a Sentinel could choose.
         leaders: Sentinels that could lead, and that permit SENTINEL FAILOVER.
         promoter: Who promotes if the master is fenced.
-        notes: What the caller should know.
+        notes: Notes and warnings for the user.
         unsuited: The replicas that cannot take over. They are treated like those that lag.
-        known_losses: The replicas that are known to lack data, each with what shows it.
+        known_losses: The replicas that are known to lack data, each with the evidence.
     """
 
     snapshot: Snapshot
@@ -71,29 +74,32 @@ class Move:
 
     @property
     def chosen_by_caller(self) -> bool:
-        """Whether the caller names the replica, or hosts to leave."""
+        """Return whether the user restricted the choice of replica with ``target`` or ``avoid``."""
         return self.request.target is not None or bool(self.request.avoid)
 
     @property
     def waited(self) -> tuple[Eligibility, ...]:
-        """The electable replicas that are in sync and answer. A replica that does not answer cannot be waited for."""
+        """Return the other replicas that must catch up before the master is demoted.
+
+        These are the ones that Sentinel could choose and that are suitable, in sync and reachable.
+        """
         suited = (it for it in self.electable if it.address not in self.unsuited)
         return tuple(it for it in suited if it.in_sync and is_reachable(self.snapshot, it.address))
 
     @cached_property
     def lagging(self) -> tuple[Address, ...]:
-        """The other electable replicas. Sentinel must not choose one of them."""
+        """Return the replicas that Sentinel could choose but must not, because the run does not wait for them."""
         waited = {it.address for it in self.waited}
         return tuple(it.address for it in self.electable if it.address not in waited)
 
     @property
     def outranking(self) -> tuple[Eligibility, ...]:
-        """The electable replicas that Sentinel may prefer to the replica to promote, because their priority number is not higher."""
+        """Return the electable replicas whose ``replica-priority`` is as good as the target's, or better (lower)."""
         return tuple(it for it in self.electable if it.priority <= self.target.priority)
 
     @property
     def harmful_rivals(self) -> tuple[Address, ...]:
-        """The replicas that cannot take over, and that Sentinel may choose if it is left alone."""
+        """Return the replicas that are unfit to be master, but that Sentinel may choose at their current priority."""
         return tuple(
             it.address
             for it in self.outranking
@@ -103,12 +109,12 @@ class Move:
 
     @property
     def risks_ineligible(self) -> bool:
-        """Whether Sentinel, left alone, may choose a replica that the module would not promote, such as one that lags."""
+        """Return whether current priorities let Sentinel choose an ineligible replica, such as a lagging one."""
         return any(it.own_reasons and not it.hidden for it in self.outranking)
 
     @property
     def priority_overrides(self) -> tuple[PriorityOverride, ...]:
-        """The priorities to raise so that Sentinel itself chooses the replica to promote."""
+        """Return the priorities to raise so that Sentinel itself chooses the replica to promote."""
         return tuple(PriorityOverride(it.address, it.priority) for it in self.outranking if not it.hidden)
 
 
@@ -162,11 +168,12 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
 
 
 def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) -> Iterator[str]:
-    """A note for each reason why the move will not be lossless."""
+    """Yield a note for each reason why promoting ``target`` may lose data, such as an older server version."""
     replica, master = snapshot.node(target.address), snapshot.node(old_master)
     if replica and master and runs_older_version(snapshot, target.address, old_master):
         yield warning(
-            f"{target.address} may lack writes: it runs {replica.program}, and skips what it does not know of {master.program}"
+            f"{target.address} may lack writes: it runs {replica.program},"
+            f" and skips what it does not know of {master.program}"
         )
     if target.early_expiry:
         yield warning(target.early_expiry)
@@ -175,13 +182,17 @@ def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) 
 
 
 def _notes_on(target: Comparison) -> list[str]:
-    """How the replica to promote differs from the master, and what could not be compared."""
+    """Return notes on how the replica to promote differs from the master, and on what could not be compared."""
     differs = [f"{target.address} {DIFFERS} {described(target.differences)}"] if target.differences else []
     return differs + [why for _check, why in target.unread]
 
 
 def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> bool:
-    """Whether Sentinel must not choose a replica: it could not take over, or only the replica to promote needs no waiver."""
+    """Return whether Sentinel must be kept from promoting the replica ``other``.
+
+    That is so if a difference from the master blocks its promotion. It is also so if ``other`` has a critical
+    difference that the user has waived, while ``target`` has none.
+    """
     needs_waiver = bool(other.at_least(Weight.CRITICAL)) and not target.at_least(Weight.CRITICAL)
     return needs_waiver or bool(obstacles(request, other))
 
@@ -189,7 +200,11 @@ def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> boo
 def _short_of_replicas(
     snapshot: Snapshot, old_master: Address, target: Eligibility, eligibility: list[Eligibility]
 ) -> list[Address]:
-    """The replicas to steer Sentinel away from because they could not meet their ``min-replicas-to-write``, as the target can."""
+    """Return the other replicas that, once promoted, would have too few replicas for their ``min-replicas-to-write``.
+
+    Sentinel is kept from choosing them. The list is empty if ``target`` has the same problem, the master is
+    unreachable, or the priorities cannot be changed.
+    """
     master = snapshot.node(old_master)
     # Without a master every link is down. That does not show which replicas will follow the new master.
     if master is None or not master.reachable or too_few_after(snapshot, target.address):
@@ -204,7 +219,7 @@ def _short_of_replicas(
 def _choose(
     snapshot: Snapshot, request: Request, eligibility: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> tuple[Eligibility, tuple[str, ...]]:
-    """Return the replica to promote, and a note if it is neither the caller's choice nor Sentinel's own."""
+    """Return the replica to promote, and notes that explain the choice if Sentinel might have made another."""
     if request.target is not None:
         named = _named(snapshot, request, request.target, eligibility)
         if failed := obstacles(request, compared[named.address]):
@@ -230,7 +245,10 @@ def _choose(
 
 
 def _avoid_remedy(snapshot: Snapshot, request: Request, replicas: list[Eligibility]) -> str:
-    """What to do if ``avoid`` excludes every replica. Avoiding fewer hosts cannot help if one host has all nodes."""
+    """Return the advice for a user whose ``avoid`` option excludes every replica.
+
+    Avoiding fewer hosts cannot help if one host has all nodes.
+    """
     nodes = [it for it in (snapshot.master_address, *(replica.address for replica in replicas)) if it is not None]
     if not any(all(snapshot.on_host(node, (host,)) for node in nodes) for host in request.avoid):
         return "Drain fewer hosts at a time, or add a replica elsewhere."
@@ -244,7 +262,7 @@ def _avoid_remedy(snapshot: Snapshot, request: Request, replicas: list[Eligibili
 def _why_nobody(
     snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> list[Check]:
-    """Why none of these replicas is promoted. The one that lacks the least comes first."""
+    """Return the failed checks that explain why no replica in ``allowed`` can be promoted, best replica first."""
     differing = sorted((compared[it.address] for it in allowed if it.eligible), key=lambda it: it.harm)
     return [check for it in differing for check in obstacles(request, it)] + [
         refusal(
@@ -258,14 +276,15 @@ def _why_nobody(
 
 
 def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: list[Eligibility]) -> Eligibility:
-    """The replica that the caller names, if it may be promoted."""
+    """Look up the replica named by the ``target`` option. Raise ``RefusedError`` if it is unknown or not eligible."""
     named = next((it for it in eligibility if snapshot.same(it.address, target)), None)
     if named is None:
         raise refuse(
             [
                 refusal(
                     "target_unknown",
-                    f"{target} is not a replica of {snapshot.master_name}; its replicas are {', '.join(sorted(str(it.address) for it in eligibility))}",
+                    f"{target} is not a replica of {snapshot.master_name};"
+                    f" its replicas are {', '.join(sorted(str(it.address) for it in eligibility))}",
                     "Name a replica as Sentinel shows it (topology_info lists them).",
                 )
             ]
@@ -293,9 +312,9 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
 
 
 def _unwanted_hidden(move: Move) -> list[Eligibility]:
-    """Hidden replicas that Sentinel may promote instead of the one that the caller wants.
+    """Return the replicas that Sentinel does not list, but might promote against the user's ``target`` or ``avoid``.
 
-    A raised priority is no way out: nobody could see whether Sentinel has noticed it.
+    Raising their ``replica-priority`` would not help: there is no way to see whether Sentinel has noticed the change.
     """
     avoid = move.request.avoid
     return [

@@ -43,7 +43,10 @@ _REDISSON_POOL = 24
 
 @dataclass(frozen=True)
 class ClientGroup:
-    """The connections of one host, user and library. ``library`` is empty if the client or the server does not tell it."""
+    """The connections of one host, user and library.
+
+    ``library`` is empty if the client or the server does not tell it.
+    """
 
     host: str
     user: str
@@ -59,13 +62,16 @@ class ClientGroup:
 
 
 def rows_of(master: NodeView | None) -> tuple[ClientRow, ...]:
-    """The applications' connections in a master's ``CLIENT LIST``. Empty if that could not be read."""
+    """Return the applications' connections in a master's ``CLIENT LIST``.
+
+    The result is empty if that could not be read.
+    """
     clients = master.profile.clients if master is not None and master.profile is not None else None
     return clients.rows if clients is not None else ()
 
 
 def group_key(row: ClientRow) -> tuple[str, str, str]:
-    """The host, user and library under which the table lists a connection."""
+    """Return the host, user and library under which the table lists a connection."""
     return row.host, row.user[:LONGEST_NAME], f"{library_name(row)} {row.library_version}".strip()[:LONGEST_NAME]
 
 
@@ -128,7 +134,8 @@ def with_arrivals(
     Args:
         groups: The table before the move.
         arrived: The new connections of the new master. An older one may only read, as it did from the replica.
-        stayed: The connections of the old master. Their groups may read from replicas, or be refused with their next write.
+        stayed: The connections of the old master. Their groups may read from replicas, or be refused with their next
+            write.
         refused: The connections whose writes the old master still refuses.
     """
     reached: dict[tuple[str, str, str], bool | None] = {
@@ -142,7 +149,7 @@ def with_arrivals(
 
 
 def unmatched_entry_warnings(master: NodeView | None, entries: Sequence[str]) -> Iterator[str]:
-    """A warning for each ``host:`` or ``user:`` entry of ``client_libraries`` that matches no listed connection."""
+    """Yield a warning for each ``host:`` or ``user:`` entry of ``client_libraries`` that matches no connection."""
     connected = {(row.host, row.user) for row in rows_of(master)}
     for position, entry in enumerate(entries, 1):
         (rule,) = parse_library_rules([entry])
@@ -154,30 +161,34 @@ def unmatched_entry_warnings(master: NodeView | None, entries: Sequence[str]) ->
 
 
 def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Iterator[str]:
-    """Warn of Celery, Spring stream listeners and Redisson if they seem to be in use: one rejected command harms them.
+    """Warn if Celery, Spring stream listeners or Redisson seem to be in use: one rejected command harms them.
 
     ``rows`` are the connections with ``client_libraries`` applied.
     """
     has_run = master.profile.commands if master is not None and master.profile is not None else frozenset()
     if hosts := _celery_hosts(rows):
         yield (
-            f"Celery workers seem to run on {_truncated_host_list(hosts)}. A worker can lose a task that it fetches as writes stop:"
+            f"Celery workers seem to run on {_truncated_host_list(hosts)}."
+            " A worker can lose a task that it fetches as writes stop:"
             " pause the consumers during the move (docs/reference/clients.md)"
         )
     if hosts := _stream_listener_hosts(rows, has_run):
         yield warning(
-            f"if a Spring stream listener runs on {_truncated_host_list(hosts)}, one refused read ends its subscription for good."
+            f"if a Spring stream listener runs on {_truncated_host_list(hosts)},"
+            " one refused read ends its subscription for good."
             " Register it with cancelOnError(e -> false), or restart it after the move (docs/reference/clients.md)"
         )
     hosts = {row.host for row in rows_of(master) if library_name(row).lower() in ("", "redisson")}
     if hosts and has_run >= _REDISSON_LOCK_COMMANDS:
         yield warning(
-            f"if Redisson runs on {_truncated_host_list(hosts)}, a lock that is taken or released during the move can stay locked."
+            f"if Redisson runs on {_truncated_host_list(hosts)},"
+            " a lock that is taken or released during the move can stay locked."
             " Release it as docs/reference/clients.md shows, or pause that work for the move"
         )
     if hosts := _redisson_consumer_hosts(rows):
         yield warning(
-            f"if Redisson runs on {_truncated_host_list(hosts)}, a thread that waits in take() can throw, or wait for ever."
+            f"if Redisson runs on {_truncated_host_list(hosts)}, a thread that waits in take() can throw,"
+            " or wait for ever."
             " Use poll() with a timeout in a loop, or restart the consumers after the move (docs/reference/clients.md)"
         )
 
@@ -193,7 +204,11 @@ def duplicate_write_warnings(rows: Sequence[ClientRow]) -> Iterator[str]:
 
 
 def _redisson_consumer_hosts(rows: Sequence[ClientRow]) -> set[str]:
-    """The hosts that wait in ``BLPOP``, and are named as Redisson's or have a pool of its size without a library."""
+    """Return the hosts that seem to run a Redisson queue consumer.
+
+    Such a host waits in ``BLPOP``, and its connections are either labelled Redisson, or have no library name and are at
+    least as many as Redisson's default pool.
+    """
     unnamed = Counter(row.host for row in rows if not row.library)
     return {
         row.host
@@ -204,14 +219,17 @@ def _redisson_consumer_hosts(rows: Sequence[ClientRow]) -> set[str]:
 
 
 def _celery_hosts(rows: Sequence[ClientRow]) -> set[str]:
-    """The hosts that seem to run a Celery worker: they use ``BRPOP``, and subscribe to a pattern for remote control."""
+    """Return the hosts that seem to run a Celery worker.
+
+    A worker uses ``BRPOP``, and subscribes to a pattern for remote control.
+    """
     python = [row for row in rows if library_name(row) in ("", "redis-py")]
     popping = {row.host for row in python if row.command == "brpop"}
     return popping & {row.host for row in python if row.is_subscriber and row.command != "subscribe"}
 
 
 def _stream_listener_hosts(rows: Sequence[ClientRow], has_run: Collection[str]) -> set[str]:
-    """The hosts that may run a Spring stream listener, which polls with ``XREADGROUP``.
+    """Return the hosts that may run a Spring stream listener, which polls with ``XREADGROUP``.
 
     A listener disconnects between polls. So if only the command statistics show that command, every host with Lettuce,
     Jedis or an unnamed library counts.

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Snapshot and request -> the plan, or an error that says why the request is refused.
+"""Turns a snapshot of the deployment and the user's request into a plan, or refuses the request.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -48,15 +48,15 @@ from .unfinished import find_repairs, is_fence, plan_to_finish_announcing, plan_
 
 
 def decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Address] = ()) -> Plan:
-    """Decide what to do.
+    """Return the plan for a request: switch over, resume an interrupted run, join a failover, repair, or do nothing.
 
     Args:
-        snapshot: What all Sentinels and nodes say.
-        request: What the caller asks for.
+        snapshot: The state of all Sentinels and nodes.
+        request: The user's options.
         unsubscribed: Sentinels that send us no events.
 
     Raises:
-        RefusedError: Something speaks against the move; the error has every reason in ``seen``.
+        RefusedError: A check has failed. The error lists every reason in ``seen``.
     """
     try:
         if request.rewrite_config:
@@ -100,7 +100,7 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     _require_time(request)
     lossy = request.strategy == Strategy.PLAIN or is_down(snapshot)
     if not lossy:
-        # The further checks judge what a move would lead to. They would only hide these reasons.
+        # Check these first: the later checks assess the state after a switchover, and would hide the cause.
         _require_master_role(snapshot, old_master, may_load=False)
         _require(check_last_copies(snapshot))
     elif not request.accept_loss:
@@ -115,7 +115,7 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
 
 
 def _risks(snapshot: Snapshot, request: Request, plan: Plan) -> list[str]:
-    """The warnings about what the loss of a host would do after the move."""
+    """Return warnings about hosts whose loss would prevent a failover or stop writes after the switchover."""
     if plan.new_master is None:
         return []
     checks = [
@@ -126,7 +126,7 @@ def _risks(snapshot: Snapshot, request: Request, plan: Plan) -> list[str]:
 
 
 def _without_need_to_rewrite(snapshot: Snapshot) -> Snapshot:
-    """The snapshot for a run that sends no CONFIG REWRITE: it does not matter whether a node would refuse that."""
+    """Return a snapshot that ignores missing ``CONFIG REWRITE`` permissions, for ``rewrite_config=false``."""
     nodes = (
         replace(node, refused={name: text for name, text in node.refused.items() if name != "CONFIG REWRITE"})
         for node in snapshot.nodes
@@ -146,10 +146,10 @@ def _require(checks: Sequence[Check]) -> None:
 
 
 def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
-    """The master that all Sentinels report, if they are eligible to move it.
+    """Return the master that all Sentinels report, after checking the basics such as quorum and having a replica.
 
     Raises:
-        RefusedError: The Sentinels are not eligible to move it, or name no master.
+        RefusedError: One of those checks has failed, or no Sentinel reports a master.
     """
     failed = critical([*unmet(snapshot, Required.ALWAYS), *check_replicas_exist(snapshot)])
     if any(check.name == "no_quorum" for check in failed):
@@ -172,7 +172,7 @@ def _agreed_master(snapshot: Snapshot, request: Request) -> Address:
 def _plan_to_stay(
     snapshot: Snapshot, request: Request, old_master: Address, repairs: tuple[Repair, ...], notes: tuple[str, ...]
 ) -> Plan | None:
-    """The plan if the master is to stay where it is; ``None`` if it is to be moved.
+    """Return a plan that leaves the master in place if no switchover is needed, or ``None`` if one is.
 
     Raises:
         RefusedError: The master is not the one that the caller expects, or no server is on a host to avoid.
@@ -193,7 +193,8 @@ def _plan_to_stay(
     on_nodes = [repair for repair in repairs if not repair.on_sentinel]
     if on_nodes and unasked and not fenced_master:
         note = (
-            f"an interrupted run left its settings, and may have moved the master already. This run only restores the settings: the master stays "
+            "an interrupted run left its settings, and may have moved the master already."
+            " This run only restores the settings: the master stays "
             f"{old_master}. To move it, run again, or set expected_master."
         )
         return Plan(Action.REPAIR, old_master, repairs=repairs, notes=(*notes, note))
@@ -209,10 +210,12 @@ def _explain_not_avoided(request: Request, master: Address) -> str:
 
 
 def _require_master_role(snapshot: Snapshot, named: Address, may_load: bool = True) -> None:
-    """Require that a node that is to stay the master is a master. A node that cannot be asked passes.
+    """Check that the node ``named``, which the Sentinels report as master, really is one.
+
+    An unreachable node passes.
 
     Raises:
-        RefusedError: The node says that it is a replica, or is loading.
+        RefusedError: The node is a replica, or it is loading its data and ``may_load`` is false.
     """
     node = snapshot.node(named)
     if node is not None and node.role is not None and (not node.is_master or (is_loading(node) and not may_load)):
@@ -220,7 +223,10 @@ def _require_master_role(snapshot: Snapshot, named: Address, may_load: bool = Tr
 
 
 def _doubts(snapshot: Snapshot, request: Request, named: Address, repairs: Sequence[Repair]) -> list[str]:
-    """What the caller should know about a master that stays: it is not the one working master, or it may lack data."""
+    """Return warnings for a run that leaves the master ``named`` in place.
+
+    They say that this master is unreachable, is not the only working master, or may lack data.
+    """
     node, found = snapshot.node(named), diagnose(snapshot, replace(request, target=None, avoid=()))
     doubts = [warning(f"{check.detail}.", check.remedy) for check in check_last_copies(snapshot)]
     is_lifted = deployment_state(snapshot).situation == Situation.REFUSING_WRITES and any(map(is_fence, repairs))
@@ -232,26 +238,29 @@ def _doubts(snapshot: Snapshot, request: Request, named: Address, repairs: Seque
 
 
 def _require_time(request: Request) -> None:
-    """Require that the window was not over when the run began. So check mode says it, too.
+    """Check that the ``not_after`` deadline had not passed when the run began. This also applies in check mode.
 
     Raises:
-        RefusedError: It was over.
+        RefusedError: The deadline had passed.
     """
     if request.is_late:
         raise failure("too_late", f"it is past not_after ({request.not_after})")
 
 
 def _unmatched_hosts(snapshot: Snapshot, request: Request) -> list[str]:
-    """A note on the hosts to leave that have no server of this deployment. One of them may be a misspelling of the host that was meant."""
+    """Return a note on the hosts in ``avoid`` that run no server of this deployment, since they may be typos."""
     unmatched = [host for host in request.avoid if not any(snapshot.on_host(it, (host,)) for it in snapshot.servers)]
     return [f"no server of {request.master_name} is on {', '.join(unmatched)}"] if unmatched else []
 
 
 def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:
-    """Require that at least one host to leave has a server of this deployment. The caller may give all addresses of one host.
+    """Check that at least one host in ``avoid`` runs a server of this deployment.
+
+    The caller may give all addresses of one host.
 
     Raises:
-        RefusedError: No host has one. If the run went on, the caller might take down a host that the master has not left.
+        RefusedError: No host has one. If the run went on, the caller might take down a host that the master has not
+            left.
     """
     if not request.avoid or any(snapshot.on_host(address, request.avoid) for address in snapshot.servers):
         return

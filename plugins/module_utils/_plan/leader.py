@@ -13,7 +13,10 @@ from .._model.snapshot import SentinelView, Snapshot
 
 
 def eligible_leaders(snapshot: Snapshot, target: Address) -> list[SentinelView]:
-    """Sentinels eligible to lead, in the order in which they were given. Clients ask them in this order, and the leader knows the new master first."""
+    """Return the Sentinels that can lead a failover to ``target``, in the order in which the user listed them.
+
+    Clients query the Sentinels in that order, and the leader is the first to know the new master.
+    """
     eligible = []
     for view in snapshot.monitoring_sentinels:
         entry = view.replica(snapshot.aliases(target))

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a run is to do: the plan as one value, its steps in words, and the error if the run is refused.
+"""Defines the plan of a run, and describes its steps for the user.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -21,17 +21,30 @@ from .clients import ClientGroup
 from .fence import FenceKind
 
 SENTINEL_WRITE_PAUSE_MS = 1_400
-"""How long the write pause may last if Sentinel promotes. It polls the promoted replica only once a second, and needs some ticks."""
+"""How long the write pause may last if Sentinel promotes.
+
+It polls the promoted replica only once a second, and needs some ticks.
+"""
 SENTINEL_RECOVERS_MS = 30_000
-"""How long Sentinel takes, beyond down-after, to replace a master that has become a replica: 10 s until INFO shows the new role, and 20 s until
-Sentinel calls that master down (``sentinel.c``)."""
+"""How long Sentinel takes, beyond down-after, to replace a master that has become a replica.
+
+It takes 10 s until INFO shows the new role, and 20 s until Sentinel marks that master as down (``sentinel.c``).
+"""
 LEAST_RECOVERING_DOWN_AFTER_MS = 4_000
-"""Before Redis 7.0, a master that is demoted drops its replicas. Sentinel promotes no replica whose link went down more than ten times down-after before
-it called the master down (``sentinelSelectSlave``). With a down-after below this value, that may be true of every replica."""
+"""The lowest down-after with which Sentinel reliably replaces a demoted master before Redis 7.0.
+
+In those versions, a master that is demoted drops its replicas. Sentinel promotes no replica whose link went down more
+than ten times down-after before it called the master down (``sentinelSelectSlave``). With a down-after below this
+value, that may be true of every replica.
+"""
 
 
 class Action(TextEnum):
-    """What a plan does. ``FINISH`` resumes an interrupted move, ``JOIN`` waits for a failover in progress, ``REPAIR`` only restores settings."""
+    """What a plan does.
+
+    ``FINISH`` resumes an interrupted move, ``JOIN`` waits for a failover in progress, ``REPAIR`` only restores
+    settings.
+    """
 
     MOVE = "move"
     FINISH = "finish"
@@ -58,7 +71,7 @@ class PriorityOverride:
 
 @dataclass(frozen=True)
 class Repair:
-    """What to repair after an interrupted run: settings to restore, or a new master that a node was not told to follow.
+    """One repair after an interrupted run: settings to restore, or a replica to repoint to the new master.
 
     ``on_sentinel`` says that the settings are those of a Sentinel, for this master.
     """
@@ -96,15 +109,17 @@ class Plan:
         epoch: The epoch in which some Sentinels already report the new master of an interrupted run.
         fence: How writes are stopped; ``None`` without a fence.
         lease_ms: How long a pause lasts if it is not renewed.
-        fence_budget_ms: How long the fence may stand before it is given up.
-        self_recovery_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if it may never do so.
+        fence_budget_ms: How long writes may stay stopped before the switchover is aborted.
+        self_recovery_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if
+            it may never do so.
         write_pause_ms: The expected write pause.
         disk_wait_ms: How much of it is spent waiting for slow disks.
-        release: How the clients of the old master are released.
+        release: When and how the old master's clients are disconnected.
         clients: Who is connected to the old master.
         repairs: What to repair after an interrupted run.
-        notes: What the caller should know.
-        known_losses: The replicas that are known to lack data, each with what shows it. A move to one of them is never lossless.
+        notes: Notes and warnings for the user.
+        known_losses: The replicas that are known to lack data, each with what shows it. A move to one of them is never
+            lossless.
         rewrites: Whether the nodes are told to rewrite their configuration files.
     """
 
@@ -139,12 +154,12 @@ class Plan:
     rewrites: bool = True
 
     def known_loss(self, new_master: Address | None) -> str:
-        """Why this node is known to have lacked data before it was promoted; empty if it is not."""
+        """Return the evidence that ``new_master`` lacked data before its promotion, or else an empty string."""
         return next((text for address, text in self.known_losses if address == new_master), "")
 
     @property
     def replica_to_promote(self) -> Address:
-        """The new master of a plan that promotes a replica.
+        """Return the new master of a plan that promotes a replica.
 
         Raises:
             ValueError: This plan promotes no replica.
@@ -155,13 +170,13 @@ class Plan:
 
     @property
     def if_left_alone(self) -> str:
-        """What Sentinel does if no run continues after the demotion, as a part of a sentence."""
+        """Describe, for an error message, what Sentinel does if the run stops after demoting the master."""
         if self.self_recovery_ms is None:
             return "the write pause may never end: Sentinel may or may not promote a replica"
         return f"Sentinel promotes a replica by itself within {self.self_recovery_ms // 1000} s of the demotion"
 
     def as_result(self) -> dict[str, Any]:
-        """The plan as the result carries it."""
+        """Return the plan as a dictionary, for the ``plan`` key of the module's result."""
         result: dict[str, Any] = {
             "action": str(self.action),
             "strategy": str(self.strategy or ""),
@@ -192,14 +207,17 @@ class Plan:
 
 
 def self_recovery_within_ms(old_master: NodeView, down_after_ms: int) -> int | None:
-    """How long after its demotion Sentinel replaces a master by itself, in milliseconds at most. ``None`` if Sentinel may never do so."""
+    """Return the maximum time that Sentinel needs to replace a demoted master without any help.
+
+    Return ``None`` if Sentinel may never do so.
+    """
     if old_master.compatible_version < (7, 0, 0) and down_after_ms < LEAST_RECOVERING_DOWN_AFTER_MS:
         return None
     return down_after_ms + SENTINEL_RECOVERS_MS
 
 
 def steps(plan: Plan) -> list[str]:
-    """What a run would do, one line for each step."""
+    """Describe the plan for the user, with one line for each step."""
     repairs = [str(repair) for repair in plan.repairs]
     if plan.action == Action.JOIN:
         return [

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where the master is best placed: on a host of the option ``prefer``, and in the availability zone of the old master.
+"""Applies placement preferences: the hosts in the ``prefer`` option, and the old master's availability zone.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -22,13 +22,16 @@ from .._state.eligibility import Eligibility, skipped_writes
 
 
 def on_preferred_hosts(snapshot: Snapshot, request: Request, replicas: Sequence[Eligibility]) -> list[Eligibility]:
-    """Those of these replicas that are on a preferred host. One that does not answer is left out if another does: a move to it would be refused."""
+    """Return the replicas that are on a host in the ``prefer`` option.
+
+    Unreachable replicas are left out, unless all are unreachable, because a switchover to one would be refused.
+    """
     reachable = [it for it in replicas if is_reachable(snapshot, it.address)] or replicas
     return [it for it in reachable if snapshot.on_host(it.address, request.prefer)]
 
 
 def shared_zone(snapshot: Snapshot, replica: Address) -> str:
-    """The availability zone of the master, if this replica is in it; else empty."""
+    """Return the master's availability zone if ``replica`` is in the same one, or else an empty string."""
     master, node = snapshot.node(snapshot.master_address), snapshot.node(replica)
     if master is None or node is None or master.availability_zone != node.availability_zone:
         return ""
@@ -79,10 +82,14 @@ def _worse(snapshot: Snapshot, replica: Comparison, target: Comparison) -> str:
 
 
 def _other_version(snapshot: Snapshot, target: Address) -> list[str]:
-    """A preferred host counts for more than the version, so the caller has to learn of a difference."""
+    """Return a note if the preferred replica ``target`` runs another release series than the master.
+
+    The ``prefer`` option outranks the version when a replica is chosen, so the user has to be told.
+    """
     master, node = snapshot.node(snapshot.master_address), snapshot.node(target)
     if master is None or node is None or not master.reachable or not node.reachable or node.same_series(master):
         return []
     return [
-        f"prefer: {target} runs {node.product} {node.dotted_version}, the master {master.product} {master.dotted_version}"
+        f"prefer: {target} runs {node.product} {node.dotted_version},"
+        f" the master {master.product} {master.dotted_version}"
     ]

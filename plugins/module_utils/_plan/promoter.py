@@ -25,7 +25,7 @@ def find_promoter(
     leaders: list[SentinelView],
     unsubscribed: Collection[Address],
 ) -> Promoter:
-    """Decide who promotes.
+    """Decide whether the module or Sentinel promotes ``candidate``, and enforce the ``promotion`` option.
 
     Raises:
         RefusedError: The caller wants the module to promote, and the module cannot.
@@ -44,19 +44,21 @@ def choose_promoter(
     wish: str,
     unsubscribed: Collection[Address] = (),
 ) -> Promoter:
-    """Decide whether the module promotes and publishes the hello, or Sentinel promotes in its own time.
+    """Decide whether the module promotes the replica and notifies the Sentinels, or leaves both to Sentinel.
 
     Args:
-        snapshot: What all Sentinels and nodes say.
+        snapshot: The state of all Sentinels and nodes.
         candidate: The replica to promote.
         leaders: The Sentinels that could lead, in the order in which they were given.
         wish: ``auto``, ``program`` or ``sentinel``.
         unsubscribed: Sentinels that send us no events. The epoch of their failover could not be read.
 
     Returns:
-        Who promotes. If the wish is ``program`` and the module cannot do it, this is ``sentinel`` with the reason, which the caller refuses.
+        Who promotes. If the wish is ``program`` and the module cannot do it, this is ``sentinel`` with the reason,
+        which the caller refuses.
     """
-    # The first Sentinel leads last: redis-py asks it for SENTINEL MASTERS, where a leader shows the old address until its failover is over.
+    # The first Sentinel leads last: redis-py asks it for SENTINEL MASTERS, where a leader shows the old address until
+    # its failover is over.
     by_sentinel = (*leaders[1:], *leaders[:1]) if leaders[:1] == [snapshot.sentinels[0].address] else tuple(leaders)
     if wish == PromotedBy.SENTINEL:
         return Promoter(PromotedBy.SENTINEL, "promotion: sentinel is set", by_sentinel)
@@ -77,12 +79,15 @@ def choose_promoter(
 
 
 def scripted_sentinels(snapshot: Snapshot) -> list[Address]:
-    """The Sentinels that have a ``client-reconfig-script`` for this master."""
+    """Return the Sentinels that have a ``client-reconfig-script`` for this master."""
     return [v.address for v in snapshot.monitoring_sentinels if v.master and v.master.client_reconfig_script]
 
 
 def _closed(snapshot: Snapshot, candidate: Address, leader: Address, unsubscribed: Collection[Address]) -> str:
-    """Why the hello could not be published if this Sentinel led; empty if it could. Every Sentinel that answers has to hear the hello."""
+    """Explain why the module could not announce ``candidate`` as the new master in a failover led by ``leader``.
+
+    Return an empty string if it could. The announcement is a hello message, which every reachable Sentinel must get.
+    """
     if leader in unsubscribed:
         return f"Sentinel {leader} sends no events, so the epoch of its failover cannot be read"
     routes = routes_to(snapshot, candidate, leader)

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which of the eligible replicas suit best.
+"""Ranks the eligible replicas to find the best one to promote.
 
-In this order count: differences from the master that may hurt, preferred hosts, priority, version, slight differences, the availability zone.
+The criteria are, in order: harmful differences from the master, preferred hosts, priority, version, minor differences,
+and the availability zone.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -26,12 +27,12 @@ from .preference import on_preferred_hosts, shared_zone
 
 
 def obstacles(request: Request, comparison: Comparison) -> list[Check]:
-    """The differences from the master that keep a replica from being promoted, in spite of what the caller accepts."""
+    """Return a failed check for each difference from the master that blocks a promotion and is not waived."""
     return comparison.obstacles(request.waivers, request.accept_loss)
 
 
 def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
-    """The replica that would be promoted, and after it all that are as good."""
+    """Return the replica that would be promoted, followed by all replicas that rank equally."""
     eligibility = assess_replicas(snapshot, request.max_lag_bytes)
     allowed = [it for it in eligibility if not it.hidden and not snapshot.on_host(it.address, request.avoid)]
     compared = {it.address: compare(snapshot, it.address) for it in allowed}
@@ -41,16 +42,21 @@ def equally_suited(snapshot: Snapshot, request: Request) -> tuple[Address, ...]:
 def best_suited(
     snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
-    """Return the replicas that suit best and equally well, and notes on those that Sentinel might have chosen instead."""
+    """Return the top-ranked replicas in ``allowed``, and notes on why others were passed over.
+
+    The first replica is the one to promote. The list is empty if none can be promoted.
+    """
     eligible = [it for it in allowed if it.eligible]
     able = [it for it in eligible if not obstacles(request, compared[it.address])]
     if not able:
         return [], ()
-    # Without a master every link is down. That does not show which replicas will follow, and must not outweigh their data.
+    # Without a master every link is down. That does not show which replicas will follow, and must not outweigh their
+    # data.
     takes_writes = [it for it in able if not too_few_after(snapshot, it.address) or _is_master_gone(snapshot)] or able
     suited, notes = _suited_by_data(snapshot, request, takes_writes, compared)
     first = compared[suited[0].address]
-    # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no merit.
+    # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no
+    # merit.
     unlike = {it: (compared[it.address].made != first.made, len(compared[it.address].differences)) for it in suited}
     most_alike = min(suited, key=unlike.__getitem__)
     chosen = min(suited, key=lambda it: (unlike[it], not shared_zone(snapshot, it.address)))
@@ -76,7 +82,10 @@ def best_suited(
 def _suited_by_zone(
     snapshot: Snapshot, chosen: Eligibility, suited: list[Eligibility]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
-    """Return ``chosen`` and its equals. If it is in the zone of the master, the replicas in other zones are not, and a note says so."""
+    """Narrow ``suited`` down to the master's availability zone, if ``chosen`` is in that zone.
+
+    Return the remaining replicas with ``chosen`` first, and a note if any were dropped.
+    """
     zone = shared_zone(snapshot, chosen.address)
     equals = [chosen, *(it for it in suited if it is not chosen and (not zone or shared_zone(snapshot, it.address)))]
     if len(equals) == len(suited):
@@ -85,7 +94,10 @@ def _suited_by_zone(
 
 
 def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Comparison]) -> list[Eligibility]:
-    """The replicas with which applications would be best off. One that could not be compared does not win by that."""
+    """Return the replicas whose differences from the master would harm applications least.
+
+    A replica that could not be compared has no known differences, but gains no advantage from that.
+    """
     if not compared[replicas[0].address].made:
         return replicas
     least = min(compared[it.address].harm for it in replicas if compared[it.address].made)
@@ -97,7 +109,11 @@ def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Compa
 def _suited_by_data(
     snapshot: Snapshot, request: Request, replicas: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
-    """Return the best of these replicas. What is known to hurt counts first, then skipped commands, then what may hurt, then the rest."""
+    """Return the best replicas to promote, and notes on those that were passed over.
+
+    The criteria are, in order: no critical difference from the master, no skipped replication commands, the least
+    harmful differences, a preferred host, priority, version, and (if the master is down) the offset.
+    """
     sound = [it for it in replicas if not compared[it.address].at_least(Weight.CRITICAL)] or replicas
     complete = [it for it in sound if not skipped_writes(snapshot.node(it.address))]
     harmless = _least_harmful(complete or sound, compared)
@@ -116,7 +132,10 @@ def _is_master_gone(snapshot: Snapshot) -> bool:
 
 
 def _most_advanced(snapshot: Snapshot, replicas: list[Eligibility]) -> list[Eligibility]:
-    """The replicas with the highest offset if the master is gone, as Sentinel ranks them. With a master, the others catch up."""
+    """Keep only the replicas with the highest offset if the master is down or loading, as Sentinel would.
+
+    With a working master, return all replicas, because they can still catch up.
+    """
     if not _is_master_gone(snapshot):
         return replicas
     offsets = {it: _offset(snapshot, it.address) for it in replicas}
@@ -125,7 +144,10 @@ def _most_advanced(snapshot: Snapshot, replicas: list[Eligibility]) -> list[Elig
 
 
 def _offset(snapshot: Snapshot, replica: Address) -> int:
-    """What a replica has applied. If it cannot be asked, the Sentinels' last reading counts."""
+    """Return a replica's applied replication offset.
+
+    For an unreachable replica, use the last value that the Sentinels saw, or -1 if there is none.
+    """
     node = snapshot.node(replica)
     if node is not None and node.replication is not None:
         return node.replication.applied_offset
@@ -133,10 +155,12 @@ def _offset(snapshot: Snapshot, replica: Address) -> int:
 
 
 def _suited_by_version(snapshot: Snapshot, eligible: list[Eligibility]) -> tuple[list[Eligibility], tuple[str, ...]]:
-    """Return those with the best version among the replicas with the lowest priority number, and a note if Sentinel would choose another one.
+    """Return the replicas with the best server version among those with the best (lowest) ``replica-priority``.
 
-    The master's own version is best, then a newer one, then an older one. An older replica may be unable to load what a newer master sends, and
-    an older master may lack what clients use.
+    Also return a note if Sentinel would have chosen another replica.
+
+    The master's own version is best, then a newer one, then an older one. An older replica may be unable to load what a
+    newer master sends, and an older master may lack what clients use.
     """
     first = eligible[0]
     equals = [(it, snapshot.node(it.address)) for it in eligible if it.priority == first.priority]

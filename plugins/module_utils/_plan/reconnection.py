@@ -3,9 +3,9 @@
 
 """Finds out whether a move should wait a moment, because Sentinels are reconnecting to a healthy replica.
 
-Every move closes the Sentinels' connections to the old master, and Sentinel reconnects at most once a second (``sentinelReconnectInstance``). Until
-then it would not promote that node, so a failback in the next task would be refused. A move to another replica would not reckon with that node,
-and Sentinel could choose it a moment later.
+Every move closes the Sentinels' connections to the old master, and Sentinel reconnects at most once a second
+(``sentinelReconnectInstance``). Until then it would not promote that node, so a failback in the next task would be
+refused. A move to another replica would not reckon with that node, and Sentinel could choose it a moment later.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -32,7 +32,10 @@ def awaits_reconnection(snapshot: Snapshot, request: Request) -> bool:
 
 
 def _begins_switchover(snapshot: Snapshot, request: Request) -> bool:
-    """Whether a healthy master is to move. Nothing may delay a run that finds no master, or a move under way."""
+    """Return whether the request would start a new switchover away from a healthy master.
+
+    Only such a run may be delayed. One that finds no master, or a failover in progress, must act at once.
+    """
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.is_master or snapshot.same(request.target, master.address):
         return False

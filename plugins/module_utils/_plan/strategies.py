@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The strategies to move a master: what stands in the way of each, and its plan. A new strategy is one more entry of ``PLANNERS``.
+"""Checks which switchover strategies are possible, and builds the plan for one.
+
+A new strategy is one more entry of ``PLANNERS``.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -56,14 +58,14 @@ OUT_OF_OUR_REACH = (
     "node_clients",
     "command_unavailable",
 )
-"""Codes of obstacles that keep only the module from fencing. The servers can still hand over by themselves."""
+"""Error codes that only mean that this module lacks access to a node. A coordinated failover can still work."""
 
 _OUT_OF_DATE = (ErrorKind.CERTIFICATE_EXPIRED, ErrorKind.CERTIFICATE_NOT_YET_VALID)
-"""Causes of ``node_tls`` that the other servers meet too."""
+"""TLS errors that affect connections between the servers too, not only those from this host."""
 
 
 def is_down(snapshot: Snapshot) -> bool:
-    """Whether every Sentinel says that the master is down by quorum (``o_down``)."""
+    """Return whether every Sentinel says that the master is down by quorum (``o_down``)."""
     return snapshot.master_is_down
 
 
@@ -86,7 +88,7 @@ def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
 
 
 def _with_clients(move: Move, plan: Plan) -> Plan:
-    """The plan with who is connected to the master, and how they are released."""
+    """Add the master's clients to the plan: who they are, when they are disconnected, and any warnings."""
     master = move.snapshot.node(move.old_master)
     rows = with_libraries(rows_of(master), move.request.client_libraries)
     unmatched = unmatched_entry_warnings(master, move.request.client_libraries)
@@ -119,7 +121,7 @@ def _automatic(move: Move) -> Strategy:
     if not blockers:
         return Strategy.FENCED
     if any(check.name not in OUT_OF_OUR_REACH for check in blockers):
-        # These obstacles hinder everybody who demotes this master, so no other strategy helps.
+        # These problems affect any demotion of this master, so no other strategy helps.
         raise refuse(blockers)
     if is_down(move.snapshot):
         return Strategy.PLAIN
@@ -130,9 +132,10 @@ def _automatic(move: Move) -> Strategy:
 
 
 def _require_certificates_in_date(move: Move, blockers: list[Check]) -> None:
-    """Refuse a handover if the certificate of the master, or of a replica that Sentinel may choose, is outside its period of validity.
+    """Refuse a coordinated failover if the master or an electable replica has an expired or not yet valid certificate.
 
-    The master demotes itself first, and then needs a new connection to the replica. If that handshake fails, no node is a master.
+    The master demotes itself first, and then needs a new connection to the replica. If that handshake fails, no node is
+    a master.
     """
     addresses = (move.old_master, move.target.address, *(it.address for it in move.electable))
     nodes = (move.snapshot.node(address) for address in addresses)
@@ -152,10 +155,11 @@ def _require_master_recently_seen(move: Move) -> None:
 
 
 def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check]) -> None:
-    """Check what the strategies without a fence require.
+    """Check the preconditions of the ``coordinated`` or ``plain`` strategy, in which the module does not stop writes.
 
     Raises:
-        RefusedError: The servers could not hand over, or Sentinel could not be made to choose the replica that the caller wants.
+        RefusedError: The servers could not hand over, or Sentinel could not be made to choose the replica that the
+            caller wants.
     """
     if asked != Strategy.PLAIN and any(check.name not in OUT_OF_OUR_REACH for check in blockers):
         raise refuse(blockers)
@@ -174,7 +178,8 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
             [
                 refusal(
                     "target_not_steerable",
-                    f"Sentinel might choose {named} instead of {move.target.address}, and its priority cannot be set from here",
+                    f"Sentinel might choose {named} instead of {move.target.address},"
+                    " and its priority cannot be set from here",
                     f"Let this host reach the replicas with a user that may CONFIG SET, or {way_out}.",
                 ),
                 *blockers,
@@ -187,22 +192,28 @@ def _not_overridable(move: Move) -> list[Address]:
     return [address for address, node in nodes if not may(node, SETTING_COMMANDS)]
 
 
-# ---- fenced ------------------------------------------------------------------------------------------------------------
+# ---- fenced ----------------------------------------------------------------------------------------------------------
 
 
 def any_candidate_will_do(move: Move) -> bool:
-    """Whether Sentinel may choose any replica that has every write. It may if the module promotes, or if no particular replica is wanted."""
+    """Return whether it is acceptable for Sentinel to choose any caught-up replica, not just the planned one.
+
+    It is if the module does the promotion itself, or if no particular replica is wanted.
+    """
     return move.promoter.by == PromotedBy.MODULE or not move.wanted
 
 
 def fenced_overrides(move: Move) -> tuple[PriorityOverride, ...]:
-    """The priorities that a fenced move has to raise: those of lagging replicas, or of all other candidates if Sentinel must choose a particular replica."""
+    """Return the ``replica-priority`` changes that keep Sentinel from choosing a wrong replica in a fenced switchover.
+
+    They cover the lagging replicas, or all competing replicas if Sentinel must choose one in particular.
+    """
     will_do = any_candidate_will_do(move)
     return tuple(it for it in move.priority_overrides if it.address in move.lagging or not will_do)
 
 
 def _precautionary_overrides(move: Move) -> list[PriorityOverride]:
-    """The priorities to raise on lagging replicas that Sentinel already ranks behind the replica to promote.
+    """Return the priorities to raise on lagging replicas that Sentinel already ranks behind the replica to promote.
 
     If the run is killed after it has announced the new master but before it has promoted it, Sentinel chooses among the
     other nodes. A lagging replica must then rank behind the old master, which has every write.
@@ -216,7 +227,7 @@ def _precautionary_overrides(move: Move) -> list[PriorityOverride]:
 
 
 def fenced_blockers(move: Move) -> list[Check]:
-    """Why the master cannot be fenced, or cannot be moved at all."""
+    """Return the failed checks that rule out the ``fenced`` strategy. Some of them rule out every strategy."""
     snapshot = move.snapshot
     master, candidate = snapshot.node(snapshot.master_address), snapshot.node(move.target.address)
     blockers = critical(check_master_node(snapshot)) + _master_blockers(master)
@@ -240,7 +251,7 @@ def _known(node: NodeView | None) -> NodeView:
 
 
 def _unasked(address: Address, node: NodeView | None) -> list[Check]:
-    """The failed check for a node that does not answer us; no check if it does."""
+    """Return a list with one failed check if the node could not be queried, or else an empty list."""
     if node is not None and node.reachable:
         return []
     return [access_check(node or NodeView(address, "it was not queried"))]
@@ -272,7 +283,8 @@ def _follow_checks(master: NodeView, candidate: NodeView) -> list[Check]:
         return [
             refusal(
                 "masterauth_missing",
-                f"{candidate.address} requires a password, and {master.address} has no masterauth: once demoted, {master.address} could not follow",
+                f"{candidate.address} requires a password, and {master.address} has no masterauth: once demoted,"
+                f" {master.address} could not follow",
                 "CONFIG SET masterauth (and masteruser) on every node, the master too,"
                 f" and {how_to_save(master, candidate)}.",
             )
@@ -318,12 +330,13 @@ def _fence_notes(master: NodeView) -> list[str]:
     return [f"writes on {master.address} are refused, not paused: it has run VADD, with which a pause can crash it"]
 
 
-# ---- by Sentinel itself ------------------------------------------------------------------------------------------------
+# ---- by Sentinel itself ----------------------------------------------------------------------------------------------
 
 
 def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], blockers: list[Check]) -> Plan:
-    """The part of the plan that both strategies without a fence share."""
-    # With plain the master may be dead. Then the state of a link says little, and Sentinel's choice by offset loses the least.
+    """Build the base plan for the ``coordinated`` and ``plain`` strategies, in which Sentinel promotes the replica."""
+    # With plain the master may be dead. Then the state of a link says little, and Sentinel's choice by offset loses the
+    # least.
     risks_unfit = bool(move.harmful_rivals) or (strategy == Strategy.COORDINATED and move.risks_ineligible)
     overridable = (move.wanted or risks_unfit) and not _not_overridable(move)
     node = move.snapshot.node(move.old_master)
@@ -387,7 +400,10 @@ def _plain(move: Move, blockers: list[Check]) -> Plan:
 
 
 def _require_acceptance(move: Move) -> None:
-    """Require that the caller accepts a loss, or that the master is certainly dead. ``plain`` throws away what a living master acknowledges.
+    """Allow the ``plain`` strategy only if the user set ``accept_loss``, or the master is certainly down or loading.
+
+    After a bare ``SENTINEL FAILOVER``, a live master keeps acknowledging writes until Sentinel demotes it. It then
+    resyncs from the new master, and those writes are gone.
 
     Raises:
         RefusedError: The caller does not accept a loss, and the master may be alive.
@@ -409,8 +425,10 @@ def _require_acceptance(move: Move) -> None:
             [
                 refusal(
                     "loss_not_accepted",
-                    f"the master {address} is up: with strategy plain, what it acknowledges until Sentinel demotes it would be lost",
-                    "Use strategy=fenced, which loses nothing. Only if these writes do not matter, set accept_loss to true.",
+                    f"the master {address} is up: with strategy plain,"
+                    " what it acknowledges until Sentinel demotes it would be lost",
+                    "Use strategy=fenced, which loses nothing. Only if these writes do not matter,"
+                    " set accept_loss to true.",
                 )
             ]
         )
@@ -422,23 +440,30 @@ def _require_acceptance(move: Move) -> None:
             [
                 refusal(
                     "master_not_down",
-                    f"the master {address} cannot be queried from here, and no Sentinel majority sees it down; a Sentinel last reached it {heard_ms} ms ago",
-                    _instead_of_losing(snapshot)
-                    + f" To move it sooner, give expected_master; that is accepted once no Sentinel has reached it for {DEAD_AFTER_MS // 1000} s.",
+                    f"the master {address} cannot be queried from here, and no Sentinel majority sees it down;"
+                    f" a Sentinel last reached it {heard_ms} ms ago",
+                    _instead_of_losing(snapshot) + " To move it sooner, give expected_master;"
+                    f" that is accepted once no Sentinel has reached it for {DEAD_AFTER_MS // 1000} s.",
                 )
             ]
         )
 
 
 def _last_asked_first(snapshot: Snapshot, leaders: list[SentinelView]) -> tuple[Address, ...]:
-    """Put the Sentinel that clients ask first at the end of the leaders. It should lead last if Sentinel promotes (see :func:`choose_promoter`)."""
+    """Return the addresses of ``leaders``, with the Sentinel that clients query first moved to the end.
+
+    It should lead last if Sentinel promotes (see :func:`choose_promoter`).
+    """
     addresses = [view.address for view in leaders]
     first = snapshot.sentinels[0].address
     return tuple(sorted(addresses, key=lambda address: address == first))
 
 
 def _no_lossless_way(snapshot: Snapshot, blockers: list[Check]) -> RefusedError:
-    """The refusal of ``auto``. If the master is up, the obstacles say all that there is to do, and the message has only them."""
+    """Build the error for ``strategy=auto`` when no lossless strategy is possible.
+
+    If the master is up, the message lists only ``blockers``, because fixing them is all that the user has to do.
+    """
     detail = "no lossless strategy is available, and the master is not down"
     last = refusal("no_lossless_way", detail, _instead_of_losing(snapshot))
     return refuse(blockers, consequences=[last]) if _master_answers(snapshot) else refuse([*blockers, last])
@@ -451,7 +476,10 @@ def _master_answers(snapshot: Snapshot) -> bool:
 
 def _instead_of_losing(snapshot: Snapshot) -> str:
     if _master_answers(snapshot):
-        return "Fix the reported problems: the master is up, and with SENTINEL FAILOVER alone acknowledged writes would be lost."
+        return (
+            "Fix the reported problems: the master is up,"
+            " and with SENTINEL FAILOVER alone acknowledged writes would be lost."
+        )
     return (
         f"If the master is up, make it reachable from here. If it is down, wait, and check with topology_info: "
         f"Sentinel notices that {snapshot.down_after_ms // 1000} s "

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds what an earlier run, or somebody else, has begun and not finished.
+"""Detects interrupted runs and failovers in progress, and plans how to finish them and clean up.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -28,22 +28,28 @@ BEFORE_THE_PROMOTION = ("wait_start", "select_slave", "send_slaveof_noone", "wai
 """The states of a failover whose leader has not yet seen the promoted replica become a master."""
 
 GIVES_UP_MS = 1_001
-"""The ``failover-timeout`` of a Sentinel that is made to give up a failover. With a lower one, its own failovers would hardly succeed if it stayed."""
+"""The temporary ``failover-timeout`` that makes a Sentinel abort its failover.
+
+It is no lower, so that failovers can still succeed if a killed run leaves the value behind.
+"""
 COORDINATED_MS = 10_001
-"""The ``failover-timeout`` during a coordinated failover. If the replica does not answer, writes are paused for as long."""
+"""The ``failover-timeout`` during a coordinated failover.
+
+If the replica does not answer, writes are paused for as long.
+"""
 LOWERED_TIMEOUTS_MS = (GIVES_UP_MS, COORDINATED_MS)
-"""Nobody sets such odd values. So the next run recognises what a killed one left."""
+"""The temporary timeouts. They are deliberately odd, so that the next run recognises one that a killed run left."""
 DEFAULT_TIMEOUT_MS = 180_000
 """``SENTINEL_DEFAULT_FAILOVER_TIMEOUT`` (``sentinel.c``)."""
 
 
 def find_repairs(snapshot: Snapshot) -> tuple[Repair, ...]:
-    """The repairs needed after an interrupted run: settings to restore, and replicas to repoint to the master."""
+    """Return the repairs needed after an interrupted run: settings to restore, and replicas to repoint."""
     return (*_leftover_setting_repairs(snapshot), *_chained_replica_repairs(snapshot))
 
 
 def _leftover_setting_repairs(snapshot: Snapshot) -> tuple[Repair, ...]:
-    """The repairs that restore ``replica-priority``, ``min-replicas-*`` and ``failover-timeout`` after an interrupted run."""
+    """Return repairs for leftover values of ``replica-priority``, ``min-replicas-*`` and ``failover-timeout``."""
     repairs = [
         Repair(address, (("replica-priority", priority),)) for address, priority in overridden_nodes(snapshot).items()
     ]
@@ -53,7 +59,7 @@ def _leftover_setting_repairs(snapshot: Snapshot) -> tuple[Repair, ...]:
 
 
 def _failover_timeout_repairs(snapshot: Snapshot) -> Iterator[Repair]:
-    """A repair for each Sentinel whose ``failover-timeout`` an interrupted run left lowered.
+    """Yield a repair for each Sentinel whose ``failover-timeout`` an interrupted run left lowered.
 
     It restores the highest value among the unaffected Sentinels, or else Sentinel's default.
     """
@@ -65,7 +71,7 @@ def _failover_timeout_repairs(snapshot: Snapshot) -> Iterator[Repair]:
 
 
 def _chained_replica_repairs(snapshot: Snapshot) -> list[Repair]:
-    """A repair for each replica that replicates from another replica after a switchover, to repoint it to the master.
+    """Return repairs that repoint replicas to the master if a switchover left them following another replica.
 
     Sentinel would do that only after ``failover-timeout``. A node that may have the last copy of the data is skipped.
     """
@@ -89,22 +95,23 @@ def _chained_replica_repairs(snapshot: Snapshot) -> list[Repair]:
 
 
 def is_fence(repair: Repair) -> bool:
-    """Whether the repair lifts a fence. As long as a fence stands, writes are refused."""
+    """Return whether the repair restores a ``min-replicas-to-write`` that an interrupted run raised to block writes."""
     return any(name == "min-replicas-to-write" for name, _value in repair.settings)
 
 
 def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
-    """The plan to wait for a Sentinel failover that is already running; ``None`` if there is none.
+    """Return the plan to wait for a Sentinel failover that is already running; ``None`` if there is none.
 
     Raises:
-        RefusedError: No earlier run began that failover, it leads neither from nor to ``expected_master``, and it
-            does not satisfy ``target`` or ``avoid``.
+        RefusedError: No earlier run began that failover, it leads neither from nor to ``expected_master``, and it does
+            not satisfy ``target`` or ``avoid``.
     """
     leading = [view for view in snapshot.monitoring_sentinels if view.master and view.master.failover_in_progress]
     if not leading or leading[0].master is None:
         return None
     view, entry = leading[0], leading[0].master
-    # An interrupted run may have begun at the master that the caller expects, and may have moved the master on from there.
+    # An interrupted run may have begun at the master that the caller expects, and may have moved the master on from
+    # there.
     if not _running_failover_matches_request(snapshot, request, entry.address, view.current) and not begun_by_a_run(
         snapshot
     ):
@@ -118,7 +125,8 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
         # Which master the replicas are to follow is not known before the failover has ended.
         repairs=_leftover_setting_repairs(snapshot),
         notes=(
-            f"a failover led by Sentinel {view.address} is in progress ({entry.failover_state}); this run waits for it instead of starting another",
+            f"a failover led by Sentinel {view.address} is in progress ({entry.failover_state});"
+            " this run waits for it instead of starting another",
         ),
     )
 
@@ -126,10 +134,11 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
 def _running_failover_matches_request(
     snapshot: Snapshot, request: Request, old_master: Address, reported: Address | None
 ) -> bool:
-    """Whether a running Sentinel failover is compatible with the user's options.
+    """Return whether a running Sentinel failover is compatible with the user's options.
 
-    It is if ``expected_master`` is unset or names the old or new master, or if the new master satisfies ``target`` or ``avoid``.
-    ``reported`` is the master according to the leading Sentinel, which is still the old one until the promotion.
+    It is if ``expected_master`` is unset or names the old or new master, or if the new master satisfies ``target`` or
+    ``avoid``. ``reported`` is the master according to the leading Sentinel, which is still the old one until the
+    promotion.
     """
     if request.expected_master is None or snapshot.same(request.expected_master, old_master):
         return True
@@ -141,7 +150,7 @@ def _running_failover_matches_request(
 
 
 def begun_by_a_run(snapshot: Snapshot) -> bool:
-    """Whether every running Sentinel failover was certainly started by an interrupted run of this module.
+    """Return whether every running Sentinel failover was certainly started by an interrupted run of this module.
 
     The sign is an old master that is a replica too early: this module demotes it before the failover, Sentinel at least
     eight seconds after the promotion. Coordinated failovers also demote early, so they never count.
@@ -162,7 +171,9 @@ def _was_master_demoted_before_failover(snapshot: Snapshot, leader: SentinelView
 
 @dataclass(frozen=True)
 class Announcement:
-    """A new master that some Sentinels report already, and others not yet. The Sentinels tell each other within two seconds.
+    """A new master that some Sentinels report already, and others not yet.
+
+    The Sentinels tell each other within two seconds.
 
     Attributes:
         old_master: The old master, which follows the new one.
@@ -178,7 +189,10 @@ class Announcement:
 
 
 def hello_under_way(snapshot: Snapshot) -> Announcement | None:
-    """A new master that not every Sentinel knows yet, because a run was interrupted or a Sentinel was away; ``None`` if there is none."""
+    """Find a newly promoted master that only some Sentinels report so far. Return ``None`` if there is none.
+
+    This happens if a run was interrupted, or if a Sentinel was unreachable during the switchover.
+    """
     views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
     epochs = {view.master.config_epoch for view in views if view.master}
     if len(epochs) < 2:
@@ -201,7 +215,7 @@ def hello_under_way(snapshot: Snapshot) -> Announcement | None:
 
 
 def _announced_but_unpromoted_replica(snapshot: Snapshot, request: Request) -> Announcement | None:
-    """Find a node that an interrupted run announced to the Sentinels as the new master, but did not promote; else ``None``.
+    """Find a replica that an interrupted run announced as master but did not promote, or return ``None``.
 
     That node and the old master are then replicas of each other. They are before the announcement too, but then the
     Sentinels still report the old master.
@@ -232,16 +246,19 @@ def _announced_but_unpromoted_replica(snapshot: Snapshot, request: Request) -> A
 
 
 def _master_of_replica(snapshot: Snapshot, address: Address | None) -> Address | None:
-    """The node that a replica follows. ``None`` for a master, and for a node that does not answer."""
+    """Return the node that a replica follows.
+
+    The value is ``None`` for a master, and for a node that does not answer.
+    """
     node = snapshot.node(address)
     return node.role.master if node is not None and node.role is not None and not node.is_master else None
 
 
 def _was_most_recent_master(snapshot: Snapshot, request: Request, old: Address, reported: Address) -> bool:
-    """Whether ``old`` was the master more recently than ``reported``, when the two are replicas of each other.
+    """Return whether ``old`` was master more recently than ``reported``, when the two are replicas of each other.
 
-    The one that the other replicas point to was the last master. Without other replicas, the user's options decide.
-    A wrong answer loses no data: neither node is promoted before it has caught up with the other.
+    The one that the other replicas point to was the last master. Without other replicas, the user's options decide. A
+    wrong answer loses no data: neither node is promoted before it has caught up with the other.
     """
     followed = [_master_of_replica(snapshot, it) for it in known_replicas(snapshot, (old, reported))]
     if any(snapshot.same(it, old) or snapshot.same(it, reported) for it in followed):
@@ -254,12 +271,13 @@ def _was_most_recent_master(snapshot: Snapshot, request: Request, old: Address, 
 
 
 def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | None:
-    """The plan to finish a switchover that was interrupted while announcing the new master to the Sentinels; else ``None``.
+    """Plan the rest of a switchover that was interrupted while notifying the Sentinels. Return ``None`` if none was.
 
     Also ``None`` if that node is promoted and ``expected_master`` names it: a Sentinel has then merely missed the news.
 
     Raises:
-        RefusedError: ``expected_master`` is neither the old nor the new master, and the move does not satisfy ``target`` or ``avoid``.
+        RefusedError: ``expected_master`` is neither the old nor the new master, and the move does not satisfy
+            ``target`` or ``avoid``.
     """
     unpromoted = _announced_but_unpromoted_replica(snapshot, request)
     announced = unpromoted or hello_under_way(snapshot)
@@ -267,7 +285,10 @@ def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | No
         return None
     if unpromoted is not None:
         _require_unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted)
-        note = f"an interrupted run had told a Sentinel of {announced.promoted}, and had not promoted it; this run finishes that move"
+        note = (
+            f"an interrupted run had told a Sentinel of {announced.promoted}, and had not promoted it;"
+            " this run finishes that move"
+        )
     elif _unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted):
         note = (
             f"an interrupted run had promoted {announced.promoted} and told some Sentinels; this run tells the others"
@@ -296,7 +317,8 @@ def _require_unfinished_move_matches_request(
 ) -> None:
     """Fail if an interrupted switchover conflicts with the user's options.
 
-    It passes if ``expected_master`` is unset or names the old or new master, or if the new master satisfies ``target`` or ``avoid``.
+    It passes if ``expected_master`` is unset or names the old or new master, or if the new master satisfies ``target``
+    or ``avoid``.
     """
     expected = _unfinished_move_matches_request(snapshot, request, old_master, promoted)
     if not expected and not snapshot.same(request.expected_master, promoted):
@@ -308,10 +330,11 @@ def _require_unfinished_move_matches_request(
 def _unfinished_move_matches_request(
     snapshot: Snapshot, request: Request, old_master: Address, promoted: Address
 ) -> bool:
-    """Whether an interrupted switchover from ``old_master`` to ``promoted`` is the one that the user asks for.
+    """Return whether an interrupted switchover from ``old_master`` to ``promoted`` is the one that the user asks for.
 
-    It is if ``expected_master`` is unset or equals ``old_master``. It also is if ``promoted`` satisfies ``target`` or ``avoid``,
-    because a run may need two switchovers (A to B to C), and the second does not start at ``expected_master``.
+    It is if ``expected_master`` is unset or equals ``old_master``. It also is if ``promoted`` satisfies ``target`` or
+    ``avoid``, because a run may need two switchovers (A to B to C), and the second does not start at
+    ``expected_master``.
     """
     if request.expected_master is None or snapshot.same(request.expected_master, old_master):
         return True
@@ -327,10 +350,13 @@ def plan_to_finish_move(
     repairs: tuple[Repair, ...],
     unsubscribed: Collection[Address],
 ) -> Plan | None:
-    """The plan to finish a switchover that was interrupted after the demotion, before any Sentinel was told; else ``None``.
+    """Plan the rest of a switchover that was interrupted after the demotion, before any Sentinel was notified.
+
+    Return ``None`` if there is no such switchover.
 
     Raises:
-        RefusedError: ``expected_master`` is neither the old nor the new master, and the move does not satisfy ``target`` or ``avoid``.
+        RefusedError: ``expected_master`` is neither the old nor the new master, and the move does not satisfy
+            ``target`` or ``avoid``.
     """
     node = snapshot.node(old_master)
     if node is None or not node.reachable or node.role is None or node.is_master or node.role.master is None:
@@ -343,7 +369,8 @@ def plan_to_finish_move(
     if followed is not None and not snapshot.same(followed, old_master):
         return None
     if has_restarted_as_replica(snapshot, node):
-        # Nobody has demoted it. Sentinel chooses the replica that has most of the data, which this run could not do better.
+        # Nobody has demoted it. Sentinel chooses the replica that has most of the data, which this run could not do
+        # better.
         return None
     _require_unfinished_move_matches_request(snapshot, request, old_master, promoted)
     shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)

@@ -21,15 +21,21 @@ from .fence import FenceKind
 from .plan import SENTINEL_WRITE_PAUSE_MS, Plan
 
 MODULE_WRITE_PAUSE_MS = 20
-"""The typical write pause if the module promotes the replica and notifies the Sentinels (docs/internals/benchmarks.md)."""
+"""The typical write pause if the module promotes the replica itself (docs/internals/benchmarks.md)."""
 COORDINATED_WRITE_PAUSE_MS = 2_000
 PLAIN_WRITE_PAUSE_MS = 11_000
 NO_GOOD_REPLICA_YET_MS = 1_200
-"""Before 6.2 a replica may need a second to connect to its new master. Until then a master with ``min-replicas-to-write`` refuses writes."""
+"""Before 6.2 a replica may need a second to connect to its new master.
+
+Until then a master with ``min-replicas-to-write`` refuses writes.
+"""
 CONNECTION_MS = 0.001
 """What each open connection adds to the write pause: pausing and demoting the master both scan all connections."""
 SOCKET_CLOSE_MS = 0.025
-"""How long the server needs to close a socket. It closes every blocked connection at the demotion, if the module has not."""
+"""How long the server needs to close a socket.
+
+It closes every blocked connection at the demotion, if the module has not.
+"""
 SLOW_SAVING_MS = 30
 """A Sentinel's disk counts as slow if saving its configuration takes this long. Less may be just CPU load."""
 SAVES_IN_A_PAUSE = 3
@@ -42,7 +48,7 @@ Sentinel then promotes the replica itself, which is slower.
 
 
 def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
-    """The expected write pause of a fenced master with few connections."""
+    """Estimate the write pause of a fenced switchover, without the time needed to disconnect clients."""
     if promotion == PromotedBy.SENTINEL:
         return SENTINEL_WRITE_PAUSE_MS
     node = snapshot.node(candidate)
@@ -52,7 +58,7 @@ def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: Promot
 
 
 def clients_pause_ms(rows: Sequence[ClientRow], release: Release) -> int:
-    """The milliseconds that disconnecting the master's clients is expected to add to the write pause."""
+    """Return the milliseconds that disconnecting the master's clients is expected to add to the write pause."""
     chosen = len(release.to_list(rows))
     closed = max(chosen, sum(row.is_blocked for row in rows))
     return release.wait_ms + int(CONNECTION_MS * len(rows) + SOCKET_CLOSE_MS * closed + release.cost.each_ms * chosen)
@@ -69,7 +75,10 @@ def with_slow_disk(plan: Plan, saving_ms: int) -> Plan | None:
         SENTINEL_WRITE_PAUSE_MS if saving_ms >= TOO_SLOW_TO_ANNOUNCE_MS else 0
     )
     pause_ms = plan.write_pause_ms + disk_wait_ms
-    note = f"a Sentinel needed at least {saving_ms} ms to save its file, so its disk is slow or its host is busy: expect a write pause of about {pause_ms} ms"
+    note = (
+        f"a Sentinel needed at least {saving_ms} ms to save its file, so its disk is slow or its host is busy:"
+        f" expect a write pause of about {pause_ms} ms"
+    )
     if plan.fence == FenceKind.PAUSE and pause_ms > plan.lease_ms:
         note = warning(
             f"{note}, more than the lease of {plan.lease_ms} ms. Put the configuration files on a faster disk"

@@ -19,16 +19,22 @@ from ..._model.notes import no_config_file, roles_not_saved, warning
 from ..._state.commands import may
 from ..context import Run
 
-NOT_REWRITTEN = "rewrite_config is false, so this run has rewritten no node's configuration file: a node that restarts takes the role that its file has"
+NOT_REWRITTEN = (
+    "rewrite_config is false, so this run has rewritten no node's configuration file:"
+    " a node that restarts takes the role that its file has"
+)
 
 
 def rewrite(run: Run, client: Client, *first: tuple[object, ...]) -> None:
-    """Send CONFIG REWRITE to a node, unless the caller forbids it. If the node refuses, the result says so.
+    """Send ``CONFIG REWRITE`` to a node, unless ``rewrite_config`` is false.
 
-    The commands ``first`` go out before it, in the same write. A server that was started without a configuration file has none to rewrite. That is only a note.
+    If the node refuses, the result says so.
+
+    The commands ``first`` go out before it, in the same write. A server that was started without a configuration file
+    has none to rewrite. That is only a note.
 
     Raises:
-        LinkError: The node cannot be asked.
+        LinkError: The node cannot be queried.
         ReplyError: It refuses one of ``first``.
     """
     if not run.request.rewrite_config:
@@ -49,7 +55,10 @@ def rewrite(run: Run, client: Client, *first: tuple[object, ...]) -> None:
 
 
 def save_role(run: Run, address: Address) -> None:
-    """Rewrite the file of a node. If that fails, it is left to do, until a later attempt succeeds."""
+    """Persist a node's role with ``CONFIG REWRITE``.
+
+    A failure is recorded as unfinished work until a retry succeeds.
+    """
     try:
         rewrite(run, run.pool.node(address))
     except LinkError as error:
@@ -57,13 +66,19 @@ def save_role(run: Run, address: Address) -> None:
 
 
 def save_other_roles(run: Run, addresses: Iterable[Address]) -> None:
-    """Rewrite the files that this run has not written yet. Whoever changed these roles may have been interrupted before it saved them."""
+    """Send ``CONFIG REWRITE`` to those of the nodes whose configuration this run has not saved yet.
+
+    Whoever changed these roles may have been interrupted before it saved them.
+    """
     for address in _unsaved(run, addresses):
         save_role(run, address)
 
 
 def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
-    """The same in a run that has changed no role. The files may be right already, so a failure is only a warning."""
+    """Send ``CONFIG REWRITE`` to these nodes as a precaution, in a run that has changed no role.
+
+    The files may be right already, so a failure is only a warning.
+    """
     errors: dict[Address, str] = {}
     for address in _unsaved(run, addresses):
         error: ServerError | None

@@ -1,9 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Closes the connections of the old master, as ``_model/release.py`` decides: some with the demotion, and the rest after the promotion.
+"""Disconnects the old master's clients: some with the demotion, the rest after the promotion.
 
-Some libraries look for the new master only when their connection is closed. This module is private to the collection redis_ha.sentinel.
+``_model/release.py`` decides which.
+
+Some libraries look for the new master only when their connection is closed. This module is private to the collection
+redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -34,19 +37,21 @@ DISCONNECT_POLL_S = 0.003
 MOST_DISCONNECT_WAIT_S = 0.06
 """How long, at most, the connections of the old master stay open once every Sentinel reports the new master.
 
-A client that asked a Sentinel right before that moment may be about to send a write to the old master, on a new connection. It must get its
--READONLY before the connection is closed. Otherwise it cannot know what became of the write.
+A client that asked a Sentinel right before that moment may be about to send a write to the old master, on a new
+connection. It must get its -READONLY before the connection is closed. Otherwise it cannot know what became of the
+write.
 """
 NEW_CONNECTION_AGE_S = 1
 QUIET_POLLS = 3
 FEW_CONNECTIONS = 100
-"""With at most this many connections, ``CLIENT LIST`` runs unfiltered during the write pause, and so finds new ones."""
+"""Up to this many connections, ``CLIENT LIST`` runs unfiltered during the write pause, and so finds new ones."""
 
 
 class FencedClients:
     """Lists the connections of a fenced master, and prepares the commands that close some with the demotion.
 
-    Create it before writes are paused: it selects the connection ids to list, because a listing of thousands would lengthen the write pause.
+    Create it before writes are paused: it selects the connection ids to list, because a listing of thousands would
+    lengthen the write pause.
     """
 
     def __init__(self, run: Run, plan: Plan, fence: Fence) -> None:
@@ -57,7 +62,10 @@ class FencedClients:
         self._may_list_by_id = node is not None and node.compatible_version >= (6, 2, 0)
 
     def client_list_request(self) -> Message[str] | None:
-        """The ``CLIENT LIST`` to send while writes are paused. ``None`` if no connection can need closing."""
+        """Return the ``CLIENT LIST`` to send while writes are paused.
+
+        Return ``None`` if no connection can need closing.
+        """
         if not self._release.closes_blocked or not (self._ids or self._fence.blocked_clients):
             return None
         return (
@@ -67,7 +75,10 @@ class FencedClients:
         )
 
     def wait_left_s(self, listing: str | ServerError) -> float:
-        """How long to wait before the next listing, so that clients read their pending replies. 0 if the demotion need not wait any longer."""
+        """Return how long to sleep before the next ``CLIENT LIST``, so that clients can read their pending replies.
+
+        Return 0 if the master can be demoted now. ``listing`` is the reply to the last ``CLIENT LIST``.
+        """
         release = self._release
         left_s = self._fence.raised_at_s + release.wait_ms / 1000 - self._run.clock.now_s()
         if left_s < SHORTEST_WAIT_S or (
@@ -101,7 +112,7 @@ class FencedClients:
     def _relist_if_blocked_clients_missing(self, rows: Sequence[ClientRow]) -> Sequence[ClientRow]:
         """Return ``rows``, or a full ``CLIENT LIST`` if the master has more blocked clients than ``rows`` shows."""
         is_missing = sum(row.is_blocked for row in rows) < self._fence.blocked_clients <= self._release.most_closed
-        # After an attempt in vain, the lease may have no room for a further round trip.
+        # On a retry, the pause may be too short for another round trip.
         if not (is_missing and self._should_filter_client_list_by_id) or self._run.record.earlier_pause_ms:
             return rows
         (listing,) = self._run.pool.exchange({self._fence.address: self._client_list_command()}).values()
@@ -119,10 +130,12 @@ class FencedClients:
 
 
 def close_connections(run: Run, client: Client) -> None:
-    """Close the connections of all clients of a demoted master, as Sentinel does. Call this when the Sentinels report the new master.
+    """Close the connections of all clients of a demoted master, as Sentinel does.
+
+    Call this when the Sentinels report the new master.
 
     Raises:
-        LinkError: The node cannot be asked.
+        LinkError: The node cannot be queried.
         ReplyError: The node refuses.
     """
     rows = _wait_until_safe_to_close(run, client)
@@ -225,6 +238,6 @@ def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:
 
 
 def _is_new_client(row: ClientRow, own_id: int) -> bool:
-    """Whether an application has opened this connection just now, and after the module's own connection ``own_id``."""
+    """Return whether an application opened this connection just now, and after our own (id ``own_id``)."""
     ordinary = row.is_ordinary and not row.is_sentinel and row.name != LOCK_NAME
     return ordinary and row.id > own_id and row.age_s <= NEW_CONNECTION_AGE_S

@@ -18,7 +18,9 @@ from ..context import Run
 
 @contextmanager
 def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_ms: int) -> Iterator[None]:
-    """Lower the ``failover-timeout`` of a Sentinel to ``wanted_ms`` for the ``with`` block. One that is low already stays as it is.
+    """Lower the ``failover-timeout`` of a Sentinel to ``wanted_ms`` for the ``with`` block.
+
+    One that is low already stays as it is.
 
     If it cannot be restored, the result says so.
 

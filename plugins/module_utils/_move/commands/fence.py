@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stops writes on the old master: by a pause with a lease, or by settings if the server has no pause that can be trusted.
+"""Stops writes on the old master, with ``CLIENT PAUSE`` or, where that is unsafe, with ``min-replicas-to-write``.
+
+Either mechanism is called a "fence". The "lease" is the timeout of ``CLIENT PAUSE``.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -43,7 +45,7 @@ class LeaseExpiredError(Exception):
 
 
 class Fence(ABC):
-    """A fence on one node.
+    """Stops writes on a master, and then either demotes that master or lets writes resume.
 
     Args:
         client: The connection to the node.
@@ -57,7 +59,8 @@ class Fence(ABC):
         raised_at_s: When writes stopped, in monotonic seconds.
         blocked_clients: How many of its connections waited in a blocking command then.
         demoted: Whether this fence has told the node to become a replica.
-        held: Whether it is known that no client wrote between the fence and the demotion. For a pause this is never known: only the offset counts.
+        held: Whether it is known that no client wrote between the fence and the demotion. For a pause this is never
+            known: only the offset counts.
     """
 
     def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
@@ -76,7 +79,7 @@ class Fence(ABC):
         self.raised_at_s = 0.0
 
     def raise_up(self) -> None:
-        """Stop writes, and read the position at that instant.
+        """Stop writes on the master, and store its replication id and offset at that instant in ``position``.
 
         Raises:
             ServerError: Writes could not be stopped. If a pause has begun all the same, it ends with its lease.
@@ -98,12 +101,14 @@ class Fence(ABC):
         release: EarlyRelease,
         meanwhile: Callable[[], None],
     ) -> Position:
-        """Make this node a replica of ``new_master`` and lift the fence, in one transaction. If the pause is held, ``end_held_pause`` lifts it.
+        """Make this node a replica of ``new_master`` and lift the fence, in one transaction.
+
+        If the pause is held, ``end_held_pause`` lifts it.
 
         Args:
             new_master: The node to follow.
-            save_role: Whether the transaction also rewrites the configuration file, so that a restart does not make the node a master again.
-                If only that fails, the demotion holds; a later step tries again, and reports it.
+            save_role: Whether the transaction also rewrites the configuration file, so that a restart does not make the
+                node a master again. If only that fails, the demotion holds; a later step tries again, and reports it.
             release: What the transaction does about clients.
             meanwhile: Called while the transaction is on its way.
 
@@ -133,17 +138,19 @@ class Fence(ABC):
         return self._last_position(results)
 
     def revoke(self) -> None:
-        """Make sure that a transaction that got no answer does not run later: the node closes the connection on which it may still arrive.
+        """Cancel a transaction that got no reply, by killing its connection on the server.
+
+        Otherwise a demotion that is delayed in the network could run after writes have resumed, and lose them.
 
         Raises:
-            ServerError: It may still run.
+            ServerError: The connection could not be killed, so the transaction may still run.
         """
         if self._unanswered_id is not None:
             self._client.query("CLIENT", "KILL", "ID", self._unanswered_id, timeout_s=REVOKE_ANSWER_S)
             self._unanswered_id = None
 
     def close(self) -> None:
-        """Close the second connection. That ends its transaction, if the demotion was not sent."""
+        """Close the spare connection, which discards its open ``MULTI`` if the demotion was never sent."""
         self._spare.close()
 
     def lift(self) -> None:
@@ -162,7 +169,8 @@ class Fence(ABC):
             When writes resume, in monotonic seconds.
 
         Raises:
-            UnknownOutcomeError: The settings could not be restored, and still refuse writes. The next run restores them.
+            UnknownOutcomeError: The settings could not be restored, and still refuse writes. The next run restores
+                them.
         """
         self.end_held_pause()
         if self._up:
@@ -173,11 +181,13 @@ class Fence(ABC):
         return self._clock.now_s()
 
     def forget(self) -> None:
-        """Note that the fence is no longer needed: the node is a replica."""
+        """Mark the fence as no longer needing to be lifted, because the node has been demoted. Nothing is sent."""
         self._up, self._is_pause_held = False, self._holds_pause
 
     def end_held_pause(self) -> bool:
-        """Let the node answer the writes that have waited beyond its demotion. If that fails, the pause ends with its lease.
+        """Send ``CLIENT UNPAUSE`` if the write pause was deliberately kept in place after the demotion.
+
+        If that fails, the pause ends with its lease.
 
         Returns:
             Whether the pause was held until now.
@@ -196,7 +206,10 @@ class Fence(ABC):
         timeout_s: float | None = None,
         meanwhile: Callable[[], None] = lambda: None,
     ) -> list[Reply]:
-        """Run the transaction that is open on a connection. If no answer comes, remember the connection for ``revoke``."""
+        """Run the transaction that is open on a connection.
+
+        If no answer comes, remember the connection for ``revoke``.
+        """
         try:
             receive = client.commit(*commands, timeout_s=timeout_s)
             meanwhile()
@@ -208,15 +221,18 @@ class Fence(ABC):
     @property
     @abstractmethod
     def stands(self) -> bool:
-        """Whether this fence has stood without a break by the clock of this host, and will stand when the next message arrives."""
+        """Return whether writes have been stopped continuously, and still will be when the next command arrives.
+
+        This is judged by the local clock.
+        """
 
     @abstractmethod
     def has_expired_early(self, final: Position) -> bool:
-        """Whether the last position of the demoted node shows that this fence had ended before the demotion."""
+        """Return whether the offset at the demotion (``final``) shows that writes had resumed before it."""
 
     @abstractmethod
     def renew_if_due(self) -> None:
-        """Prolong the fence if it is of the kind that ends by itself."""
+        """Extend the write pause before it expires. Do nothing for a fence that has no timeout."""
 
     @abstractmethod
     def _stop_writes(self) -> str:
@@ -224,15 +240,18 @@ class Fence(ABC):
 
     @abstractmethod
     def _time_for_demotion_s(self) -> float | None:
-        """How long to wait for the answer to a demotion that is sent now. Raises ``LeaseExpiredError`` if it is too late to send one."""
+        """Return how long to wait for the answer to a demotion that is sent now.
+
+        Raises ``LeaseExpiredError`` if it is too late to send one.
+        """
 
     @abstractmethod
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
-        """The commands that make the node a replica and lift the fence."""
+        """Return the commands that make the node a replica and lift the fence."""
 
     @abstractmethod
     def _last_position(self, results: list[Reply]) -> Position:
-        """The last position that the node reached as a master. ``results`` are those of the demotion."""
+        """Return the node's final replication id and offset as master, given the replies to the demotion."""
 
     @abstractmethod
     def _let_writes_go(self) -> None:
@@ -240,11 +259,17 @@ class Fence(ABC):
 
     @abstractmethod
     def _not_lifted(self, error: ServerError) -> float:
-        """Handle the error that kept the fence from being lifted. Return when writes resume all the same, in monotonic seconds."""
+        """Handle the error that kept the fence from being lifted.
+
+        Return when writes resume all the same, in monotonic seconds.
+        """
 
 
 class PauseFence(Fence):
-    """A fence by ``CLIENT PAUSE ms WRITE``: writes wait. The lease is renewed, but never beyond half of down-after-milliseconds in all."""
+    """A fence by ``CLIENT PAUSE ms WRITE``: writes wait.
+
+    The lease is renewed, but never beyond half of down-after-milliseconds in all.
+    """
 
     def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
         super().__init__(client, spare, plan, clock)
@@ -260,7 +285,10 @@ class PauseFence(Fence):
         return final.offset > self.position.offset + PING_BYTES
 
     def renew_if_due(self) -> None:
-        """Prolong the lease when a third of it has passed. A second CLIENT PAUSE can prolong a pause, but never shorten it."""
+        """Send ``CLIENT PAUSE`` again once a third of its timeout has passed.
+
+        A second CLIENT PAUSE can prolong a pause, but never shorten it.
+        """
         now_s = self._clock.now_s()
         left_s = self.raised_at_s + self._plan.fence_budget_ms / 1000 - now_s
         allowed_ms = int((self.raised_at_s - now_s) * 1000) + longest_pause_ms(self._plan.down_after_ms)
@@ -282,7 +310,10 @@ class PauseFence(Fence):
         return "\n".join(results[1:])
 
     def _time_for_demotion_s(self) -> float:
-        """The rest of the lease. So a demotion that is held up can be revoked before the node takes writes again."""
+        """Return the remaining time of the write pause, as the timeout for the demotion's reply.
+
+        A delayed demotion can then be cancelled before the node accepts writes again.
+        """
         if not self.stands:
             raise LeaseExpiredError
         return self._stands_until_s - self._clock.now_s()
@@ -297,16 +328,19 @@ class PauseFence(Fence):
         self._client.query("CLIENT", "UNPAUSE")
 
     def _not_lifted(self, error: ServerError) -> float:
-        """Try nothing else: the pause ends with its lease."""
+        """Return the time at which the pause expires by itself. The failed ``CLIENT UNPAUSE`` is not retried."""
         self._up = False
         return self._ends_at_s
 
 
 class SettingsFence(Fence):
-    """A fence by a ``min-replicas-to-write`` that no master can meet: writes are refused. The old values can be read off the new ones.
+    """A fence by a ``min-replicas-to-write`` that no master can meet: writes are refused.
 
-    The servers that need this fence do not refuse what a script writes. Some of them do not refuse a transaction that was begun before. So the
-    node's own count of changes is read when the fence is up, and again after the demotion. Writes count in it, pings and expired keys do not.
+    The old values can be read off the new ones.
+
+    The servers that need this fence do not refuse what a script writes. Some of them do not refuse a transaction that
+    was begun before. So the node's own count of changes is read when the fence is up, and again after the demotion.
+    Writes count in it, pings and expired keys do not.
     """
 
     def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
@@ -335,7 +369,8 @@ class SettingsFence(Fence):
         return None
 
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
-        # On 6.0 an INFO inside MULTI enters the replication stream. The replica would miss it, and this node would have to resynchronize in full.
+        # On 6.0 an INFO inside MULTI enters the replication stream. The replica would miss it, and this node would have
+        # to resynchronize in full.
         return [follow, *restoring_commands(self._settings)]
 
     def _last_position(self, results: list[Reply]) -> Position:
@@ -344,19 +379,25 @@ class SettingsFence(Fence):
         return _replication(info).position
 
     def _changes_and_info(self) -> tuple[tuple[str, ...], str]:
-        """The count of changes, with the time of the save since which it counts, and the node's state, which is read after the count."""
+        """Query the node's write counter, and then its ``INFO replication`` and ``INFO clients``. Return both.
+
+        The counter is the pair of ``rdb_changes_since_last_save`` and ``rdb_last_save_time``.
+        """
         persistence, *state = self._client.query_many([("INFO", "persistence"), *STATE_QUESTIONS])
         fields = parse_info(persistence)
         return tuple(fields.get(name, "") for name in CHANGES), "\n".join(state)
 
     def _let_writes_go(self) -> None:
         if self._settings:
-            # A fence that is still on its way would stand for good.
+            # A delayed CONFIG SET that arrived after the restore would block writes for good.
             self.revoke()
             self._client.transact(*restoring_commands(self._settings))
 
     def _not_lifted(self, error: ServerError) -> float:
-        """Try again for some seconds: these settings do not end by themselves. To restore them twice does no harm."""
+        """Keep trying to restore ``min-replicas-*`` for a few seconds, and return the time at which that succeeded.
+
+        The settings never expire, and restoring them twice is harmless. Raise ``fence_left`` if every attempt fails.
+        """
         for _waited_s in polling_loop(self._clock, LIFT_POLL_S, LIFT_AGAIN_FOR_S, strict=True):
             try:
                 self.lift()
@@ -372,7 +413,7 @@ class SettingsFence(Fence):
 
 
 def fence_of(client: Client, spare: Client, plan: Plan, clock: Clock) -> Fence:
-    """The kind of fence that the plan names. It is not raised yet."""
+    """Create the ``PauseFence`` or ``SettingsFence`` that the plan calls for, without stopping writes yet."""
     return (PauseFence if plan.fence == FenceKind.PAUSE else SettingsFence)(client, spare, plan, clock)
 
 
@@ -381,7 +422,7 @@ def _pause(milliseconds: int) -> tuple[object, ...]:
 
 
 def read_fence_settings(client: Client) -> FenceSettings:
-    """The settings that a fence changes, as a node has them now."""
+    """Read a node's current ``min-replicas-to-write`` and ``min-replicas-max-lag``, as (name, value) pairs."""
     return tuple((name, int(client.query("CONFIG", "GET", name)[1])) for name in FENCE_SETTINGS)
 
 

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Publishes hellos to the Sentinels: one that reserves an epoch, and one that names the new master.
+"""Publishes Sentinel hello messages, either to reserve an epoch or to announce the new master.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -29,12 +29,17 @@ from ..values import SentinelPoll, SentinelReply
 
 
 def reserve_on_all(run: Run, routes: Routes, epoch: int) -> bool:
-    """Tell Sentinels, in parallel, that an epoch is taken. Return whether every one has read it."""
+    """Tell the Sentinels that ``epoch`` is in use, so that any new failover gets a higher one.
+
+    They are told in parallel. Return whether all of them confirmed the message.
+    """
     return not reserve_epoch(run, routes, epoch).unreachable
 
 
 def reserve_epoch(run: Run, routes: Routes, epoch: int) -> SentinelPoll:
-    """Tell Sentinels that an epoch is taken, and poll them in the same write. A Sentinel that may not have read it counts as silent.
+    """Tell the Sentinels that ``epoch`` is in use, and return their state, polled in the same round trip.
+
+    A Sentinel that may not have received the message is listed as unreachable.
 
     The poll shows every failover that began before. One that begins later gets a higher epoch.
     """
@@ -54,18 +59,24 @@ def reserve_epoch(run: Run, routes: Routes, epoch: int) -> SentinelPoll:
 
 
 def _hello(run: Run, sentinel: Address, publish: tuple[object, ...], timeout_s: float) -> Message[SentinelReply]:
-    """A hello, and a poll that shows its effect. The reply to PUBLISH says only that the message was read."""
+    """Build a pipeline that publishes a hello message to a Sentinel, and then queries which master it reports.
+
+    The reply to PUBLISH says only that the message was read.
+    """
     commands = [publish, *poll_commands(run)]
     return Message(run.pool.sentinel(sentinel), commands, lambda it: parse_poll(it[1:]), timeout_s, once=True)
 
 
 def other_sentinels(routes: Routes, leader: Address) -> Routes:
-    """The routes to all Sentinels but the leader."""
+    """Return ``routes``, which says how to send each Sentinel a hello message, without the entry for ``leader``."""
     return {address: route for address, route in routes.items() if address != leader}
 
 
 def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, poll: SentinelPoll) -> str:
-    """What in a poll forbids telling any Sentinel of the new master. Empty if nothing does."""
+    """Explain why it is unsafe to announce the new master now, or return an empty string if it is safe.
+
+    It is unsafe if ``poll`` shows a competing failover, an unreachable Sentinel, or an epoch of at least ``epoch``.
+    """
     found = concurrent_failovers(run, poll, plan.old_master, leader)
     for address, text in found.items():
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, address, text)
@@ -77,7 +88,9 @@ def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, po
 
 
 def publish_hello(run: Run, routes: Routes, epoch: int, master: Address) -> tuple[Address, ...]:
-    """Tell Sentinels, in parallel, that a node is the master since an epoch. Return the Sentinels that report it now.
+    """Announce ``master`` with configuration epoch ``epoch`` to the Sentinels in ``routes``, in parallel.
+
+    Return the Sentinels that report it now.
 
     The other Sentinels hear it from these within two seconds.
     """
@@ -85,7 +98,7 @@ def publish_hello(run: Run, routes: Routes, epoch: int, master: Address) -> tupl
 
 
 def hellos(run: Run, routes: Routes, epoch: int) -> dict[Address, Message[SentinelReply]]:
-    """The messages that tell Sentinels of a new master."""
+    """Build, without sending it, the hello message that announces the new master to each Sentinel."""
     return {
         address: _hello(run, address, route.new_master_hello(run.request.master_name, epoch), TRIGGER_ANSWER_S)
         for address, route in routes.items()
@@ -96,7 +109,10 @@ def hellos(run: Run, routes: Routes, epoch: int) -> dict[Address, Message[Sentin
 def accepted_by(
     run: Run, routes: Routes, answers: Mapping[Address, Any], epoch: int, master: Address
 ) -> tuple[Address, ...]:
-    """Record the answers to :func:`hellos`. Return the Sentinels that report the new master and lead no failover."""
+    """Return the Sentinels that accepted the announcement of ``master``, and log each reply in the timeline.
+
+    A Sentinel has accepted if its reply in ``answers`` reports ``master`` and shows no failover in progress.
+    """
     accepted = []
     for sentinel, route in routes.items():
         reply = answers.get(sentinel, route)
@@ -115,7 +131,9 @@ def accepted_by(
 
 
 def announce_anew(run: Run, master: Address, after_epoch: int) -> tuple[int, tuple[Address, ...]]:
-    """Correct a hello: tell every Sentinel that another node is the master, with the next epoch. None is told while a later failover is seen.
+    """Override an earlier announcement by telling every Sentinel that ``master`` is the master, with the next epoch.
+
+    Nothing is announced if a newer failover is seen.
 
     Returns:
         The epoch, and the Sentinels that report that node now.

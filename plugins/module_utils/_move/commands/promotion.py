@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes a node the master, with all that belongs to a promotion: ``_client/promotion.py`` has the order itself.
+"""Promotes a node and closes its old client connections. ``_client/promotion.py`` builds the commands.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -18,12 +18,13 @@ from ..context import Run
 
 
 def order_for(run: Run, address: Address, listed: Sequence[ClientRow] | None = None) -> PromotionOrder:
-    """List the connections of a node, and return the order that promotes it.
+    """Prepare, without sending them, the commands that promote a node and disconnect its existing clients.
 
-    With connections that were ``listed`` earlier, nothing is asked. They may be in any state by now, so all are closed afterwards.
+    This runs ``CLIENT LIST``, unless an earlier listing is passed as ``listed``. Those connections may be in any state
+    by now, so they are all closed after the promotion.
 
     Raises:
-        LinkError: The node cannot be asked.
+        LinkError: The node cannot be queried.
     """
     is_late = run.request.disconnect_clients == LATE or listed is not None
     return prepare_promotion(run.pool.node(address), run.snapshot.node(address), is_late, listed)
@@ -40,7 +41,9 @@ def make_master(run: Run, address: Address, timeout_s: float | None = None) -> N
 
 
 def send(run: Run, order: PromotionOrder, timeout_s: float | None = None) -> None:
-    """Promote a node, and keep the order for :func:`close_the_rest`. Even one that gets no answer may have arrived.
+    """Send the prepared promotion commands, and remember them so that ``close_the_rest`` can disconnect clients.
+
+    They are remembered even if no reply comes, because they may still have run.
 
     Raises:
         ServerError: The promotion has failed, or is in doubt.
@@ -50,7 +53,7 @@ def send(run: Run, order: PromotionOrder, timeout_s: float | None = None) -> Non
 
 
 def close_the_rest(run: Run, master: Address) -> None:
-    """Close the connections that this run's promotion of ``master`` has left open. If that fails, the run warns."""
+    """Close the remaining client connections that ``master`` had before this run promoted it. Warn if that fails."""
     order, run.sent_order = run.sent_order, None
     if order is not None and run.same_now(order.client.address, master) and (warning := order.close_the_rest()):
         run.note(warning)

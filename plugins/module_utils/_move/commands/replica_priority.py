@@ -23,10 +23,10 @@ from .config_files import rewrite
 
 @contextmanager
 def priority_overrides(run: Run) -> Iterator[PriorityOverrides]:
-    """Restore the raised priorities if the ``with`` block ends with an error, unless Sentinel may still have to choose by them.
+    """Yield a tracker for ``replica-priority`` changes, and undo them if the ``with`` block fails.
 
-    If the run ends in doubt and no replica is promoted, Sentinel may still choose. Then the priorities stay, and the next run restores them.
-    After a move without an error, the step ``settle`` has already restored them.
+    If the run ends in doubt and no replica is promoted, Sentinel may still choose. Then the priorities stay, and the
+    next run restores them. After a move without an error, the step ``settle`` has already restored them.
     """
     raised = PriorityOverrides(run)
     try:
@@ -51,7 +51,7 @@ class PriorityOverrides:
         self._changes_before: dict[Address, RoleChanges] = {}
 
     def raise_all(self, overrides: Sequence[PriorityOverride]) -> None:
-        """Raise the priorities of these replicas.
+        """Raise the ``replica-priority`` number of these replicas, so that Sentinel ranks them last.
 
         Raises:
             RefusedError: A priority could not be raised.
@@ -73,7 +73,7 @@ class PriorityOverrides:
             self._run.timeline.add(EntryKind.PRIORITY_RAISED, override.address, f"replica-priority {override.raised}")
 
     def restore(self) -> None:
-        """Restore the priorities, also in the files that may have got the raised ones."""
+        """Restore each ``replica-priority``, also in any configuration file that may have the raised value."""
         raised, self._raised = self._raised, []
         for override in raised:
             try:
@@ -81,7 +81,8 @@ class PriorityOverrides:
             except ServerError as error:
                 self._run.record.setting_not_restored()
                 self._run.left_or_noted(
-                    f"{override.address}: set replica-priority back to {override.priority} ({error.message}); the next run does it"
+                    f"{override.address}: set replica-priority back to {override.priority} ({error.message});"
+                    " the next run does it"
                 )
                 continue
             self._run.timeline.add(
@@ -103,5 +104,6 @@ class PriorityOverrides:
         if self._raised:
             raised = ", ".join(str(override.address) for override in self._raised)
             self._run.note(
-                f"replica-priority of {raised} stays raised, so that Sentinel chooses {self._run.record.new_master}; the next run restores it"
+                f"replica-priority of {raised} stays raised,"
+                f" so that Sentinel chooses {self._run.record.new_master}; the next run restores it"
             )

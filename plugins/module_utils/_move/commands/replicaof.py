@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes one node follow the new master, unless it may be a stranger or have the last copy of the data.
+"""Repoints a node to the new master, unless it may belong to another deployment or hold the last copy of the data.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -26,14 +26,18 @@ from ..record import why_two_masters
 from .config_files import save_role
 
 OWN_TRANSACTION_BYTES = (15, 38)
-"""The bytes that Redis 6.0 adds to its replication stream for INFO inside a transaction: MULTI, with or without a SELECT before it.
+"""The bytes that Redis 6.0 replicates for INFO inside a transaction: MULTI, with or without a SELECT before it.
 
 They are no write of a client. A write is longer, or brings a SELECT of its own.
 """
 
 
 def let_follow_anew(run: Run, plan: Plan, address: Address, master: Address) -> bool:
-    """Ask a node what it is now, and make it follow ``master``. Return whether it was told to."""
+    """Query a node's current role, and make it a replica of ``master`` if that is safe.
+
+    Return ``False``, with a note, if the node is unreachable or must be left alone. ``True`` does not guarantee that
+    ``REPLICAOF`` succeeded.
+    """
     try:
         now = replication(run, address, timeout_s=FAST_ANSWER_S)
     except ServerError as error:
@@ -68,9 +72,10 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
 
 
 def reconnect_at_once(run: Run, address: Address, now: Replication) -> None:
-    """Make a demoted master of Redis 6.2 connect to its master, if that has turned it away before its promotion.
+    """Force a demoted Redis 6.2 master to reconnect now, if its first sync attempt came before the promotion.
 
-    By itself it retries a second later, when the backlog may no longer reach back far enough. Redis 6.0 connects only by its timer.
+    By itself it retries a second later, when the backlog may no longer reach back far enough. Redis 6.0 connects only
+    by its timer.
 
     Raises:
         ServerError: The node cannot be told.
@@ -84,7 +89,11 @@ def reconnect_at_once(run: Run, address: Address, now: Replication) -> None:
 
 
 def _demote_stray(run: Run, address: Address, master: Address) -> None:
-    """Make a second master, which no Sentinel reports, a replica. A proxy that looks at roles may have sent writes to it: then they are lost."""
+    """Demote an extra master that no Sentinel reports, and record whether that loses writes.
+
+    For example, HAProxy sees ``role:master`` and sends writes to the node. They are gone once it resyncs from
+    ``master``.
+    """
     node = run.snapshot.node(address)
     old = node is not None and node.compatible_version < (6, 2, 0)
     client = run.pool.node(address)
@@ -108,12 +117,17 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
         run.record.deny_lossless(why_two_masters(address))
     elif written_bytes > 0:
         run.record.deny_lossless(
-            f"{address} was a master for a moment, too, and its offset grew by {written_bytes} bytes: writes among them are lost"
+            f"{address} was a master for a moment, too, and its offset grew by {written_bytes} bytes:"
+            " writes among them are lost"
         )
 
 
 def not_to_follow(run: Run, plan: Plan, master: Address, known: Mapping[Address, Replication]) -> dict[Address, str]:
-    """Nodes that must not be told to follow, each with the reason: another server may have the address now, or a Sentinel reports the node."""
+    """Return the nodes in ``known`` that must not be made replicas of ``master``, each with the reason.
+
+    Such a node may be an unrelated server that reuses the address, may hold the last copy of the data, or is now
+    reported as master by a Sentinel. ``REPLICAOF`` would overwrite its data.
+    """
     found = {
         address: _why_not_ours(run, plan, master, it) for address, it in known.items() if _has_changed(run, address, it)
     }
@@ -134,24 +148,35 @@ def not_to_follow(run: Run, plan: Plan, master: Address, known: Mapping[Address,
 
 
 def _why_it_may_have_the_last_copy(run: Run, plan: Plan, master: Address) -> str:
-    """Why an old master that is a master again must keep its data. Empty if the new master is seen to have gone on from them."""
+    """Explain why an old master that has become a master again must not be demoted.
+
+    For example, the new ``master`` restarted empty, so a resync would erase the only copy of the data. Return an empty
+    string if the new master continues the old one's replication history.
+    """
     if role(run, master) != "master":
         return f"{master} does not report the role master"
     return why_data_are_in_doubt(run, plan, master)
 
 
 def _has_changed(run: Run, address: Address, now: Replication) -> bool:
-    """Whether a node did not answer when the run began, or is a master now. Then another server may have its address."""
+    """Return whether a node did not answer when the run began, or is a master now.
+
+    Then another server may have its address.
+    """
     return now.is_master or not is_reachable(run.snapshot, address)
 
 
 def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> str:
-    """Why a node does not seem to belong to this deployment. Empty if it follows a node of it, or shares its replid."""
+    """Explain why the node with replication state ``now`` seems to belong to another deployment.
+
+    Return an empty string if it replicates from one of our nodes, or shares a replication id with one.
+    """
     ours = own_nodes(run.snapshot)
     replids = {
         replid for node in ours if node.replication for replid in (node.replication.replid, node.replication.replid2)
     }
-    # The demoted master passes the new master's replid on. A replica that is promoted after that remembers no older one.
+    # The demoted master passes the new master's replid on. A replica that is promoted after that remembers no older
+    # one.
     new = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(new, Replication):
         replids |= {new.replid, new.replid2}

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Ends the state in which a Sentinel reports the replica to promote, and that is not known to be a master.
+"""Recovers when a Sentinel already reports a replica as the master, but its promotion is not confirmed.
 
-The hello has ended the leader's failover, so no Sentinel will promote anybody for half a minute. The state arises if the promotion fails, if the
-leader accepts the hello late, or if a run is killed between the two.
+The hello has ended the leader's failover, so no Sentinel will promote anybody for half a minute. The state arises if
+the promotion fails, if the leader accepts the hello late, or if a run is killed between the two.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -31,7 +31,10 @@ from .crash import keep_data_if_crashed
 
 POLL_S = 0.02
 EVENTS_WAIT_S = 1.0
-"""How long to wait for the events that show what a leader did before it accepted the hello. Without them, the roles of the nodes decide."""
+"""How long to wait for the events that show what a leader did before it accepted the hello.
+
+Without them, the roles of the nodes decide.
+"""
 MOST_REFUSALS = 2
 
 
@@ -51,9 +54,10 @@ class _Attempts:
 
 
 def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover, epoch: int) -> Promotion | None:
-    """As :func:`promote_announced`, if the leader may have ordered a promotion before its failover ended.
+    """Finish the promotion after the leading Sentinel accepted the announcement of the new master too late.
 
-    Such an order may still be on its way. So the replica that it went to is the one to promote.
+    The leader may already have sent ``REPLICAOF NO ONE`` to a replica of its own choice, and that may still be in
+    flight. That replica is then the one to promote, to avoid two masters. Return ``None`` if it cannot be promoted.
     """
     ordered = _ordered_by(run, led)
     if ordered is None:
@@ -64,7 +68,10 @@ def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover,
 
 
 def has_ended_by_hello(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool:
-    """Whether the failover of a leader that was sent the hello is over: a Sentinel shows the hello as accepted, or the leader has crashed."""
+    """Return whether the leading Sentinel's failover is over, after this run announced the new master to it.
+
+    It is over if a Sentinel has accepted the announcement, or if the leader has crashed.
+    """
     at_rest = [reply for reply in poll.replies.values() if not reply.entry.failover_in_progress]
     if led.accepted or any(run.same_now(reply.reported, plan.replica_to_promote) for reply in at_rest):
         return True
@@ -72,7 +79,10 @@ def has_ended_by_hello(run: Run, plan: Plan, led: LedFailover, poll: SentinelPol
 
 
 def _ordered_by(run: Run, led: LedFailover) -> Address | None:
-    """The replica whose promotion the leader has ordered. Events come in order, so none is missing before the one that ends its failover."""
+    """Return the replica to which the leading Sentinel sent ``REPLICAOF NO ONE``, or ``None`` if its events show none.
+
+    Events arrive in order, so this first waits briefly for the ``+switch-master`` that ends the failover.
+    """
     deadline_s = run.clock.now_s() + EVENTS_WAIT_S
     while not _events(run, led, "+switch-master") and run.clock.now_s() < deadline_s:
         if has_sentinel_crashed(run, led.leader):
@@ -95,11 +105,11 @@ def promote_announced(
     ordered: Address | None = None,
     tried: bool = False,
 ) -> Promotion | None:
-    """See that exactly one replica is a master, and that the Sentinels report it.
+    """Finish a promotion that was already announced, so that exactly one replica is master and Sentinel reports it.
 
     Args:
         run: The run.
-        plan: What to do.
+        plan: The plan of the switchover.
         demotion: The demotion of the old master.
         leader: The Sentinel that was sent the hello. Its failover is over.
         epoch: The epoch of that hello.
@@ -107,10 +117,12 @@ def promote_announced(
         tried: Whether this run has sent the order to promote already.
 
     Returns:
-        ``None`` if the replica cannot become a master. The Sentinels report the old master again then, which is still a replica.
+        ``None`` if the replica cannot become a master. The Sentinels report the old master again then, which is still a
+        replica.
 
     Raises:
-        UnknownOutcomeError: The replica does not answer, so it may be a master. Or the Sentinels could not be corrected.
+        UnknownOutcomeError: The replica does not answer, so it may be a master. Or the Sentinels could not be
+            corrected.
     """
     run.pool.release_events()
     attempts = _Attempts(_as_planned(run, plan, ordered), may_have_arrived=tried or ordered is not None)
@@ -131,25 +143,30 @@ def promote_announced(
         wait.pending = f"a Sentinel reports {plan.replica_to_promote}, and no node is seen to be a master"
     raise failure(
         "promotion_timeout",
-        f"a Sentinel reports {plan.replica_to_promote}, and {attempts.node} was not seen as a master within {run.request.timeout_s:g} s",
+        f"a Sentinel reports {plan.replica_to_promote},"
+        f" and {attempts.node} was not seen as a master within {run.request.timeout_s:g} s",
     )
 
 
 def _as_planned(run: Run, plan: Plan, ordered: Address | None) -> Address:
-    """The node to promote, spelled as in the plan."""
+    """Return the plan's spelling of the address ``ordered``, or the planned replica if ``ordered`` is ``None``."""
     known = (it for it in (plan.replica_to_promote, *plan.others) if run.same_now(it, ordered))
     return next(known, ordered or plan.replica_to_promote)
 
 
 def _is_followed(run: Run, plan: Plan, demotion: Demotion, node: Address) -> bool:
-    """Whether the old master shows that a node is a master, although this host may not reach it: it gets that node's new replid."""
+    """Return whether the old master's replication state proves that ``node`` was promoted.
+
+    The proof is a working link to ``node`` with a new replication id. This works even if ``node`` is unreachable from
+    here.
+    """
     old = replications(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
     linked = isinstance(old, Replication) and old.link_up and run.same_now(old.master, node)
     return linked and isinstance(old, Replication) and old.continues(demotion.final) and not has_restarted(run, node)
 
 
 def _later_master(run: Run, plan: Plan, poll: SentinelPoll, epoch: int) -> Address | None:
-    """The master of another failover that has replaced the hello. ``None`` if there is none.
+    """Return the master chosen by a failover newer than ``epoch``, or ``None`` if the poll shows no such failover.
 
     Raises:
         UnknownOutcomeError: That failover has led back to the old master.
@@ -165,7 +182,9 @@ def _later_master(run: Run, plan: Plan, poll: SentinelPoll, epoch: int) -> Addre
 
 
 def _one_master(run: Run, plan: Plan, demotion: Demotion, attempts: _Attempts) -> Address | None:
-    """The replica that is a master. If there is none, promote the node of ``attempts``. ``None`` if no replica is known to be a master.
+    """Return the replica that has become master, after trying to promote ``attempts.node`` if none has.
+
+    Return ``None`` if no promotion is confirmed yet.
 
     Raises:
         UnknownOutcomeError: The old master is a master again.
@@ -189,12 +208,18 @@ def _one_master(run: Run, plan: Plan, demotion: Demotion, attempts: _Attempts) -
 
 
 def _is_ours(run: Run, demotion: Demotion, address: Address, master: Replication) -> bool:
-    """Whether a master was promoted from this deployment's data. One that has restarted, or a stranger at a dead replica's address, was not."""
+    """Return whether the master at ``address`` is a promoted replica that holds this deployment's data.
+
+    A node that restarted as master is not, nor is an unrelated server that took over a dead replica's address.
+    """
     return master.replid2 == demotion.final.replid or has_restarted(run, address) is False
 
 
 def _promote(run: Run, attempts: _Attempts) -> bool:
-    """Promote a node, unless it has restarted. To repeat this order does no harm."""
+    """Promote ``attempts.node`` unless it may have restarted, and return whether it confirmed.
+
+    This is safe to retry.
+    """
     if has_restarted(run, attempts.node) is not False:
         return False
     attempts.may_have_arrived = True
@@ -224,7 +249,7 @@ def _name_everywhere(
 
 
 def _withdraw(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: bool) -> None:
-    """Let the Sentinels report the old master again, because a node cannot be promoted."""
+    """Point the Sentinels back to the old master, because the replica has crashed or refuses to be promoted."""
     keep_data_if_crashed(run, plan)
     node = attempts.node
     why = f"{node} has crashed as it was promoted" if crashed else f"{node} refuses to be promoted"

@@ -3,7 +3,8 @@
 
 """Yields to a failover that Sentinel has made right before the demotion, or while this run stalled.
 
-Sentinel leaves a master that it has replaced writable for about ten seconds. All that this master acknowledges meanwhile is lost.
+Sentinel leaves a master that it has replaced writable for about ten seconds. All that this master acknowledges
+meanwhile is lost.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -23,14 +24,22 @@ from ..queries.sentinels import concurrent_failovers, is_reported, poll_sentinel
 from ..values import SentinelPoll
 
 DECISION_WAIT_S = 12.0
-"""A Sentinel gives up an election after 10 s (``SENTINEL_ELECTION_TIMEOUT``). One that has won sees its promotion within about a second."""
+"""A Sentinel gives up an election after 10 s (``SENTINEL_ELECTION_TIMEOUT``).
+
+One that has won sees its promotion within about a second.
+"""
 DECISION_POLL_S = 0.02
 HELLO_WAIT_S = 3.0
-"""A Sentinel hears of a new master by the next hello. Each Sentinel sends one every two seconds (``SENTINEL_PUBLISH_PERIOD``)."""
+"""A Sentinel hears of a new master by the next hello.
+
+Each Sentinel sends one every two seconds (``SENTINEL_PUBLISH_PERIOD``).
+"""
 
 
 def poll_until_decided(run: Run, master: Address) -> SentinelPoll:
-    """Poll the Sentinels until each failover of this master has promoted a replica or has ended. Return the last poll, also if the time is over.
+    """Poll the Sentinels until every running failover of ``master`` has promoted a replica or ended.
+
+    Return the last poll, also if the time is over.
 
     A Sentinel that falls silent in the middle of its failover is waited for, too, unless it has crashed.
     """
@@ -46,7 +55,11 @@ def poll_until_decided(run: Run, master: Address) -> SentinelPoll:
 
 
 def successor(run: Run, master: Address, poll: SentinelPoll) -> Address | None:
-    """The node that all Sentinels of the highest epoch report in place of this master. ``None`` if there is none, or if that may still change."""
+    """Return the node that has replaced ``master``, according to all Sentinels with the highest epoch.
+
+    Return ``None`` if ``master`` was not replaced, those Sentinels disagree, or a failover may still promote another
+    node.
+    """
     epoch = max((reply.entry.config_epoch for reply in poll.replies.values()), default=0)
     names = [reply.reported for reply in poll.replies.values() if reply.entry.config_epoch == epoch]
     if not names or poll.undecided() or run.same_now(names[0], master):
@@ -55,11 +68,14 @@ def successor(run: Run, master: Address, poll: SentinelPoll) -> Address | None:
 
 
 def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
-    """Make a master follow its successor, unless the successor has restarted.
+    """Demote ``master`` if a Sentinel failover has replaced it with another node, its successor.
+
+    This is skipped if the successor has restarted: it may be empty, and a resync would then erase the data on
+    ``master``.
 
     Returns:
-        ``True`` if both were masters and there is no use in trying again: the master was demoted, it has refused, or its successor has restarted.
-        A note then says which.
+        ``True`` if both were masters and there is no use in trying again: the master was demoted, it has refused, or
+        its successor has restarted. A note then says which.
     """
     other = successor(run, master, poll)
     if other is None or role(run, master) != "master" or role(run, other) != "master":
@@ -86,7 +102,10 @@ def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
 
 
 def _keep_trying_to_demote(run: Run, master: Address, poll: SentinelPoll) -> None:
-    """As :func:`demote_if_replaced`, and again for some seconds if a node does not answer. What a replaced master takes meanwhile is lost."""
+    """Demote ``master`` if Sentinel has replaced it, retrying for a few seconds while a node is unreachable.
+
+    Any write that the replaced master accepts in the meantime is lost.
+    """
     for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S):
         poll = poll_sentinels(run) if wait.is_retry else poll
         if (
@@ -98,7 +117,10 @@ def _keep_trying_to_demote(run: Run, master: Address, poll: SentinelPoll) -> Non
 
 
 def _retire(run: Run, demoted: Address) -> None:
-    """Write the new role to the file, and send the clients away. Sentinel does both only for a master that it demotes itself."""
+    """Run ``CONFIG REWRITE`` on a demoted master, and disconnect its clients.
+
+    Sentinel does both only for a master that it demotes itself.
+    """
     client = run.pool.node(demoted)
     try:
         rewrite(run, client)
@@ -111,7 +133,10 @@ def _retire(run: Run, demoted: Address) -> None:
 
 
 def _wait_until_not_reported(run: Run, demoted: Address) -> None:
-    """Wait until no Sentinel reports a demoted master, or the time is over. A client that is sent away earlier asks a Sentinel that leads it back."""
+    """Wait a few seconds at most until no Sentinel reports ``demoted`` as the master.
+
+    A client that is disconnected earlier could ask such a Sentinel, and reconnect to the same node.
+    """
     for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S, strict=True):
         if not is_reported(run, poll_sentinels(run), demoted):
             return
@@ -119,7 +144,9 @@ def _wait_until_not_reported(run: Run, demoted: Address) -> None:
 
 
 def yield_if_replaced(run: Run, master: Address) -> None:
-    """After this run has let a master take writes again, see that Sentinel has not replaced it meanwhile. Otherwise demote it.
+    """Check whether Sentinel failed over while writes on ``master`` were stopped. If so, demote ``master`` and fail.
+
+    Call this after writes have resumed. Otherwise a replaced master would keep accepting writes that it later loses.
 
     Raises:
         UnknownOutcomeError: A Sentinel has made a failover, or has not ended one.
@@ -134,7 +161,9 @@ def yield_if_replaced(run: Run, master: Address) -> None:
 
 
 def yield_to_concurrent_failover(run: Run, master: Address, begun: str) -> FailoverError:
-    """Wait for a failover that somebody else has begun, and demote the master if that replaces it. Return the error with which the run ends.
+    """Wait for a failover that somebody else has begun, and demote the master if that replaces it.
+
+    Return the error with which the run ends.
 
     Args:
         run: The run.

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a run does if a server crashes while a replica is promoted.
+"""Protects the data if a server crashes while a replica is being promoted.
 
-If it is the replica, the Sentinel that leads waits for ``failover-timeout``, three minutes unless it is set, and there is no master. If the replica
-comes back meanwhile, it may have lost its data. Then the others would copy what it has.
+If it is the replica, the Sentinel that leads waits for ``failover-timeout``, three minutes unless it is set, and there
+is no master. If the replica comes back meanwhile, it may have lost its data. Then the others would copy what it has.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -35,7 +35,7 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
 
     Args:
         run: The run.
-        plan: What to do.
+        plan: The plan of the switchover.
         replica: The replica that the Sentinel promotes.
         leader: The Sentinel.
         usual_ms: The ``failover-timeout`` of this Sentinel.
@@ -77,17 +77,24 @@ def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address
 
 
 def _is_promoted_with_everything(run: Run, plan: Plan, replica: Address) -> bool:
-    """Whether a replica that has restarted is a master, and has loaded all that the old master has. Clients may write to it, so it must stay one."""
+    """Return whether a restarted replica is now a master and has all of the old master's data.
+
+    Clients may already be writing to such a node, so it must not be demoted.
+    """
     new, old = replications(run, (replica, plan.old_master), FAST_ANSWER_S).values()
     if not (isinstance(new, Replication) and isinstance(old, Replication) and new.is_master):
         return False
-    # An old master that follows it already has its replid. That may be a copy of nothing, so the replid before it counts.
+    # An old master that follows it already has its replid. That may be a copy of nothing, so the replid before it
+    # counts.
     ended = Position(old.replid2, old.second_offset - 1) if old.replid == new.replid else old.position
     return ended.offset > 0 and new.continues(ended)
 
 
 def keep_data_if_crashed(run: Run, plan: Plan) -> bool:
-    """If the replica to promote has crashed, keep the demoted master from copying it. Return whether it has crashed."""
+    """Stop the demoted master from syncing with the replica to promote, if that has crashed. Return whether it has.
+
+    Otherwise the replica could restart empty, and a full resync would erase the demoted master's data.
+    """
     ended = has_crashed(run, plan.replica_to_promote)
     if ended:
         _keep_data(run, plan.old_master)
@@ -95,7 +102,9 @@ def keep_data_if_crashed(run: Run, plan: Plan) -> bool:
 
 
 def _keep_data(run: Run, old_master: Address) -> None:
-    """Let the demoted master follow itself. It then stays a replica, and copies nothing from a replica that comes back without its data.
+    """Protect the demoted master's data by making it a replica of itself.
+
+    It then stays a replica, but cannot resync from a crashed node that restarts empty.
 
     If somebody has made it a master again, it stays one.
     """
@@ -113,13 +122,17 @@ def _keep_data(run: Run, old_master: Address) -> None:
 
 
 def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> None:
-    """End the run before the old master is told to follow a new master that has restarted, unless the old master has copied that already.
+    """Detach the old master and fail the run if the new master has restarted and may have lost data.
 
-    A server that has loaded all its data may have a new replication id, too. So the run cannot tell how much is missing, and a person decides.
+    For example, the new master restarts empty. A resync would then erase the last copy of the data, on the old master.
+    The run continues if the new master has every write, or if that resync has already happened.
+
+    A server that has loaded all its data may have a new replication id, too. So the run cannot tell how much is
+    missing, and a person decides.
 
     Args:
         run: The run.
-        plan: What to do.
+        plan: The plan of the switchover.
         master: The new master.
         final: The last position that the old master reached as a master.
 
@@ -144,7 +157,10 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
 
 
 def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None:
-    """If a replica comes back as a master, let it follow the old master. Otherwise a leader, or a proxy, would take it for promoted."""
+    """Repoint ``replica`` to the old master if it has restarted in the master role.
+
+    Otherwise Sentinel or a proxy would treat it as promoted, although it may have lost its data.
+    """
     if role(run, replica) == "master" and has_restarted(run, replica):
         run.record.may_have_lost(
             f"{replica} has restarted and was a master for a moment: writes that it accepted then are lost"
@@ -156,11 +172,14 @@ def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None
 
 
 def has_certainly_crashed(run: Run, plan: Plan) -> bool:
-    """Whether the replica to promote has certainly crashed. It was no master before this run.
+    """Return whether the replica to promote has certainly crashed, as opposed to being slow or cut off.
 
-    Only another process at its address shows this, or a refused connection where every Sentinel sees it down. A process that stalls may yet
-    carry out the order to promote it. A Sentinel notices a closed connection at its next tick, or after ``down-after-milliseconds`` at the latest.
-    A silent Sentinel is asked once more. The replica may come back meanwhile, so the old master is first kept from copying it.
+    A stalled process could still run its promotion later. So the only proof is a new ``run_id``, or a refused
+    connection while every Sentinel sees the replica as down. Sentinel notices that at its next tick, or after
+    ``down-after-milliseconds`` at the latest; one that does not answer is asked once more.
+
+    The replica may restart empty during this wait, so the old master is first stopped from syncing with it. Always
+    return ``False`` for a node that was already a master when the run began.
     """
     candidate = plan.replica_to_promote
     known = run.snapshot.node(candidate)

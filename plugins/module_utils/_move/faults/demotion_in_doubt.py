@@ -23,12 +23,12 @@ from ..values import SentinelPoll
 from .rollback import roll_back, writes_lost
 
 DOUBT_WAIT_S = 3.0
-"""How long the old master is asked whether it is still a master, if the connection was lost during the demotion."""
+"""How long to keep querying the old master's role after the connection was lost during its demotion."""
 DOUBT_POLL_S = 0.05
 
 
 def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, doubt: LinkError) -> Position | None:
-    """Find out what became of a demotion that got no answer. Return the last position of the old master, if it was demoted.
+    """Find out whether a demotion that got no reply took effect, and return the old master's final offset if so.
 
     Return ``None`` if it was demoted and has restarted since: its position is then that of its files.
 
@@ -51,7 +51,8 @@ def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll,
     if not run.same_now(found.master, plan.replica_to_promote):
         raise demotion_in_doubt(
             plan,
-            f"the connection to {plan.old_master} was lost during its demotion, and {plan.old_master} now follows {found.master}",
+            f"the connection to {plan.old_master} was lost during its demotion,"
+            f" and {plan.old_master} now follows {found.master}",
         ) from doubt
     fence.forget()
     if has_restarted(run, plan.old_master):
@@ -65,7 +66,11 @@ def demotion_in_doubt(plan: Plan, message: str) -> FailoverError:
 
 
 def _role_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> Replication:
-    """Revoke the demotion, and then ask the old master what it is. Without that, the answer of a master would hold only for the moment."""
+    """Cancel a demotion that got no reply, then return the old master's ``INFO replication``.
+
+    Cancelling comes first, because a delayed ``REPLICAOF`` could otherwise still run after the node has reported
+    "master".
+    """
     for wait in run.polling_loop(DOUBT_POLL_S, DOUBT_WAIT_S):
         with contextlib.suppress(ServerError):
             fence.revoke()
@@ -73,13 +78,16 @@ def _role_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> R
         wait.pending = f"{plan.old_master} did not report whether it is still a master"
     raise demotion_in_doubt(
         plan,
-        f"the connection to {plan.old_master} was lost during its demotion ({doubt.message}); it is not known whether {plan.old_master} is "
+        f"the connection to {plan.old_master} was lost during its demotion ({doubt.message});"
+        f" it is not known whether {plan.old_master} is "
         "still a master, or will stay one",
     ) from doubt
 
 
 def _require_no_copy(run: Run, plan: Plan, now: Replication, poll: SentinelPoll) -> None:
-    """After a demotion without an answer, see that the offset of the old master is still its own. Otherwise roll back.
+    """Roll back and fail if the old master has done a full resync since a demotion that got no reply.
+
+    After a full resync it shows the replica's offset, which hides any writes that only the old master had.
 
     Raises:
         IncompleteError: It has copied the replica.

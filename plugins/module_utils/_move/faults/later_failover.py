@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Notices that Sentinel has moved the master on after this move, and sees that one master is left.
+"""Detects a Sentinel failover that follows this switchover, and makes sure that only one master remains.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -22,13 +22,17 @@ from .no_master import restore_reported_master
 
 
 def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -> FailoverError:
-    """Record that Sentinel has moved the master on after this move, and see that one master is left. Return the error to raise."""
+    """Handle a Sentinel failover from our new ``master`` to ``now_master``, and return the error to raise.
+
+    Record that writes may be lost. After a fenced switchover, also try to leave exactly one master.
+    """
     wrong = ""
     if run.record.demoted_first:
         now_master, epoch = _leave_one_master(run, master, now_master, epoch)
         wrong = _wrong_roles(run, master, now_master)
     run.record.deny_lossless(
-        f"after the move to {master}, Sentinel has failed over to {now_master} (epoch {epoch}): the last writes that {master} "
+        f"after the move to {master}, Sentinel has failed over to {now_master} (epoch {epoch}):"
+        f" the last writes that {master} "
         "acknowledged may be lost"
     )
     run.left(wrong or f"the master is {now_master} by now")
@@ -39,10 +43,13 @@ def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -
 
 
 def _leave_one_master(run: Run, replaced: Address, named: Address, epoch: int) -> tuple[Address, int]:
-    """Make the node that a later failover has promoted the only master. Return that node and its epoch, or those of a still later failover.
+    """Make the node that a later failover has promoted the only master.
 
-    Two things can be wrong: the replaced master still takes writes, or the leader of this move has made the promoted node a replica again.
-    The module can fix them only if the servers answer and the Sentinels agree. So it polls again for some seconds.
+    Return that node and its epoch, or those of a still later failover.
+
+    Two things can be wrong: the replaced master still takes writes, or the leader of this move has made the promoted
+    node a replica again. The module can fix them only if the servers answer and the Sentinels agree. So it polls again
+    for some seconds.
     """
     for wait in run.polling_loop(SENTINEL_POLL_S):
         poll = poll_sentinels(run)
@@ -57,7 +64,10 @@ def _leave_one_master(run: Run, replaced: Address, named: Address, epoch: int) -
 
 
 def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
-    """Why the node that the Sentinels report is not known to be the only master. Empty if it is."""
+    """Explain why ``named``, which the Sentinels report in place of ``replaced``, may not be the one and only master.
+
+    Return an empty string if it certainly is.
+    """
     of_named = role(run, named)
     if of_named is None:
         return f"{named} did not report whether it is a master"
@@ -72,19 +82,26 @@ def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
 
 
 def epoch_of_move(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> int:
-    """The highest epoch that is not later than this move."""
+    """Return the configuration epoch of this switchover. Any higher epoch belongs to a later failover.
+
+    It is the highest of ``epoch``, the epochs at the start of the run, and those of the Sentinels that report
+    ``master``.
+    """
     before = [view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master]
     ours = [it.config_epoch for it in _entries_at_rest(poll) if run.same_now(it.address, master)]
     return max(epoch, *before, *ours, 0)
 
 
 def _entries_at_rest(poll: SentinelPoll) -> list[MasterEntry]:
-    """The rows of the Sentinels that lead no failover. The row of a leader shows the old master with the new epoch until its failover is over."""
+    """Return the ``SENTINEL MASTER`` replies of the Sentinels that are not leading a failover.
+
+    A leader's reply is misleading: until its failover ends, it shows the old master with the new epoch.
+    """
     return [reply.entry for reply in poll.replies.values() if not reply.entry.failover_in_progress]
 
 
 def later_failover(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> tuple[Address, int] | None:
-    """The master of a failover that came after this move, and its epoch. ``None`` if there was none.
+    """Return the master of a failover that came after this move, and its epoch. Return ``None`` if there was none.
 
     A Sentinel that is late also reports another master, but with an epoch before this move.
     """
@@ -100,7 +117,10 @@ def later_failover(run: Run, poll: SentinelPoll, master: Address, epoch: int) ->
 
 
 def moved_on_since(run: Run, master: Address) -> FailoverError | None:
-    """Poll once whether somebody has moved the master on after the move to ``master``. If so, record it, and return the error to raise."""
+    """Check once whether another failover has replaced our new ``master``.
+
+    If so, handle it and return the error to raise. Otherwise return ``None``.
+    """
     reply = poll_sentinels(run).replies.values()
     before = [view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master]
     ours = max([*before, *(it.entry.config_epoch for it in reply if run.same_now(it.reported, master))])

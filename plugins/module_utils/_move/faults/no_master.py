@@ -23,9 +23,10 @@ NO_MASTER = "no node was a master"
 
 
 def restore_reported_master(run: Run, poll: SentinelPoll, named: Address, why: str = NO_MASTER) -> bool:
-    """If every Sentinel reports a node that is a replica, and certainly no node is a master, make it a master again.
+    """Promote ``named`` again if every Sentinel reports it as master, but all nodes are in fact replicas.
 
-    Otherwise no node would take writes for half a minute. A node that has restarted stays a replica: the others would copy its data, which may be old.
+    Otherwise no node would take writes for half a minute. A node that has restarted stays a replica: the others would
+    copy its data, which may be old.
 
     Args:
         run: The run.
@@ -51,7 +52,7 @@ def restore_reported_master(run: Run, poll: SentinelPoll, named: Address, why: s
 
 
 def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
-    """Make a node a master again.
+    """Promote a node that a competing failover has demoted, and add that to the timeline.
 
     Args:
         run: The run.
@@ -70,9 +71,10 @@ def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
 
 
 def _no_node_is_master(run: Run, named: Address) -> bool:
-    """Whether the named node is a replica, and certainly no node is a master.
+    """Return whether ``named`` is a replica and no other node can be a master.
 
-    A node that does not answer may be a master. Only one that did not answer when the run began either is taken for none, unless ``named`` follows it.
+    An unreachable node counts as a possible master, unless it was already unreachable when the run began and ``named``
+    does not replicate from it.
     """
     try:
         followed = replication(run, named, FAST_ANSWER_S).master

@@ -27,15 +27,19 @@ from .rollback import roll_back
 def roll_back_if_safe(
     run: Run, plan: Plan, triggered: Sequence[Address], candidate_was_master: bool, dead: bool
 ) -> FailoverError:
-    """No Sentinel promotes: make the old master a master again, if that is provably safe. Return the error that says what became of it.
+    """Restore the old master after Sentinel failed to promote a replica, unless that could create two masters.
 
-    If the candidate was ever a master, the old master stays a replica, even if somebody has made the candidate a replica since. The old master
-    also stays a replica if a Sentinel reports another master, or leads a failover. A candidate that has died since this run began (``dead``) does not
-    count, even if it has come back as a master: no Sentinel has led a client to it.
+    Return the error to raise, which describes the outcome. ``triggered`` are the Sentinels that were told to fail over.
+
+    If the candidate was ever a master, the old master stays a replica, even if somebody has made the candidate a
+    replica since. The old master also stays a replica if a Sentinel reports another master, or leads a failover. A
+    candidate that has died since this run began (``dead``) does not count, even if it has come back as a master: no
+    Sentinel has led a client to it.
     """
     poll = poll_sentinels(run)
     may_act = concurrent_failovers(run, poll, plan.old_master)
-    # A silent Sentinel that this run has not told does not count: if it leads somebody else's failover, that loses no more than without this run.
+    # A silent Sentinel that this run has not told does not count: if it leads somebody else's failover, that loses no
+    # more than without this run.
     # If the old master stayed a replica because of it, no node would take writes for half a minute.
     silent = [
         address for address in triggered if address in poll.unreachable and not has_sentinel_crashed(run, address)
@@ -59,9 +63,9 @@ def roll_back_if_safe(
 
 
 def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool, dead: bool) -> list[str]:
-    """The replicas that are masters by now, each as a text.
+    """Return a message for each replica that is, or may be, a master by now.
 
-    The replica to promote counts also if it does not answer, where it may be a master. It never counts if it is ``dead``.
+    With ``may_be_silent``, the replica to promote also counts if it is unreachable. With ``dead``, it never counts.
     """
     roles = replica_roles(run, plan)
     if dead:
@@ -73,7 +77,10 @@ def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool, dead: bool) -> lis
 
 
 def has_lost_data(run: Run, plan: Plan, demotion: Demotion) -> bool:
-    """Whether the old master has copied what a replica had after a restart. Then it must not become the master again."""
+    """Return whether the old master has lost writes by resyncing from a replica that restarted.
+
+    It must not be promoted again then, because the intact replicas would resync from it and lose those writes too.
+    """
     reply = replications(run, (plan.old_master,), FAST_ANSWER_S)[plan.old_master]
     replaced = isinstance(reply, Replication) and not reply.is_master and not reply.holds(demotion.final)
     return replaced and any(has_restarted(run, replica) for replica in demotion.caught_up)

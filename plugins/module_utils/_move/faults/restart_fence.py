@@ -3,9 +3,9 @@
 
 """Keeps a replica that has restarted from taking writes while a Sentinel may still promote it.
 
-The leader does not notice the restart, and may send its order at any tick. Clients behind a proxy would write to the node at once, and those writes
-are lost when the old master becomes the master again. The fence is one by settings: a pause would also hold up the leader's order, which could then
-run after the rollback.
+The leader does not notice the restart, and may send its order at any tick. Clients behind a proxy would write to the
+node at once, and those writes are lost when the old master becomes the master again. The fence is one by settings: a
+pause would also hold up the leader's order, which could then run after the rollback.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -25,13 +25,16 @@ from ..values import FenceSettings
 
 
 def fence_if_restarted(run: Run, replica: Address) -> bool:
-    """Fence a replica if it has restarted. Return whether this call is the first to see the restart."""
+    """Block writes on a replica with ``min-replicas-to-write`` if it has restarted during the run.
+
+    Return whether this call is the first to see the restart.
+    """
     if any(run.same_now(replica, it) for it in run.restart_fences) or not has_restarted(run, replica):
         return False
     client = run.pool.node(replica)
     run.restart_fences[replica] = ()
     try:
-        # They are noted first: without an answer, the fence may be up all the same.
+        # Store the old values first: CONFIG SET may take effect even if its reply is lost.
         run.restart_fences[replica] = settings = read_fence_settings(client)
         client.query_many(fencing_commands(settings))
     except ServerError as error:
@@ -43,7 +46,10 @@ def fence_if_restarted(run: Run, replica: Address) -> bool:
 
 @contextmanager
 def restart_fences_lifted_afterwards(run: Run) -> Iterator[None]:
-    """Lift these fences when the ``with`` block ends, however it ends. If that fails, the result says so, and the next run restores the settings."""
+    """Restore ``min-replicas-*`` on restarted replicas whose writes were blocked, however the ``with`` block ends.
+
+    If that fails, the result says so, and the next run restores the settings.
+    """
     try:
         yield
     finally:

@@ -23,10 +23,12 @@ from .concurrent_failover import poll_until_decided, successor, yield_if_replace
 
 
 def roll_back(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None = None) -> None:
-    """Make the old master a master again. Call this only if no Sentinel was told to fail over, or none can still act on it.
+    """Make the old master a master again.
 
-    This host or the old master may stall at any moment, and Sentinel may fail over meanwhile. So if the last poll is old,
-    the Sentinels are asked again, before the order and after it.
+    Call this only if no Sentinel was told to fail over, or none can still act on it.
+
+    This host or the old master may stall at any moment, and Sentinel may fail over meanwhile. So if the last poll is
+    old, the Sentinels are asked again, before the order and after it.
 
     Args:
         run: The run.
@@ -54,7 +56,10 @@ def roll_back(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None
 
 
 def _promote_with_one_retry(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> SentinelPoll:
-    """As :func:`_promote_old_master`. If the connection fails and the same process still answers, see what became of the order, and repeat it if necessary."""
+    """Promote the old master again for a rollback, and return the last poll of the Sentinels.
+
+    After a connection error, retry once if the node has not restarted and is still a replica.
+    """
     try:
         return _promote_old_master(run, plan, poll, at_risk)
     except LinkError:
@@ -66,10 +71,14 @@ def _promote_with_one_retry(run: Run, plan: Plan, poll: SentinelPoll, at_risk: P
 
 
 def _promote_old_master(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> SentinelPoll:
-    """Tell the old master to be a master, unless a Sentinel has failed over. Return the last poll of the Sentinels."""
-    # The node may have closed the connection. A question reconnects, an order does not.
+    """Promote the old master again, unless a Sentinel has failed over in the meantime.
+
+    Return the last poll of the Sentinels.
+    """
+    # The node may have closed the connection. A query reconnects, but the promotion would not.
     run.pool.node(plan.old_master).query("ROLE")
-    # If writes are at risk, a copy is on its way, and there is no time to list connections. A run that resumes a move has no earlier listing.
+    # If writes are at risk, a copy is on its way, and there is no time to list connections. A run that resumes a move
+    # has no earlier listing.
     order = order_for(run, plan.old_master, run.clients if at_risk is not None and run.clients else None)
     if not _is_good_enough(run, plan, poll, at_risk):
         poll = poll_until_decided(run, plan.old_master)
@@ -97,10 +106,11 @@ def _failed(run: Run, plan: Plan, error: ServerError, at_risk: Position | None) 
 
 
 def _is_good_enough(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> bool:
-    """Whether the order may go out without a new poll.
+    """Return whether ``poll`` is recent enough to roll back without polling the Sentinels again.
 
-    If writes are at risk, a copy is on its way, and one slow Sentinel would let it win. Then it is enough that no Sentinel can have called the
-    old master down since.
+    If ``at_risk`` is set, a full resync is about to erase writes that only the old master has, and waiting for one slow
+    Sentinel could lose them. Any poll younger than down-after is then accepted, because no Sentinel can have marked the
+    old master as down since.
     """
     age_ms = 1000 * (run.clock.now_s() - poll.sent_at_s)
     return is_fresh(run, poll) or (at_risk is not None and age_ms < plan.down_after_ms)
@@ -122,7 +132,10 @@ def _require_no_concurrent_failover(run: Run, plan: Plan, poll: SentinelPoll, at
 
 
 def _why_not_kept(run: Run, plan: Plan, at_risk: Position | None) -> str:
-    """Why the old master may lack what it had acknowledged, or an empty text. As a replica it may have copied a node that had less."""
+    """Explain why the old master may lack acknowledged writes after a rollback, or return an empty string.
+
+    While it was a replica, it may have restarted, or resynced from a node that had not reached the offset ``at_risk``.
+    """
     if at_risk is None:
         return "it has restarted, perhaps without its last writes" if has_restarted(run, plan.old_master) else ""
     try:

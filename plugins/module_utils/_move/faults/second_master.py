@@ -22,7 +22,7 @@ from ..values import SentinelPoll
 
 
 def notice_second_master(run: Run, master: Address, poll: SentinelPoll) -> None:
-    """Deny ``lossless`` if another node was a master for a while, too.
+    """Set ``lossless`` to false if another node besides ``master`` was also a master during the switchover.
 
     This may happen between two polls. The events of the Sentinels still show it.
     """
@@ -47,7 +47,10 @@ def notice_second_master(run: Run, master: Address, poll: SentinelPoll) -> None:
 
 
 def demote_again(run: Run, plan: Plan, master: Address) -> None:
-    """Demote an old master that has come back as a master, unless it may have the last copy of the data. Then send its clients away."""
+    """Demote an old master that has come back as a master, unless it may have the last copy of the data.
+
+    Then send its clients away.
+    """
     old_master = plan.old_master
     if not let_follow_anew(run, plan, old_master, master) or role(run, old_master) != "replica":
         return

@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds Sentinels of one epoch that report two masters, and makes them report one master again.
+"""Detects and resolves a split brain in which Sentinels report different masters for the same epoch.
 
-Two Sentinels that are told to fail over at the same moment draw the same epoch, without a vote (``SENTINEL FAILOVER`` in ``sentinel.c``). If
-they choose two replicas, every Sentinel keeps the master that it heard of first. It accepts no hello of an epoch that it has, only of a higher one.
+Two Sentinels that are told to fail over at the same moment draw the same epoch, without a vote (``SENTINEL FAILOVER``
+in ``sentinel.c``). If they choose two replicas, every Sentinel keeps the master that it heard of first. It accepts no
+hello of an epoch that it has, only of a higher one.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -29,7 +30,10 @@ from .no_master import make_master_again
 RESOLVE_FOR_S = 5.0
 """How long the module tries to make the Sentinels agree. A failover of somebody else is usually over by then."""
 SPREAD_S = 2.5
-"""A Sentinel that was not told hears the hello from the others, which publish it every two seconds (``SENTINEL_PUBLISH_PERIOD``)."""
+"""How long to wait for a Sentinel to learn of the master from its peers.
+
+They publish a hello every two seconds (``SENTINEL_PUBLISH_PERIOD``).
+"""
 SPREAD_POLL_S = 0.1
 
 
@@ -68,7 +72,10 @@ class Resolution:
 
 
 def find_split(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> SplitBrain | None:
-    """The split, if with the epoch of this move some Sentinels report the new master and some a third node. Else ``None``."""
+    """Detect a split brain: for the same ``epoch``, some Sentinels report ``master`` and others a different new master.
+
+    Return ``None`` if there is none.
+    """
     of_epoch = {
         sentinel: reply.reported
         for sentinel, reply in poll.replies.items()
@@ -80,7 +87,7 @@ def find_split(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> Spl
 
 
 def record_split(run: Run, split: SplitBrain) -> None:
-    """Record a split. Clients may have asked one of the other Sentinels, and have written to another node."""
+    """Record a split brain in the timeline, and that clients may have written to the wrong master."""
     for sentinel, named in split.others.items():
         detail = f"reports {named} of epoch {split.epoch}, of which others report {split.master}"
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, sentinel, detail)
@@ -93,9 +100,9 @@ def record_split(run: Run, split: SplitBrain) -> None:
 def resolve_split(run: Run, split: SplitBrain) -> Resolution:
     """Make the Sentinels agree: tell all of them that one of the two nodes is the master, with the next epoch.
 
-    This is only done if the old master was demoted before any replica was promoted. Otherwise one of the nodes may lack more writes than the other.
-    As in a move, all Sentinels are first told that the epoch is taken. Then comes a poll of all Sentinels. It shows every failover that began before,
-    and a failover that begins later gets a higher epoch.
+    This is only done if the old master was demoted before any replica was promoted. Otherwise one of the nodes may lack
+    more writes than the other. As in a move, all Sentinels are first told that the epoch is taken. Then comes a poll of
+    all Sentinels. It shows every failover that began before, and a failover that begins later gets a higher epoch.
     """
     if not run.record.demoted_first:
         return Resolution(
@@ -115,16 +122,19 @@ def resolve_split(run: Run, split: SplitBrain) -> Resolution:
 
 
 def split_error(run: Run, split: SplitBrain, resolution: Resolution) -> FailoverError:
-    """The error that says that Sentinels still report two masters."""
+    """Return the error that says that Sentinels still report two masters."""
     hint = f": {resolution.should_be} should be" if resolution.should_be else ""
     return failure("sentinels_split", f"{split}; {resolution.why_not}", name=run.request.master_name, hint=hint)
 
 
 def _node_to_keep(run: Run, split: SplitBrain) -> tuple[Address | None, str]:
-    """The node that stays the master, or ``None`` and why none can be chosen.
+    """Choose the master that survives a split brain.
 
-    It is the new master, if that is a master, or if no node is: two leaders may have made each of two replicas follow the other. It is the other
-    node, if that is the only master. If the new master is a replica and one of the others does not answer, none is chosen: it may be a master.
+    Return ``(node, "")``, or ``(None, reason)`` if no choice is safe.
+
+    Our new master is kept if it has the master role, or if no node has: two leaders may have made two replicas follow
+    each other. The other reported node is kept if it is the only master. If ours is not seen as a master and a reported
+    node is unreachable, none is chosen, because that node may be a master.
     """
     if role(run, split.master) == "master":
         return split.master, ""
@@ -145,7 +155,9 @@ def _is_reported(run: Run, split: SplitBrain, address: Address) -> bool:
 
 
 def _disturbance(split: SplitBrain, poll: SentinelPoll) -> str:
-    """Why the Sentinels may not be told now: one is silent, may be about to promote a replica, or has a later epoch. Empty if they may.
+    """Explain why it is unsafe to resolve the split brain now, or return an empty string if it is safe.
+
+    It is unsafe if a Sentinel is unreachable, may be about to promote a replica, or has a newer epoch.
 
     A leader that has already promoted a replica yields to the hello.
     """
@@ -184,7 +196,7 @@ def _announce(run: Run, split: SplitBrain, kept: Address, epoch: int) -> Resolut
 
 
 def _wait_for_the_others(run: Run, master: Address, sentinels: list[Address]) -> list[Address]:
-    """Wait until these Sentinels hear the hello from the others. Return those that still do not name ``master``."""
+    """Wait briefly for these Sentinels to learn of ``master`` from their peers. Return those that have not."""
     for _waited_s in run.polling_loop(SPREAD_POLL_S, SPREAD_S):
         sentinels = list(dissenting_sentinels(run, master, sentinels))
         if not sentinels:

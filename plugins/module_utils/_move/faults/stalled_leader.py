@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Acts in place of a leader that gets nowhere: it is unreachable, has restarted, is in TILT, lacks a permission, or waits for a crashed replica.
+"""Takes over when the Sentinel that leads the failover is stuck.
+
+It may be unreachable, have restarted, be in TILT, lack a permission, or be waiting for a crashed replica.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -27,7 +29,7 @@ PROMOTING = ("send_slaveof_noone", "wait_promotion")
 def end_for_crashed_replica(
     run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll, demotion: Demotion | None
 ) -> bool:
-    """If the replica that the leader promotes has crashed, make the leader give up. Return whether it has."""
+    """Make the leading Sentinel abort its failover if the chosen replica has crashed. Return whether it aborted."""
     reply = poll.replies.get(led.leader)
     if demotion is None or reply is None or reply.entry.failover_state not in PROMOTING:
         return False
@@ -41,16 +43,20 @@ def end_for_crashed_replica(
 
 
 def has_forgotten_failover(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool:
-    """Whether the leader answers, leads no failover and still reports the old master, as after a restart. It will announce no promotion then."""
+    """Return whether the leading Sentinel has dropped its failover, for example because it restarted.
+
+    It is then reachable, shows no failover, still reports the old master, and will never announce a promotion.
+    """
     reply = poll.replies.get(led.leader)
     return reply is not None and not reply.entry.failover_in_progress and run.same_now(reply.reported, plan.old_master)
 
 
 def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
-    """Tell the other Sentinels what the leader would have told them. By themselves they would begin a failover of their own after half a minute.
+    """Announce the promoted replica to the other Sentinels, because the leading Sentinel can no longer do so.
 
-    They are told nothing if there is no new master yet, if the leader has chosen another replica or may still choose one, or if any of them speaks
-    against it.
+    Otherwise they would start their own failover after half a minute. Do nothing if there is no new master yet, if the
+    leader has chosen or may still choose another replica, or if another Sentinel is unreachable or shows a competing
+    failover.
     """
     masters = [address for address, it in replica_roles(run, plan).items() if it == "master"]
     epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
@@ -67,15 +73,16 @@ def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
     ):
         accepted = publish_hello(run, routes, epoch, master)
         run.note(
-            f"Sentinel {led.leader} led the failover and stopped responding; this run told {', '.join(map(str, accepted)) or 'no other'} of {master}"
+            f"Sentinel {led.leader} led the failover and stopped responding;"
+            f" this run told {', '.join(map(str, accepted)) or 'no other'} of {master}"
         )
 
 
 def promote_for_leader(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll, demotion: Demotion | None) -> bool:
-    """Promote the replica that the leader has chosen, if the leader has not managed to, and the replica has every acknowledged write.
+    """Promote the replica that the leading Sentinel chose but failed to promote, if it has every acknowledged write.
 
-    A Sentinel that lacks a permission on the node does not notice that its order was refused. It would wait until ``failover-timeout`` is over.
-    It accepts the promotion whoever made it (``sentinelRefreshInstanceInfo``).
+    A Sentinel that lacks a permission on the node does not notice that its order was refused. It would wait until
+    ``failover-timeout`` is over. It accepts the promotion whoever made it (``sentinelRefreshInstanceInfo``).
 
     Returns:
         Whether the replica was promoted.
@@ -99,13 +106,18 @@ def promote_for_leader(run: Run, plan: Plan, led: LedFailover, poll: SentinelPol
         )
         return False
     run.note(
-        f"Sentinel {led.leader} failed to promote {chosen}, so this run did: check the permissions of the Sentinels on it"
+        f"Sentinel {led.leader} failed to promote {chosen}, so this run did:"
+        " check the permissions of the Sentinels on it"
     )
     return True
 
 
 def end_failover_in_tilt(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> int | None:
-    """Send the hello to a leader that is in TILT. It would do nothing for 30 s, but it reads hellos. Return the epoch, or ``None`` if none was sent."""
+    """End the failover of a leading Sentinel that is in TILT mode, by announcing the planned master to it.
+
+    In TILT it would do nothing for 30 s, but it still processes hello messages. Return the announced epoch, or ``None``
+    if nothing was sent.
+    """
     if led.leader not in poll.undecided() or not poll.replies[led.leader].tilt:
         return None
     epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)

@@ -24,7 +24,10 @@ from .nodes import FAST_ANSWER_S, replications
 
 
 def has_restarted(run: Run, address: Address) -> bool | None:
-    """Whether a node is another process than when it caught up, or than when the run began. Such a node may have lost data. ``None`` if that is not known."""
+    """Return whether a node has restarted, and so may have lost data. Return ``None`` if that cannot be determined.
+
+    Its ``run_id`` is compared with the one that it had when it caught up, or else when this run began.
+    """
     known = run.run_id_of(address)
     try:
         info = parse_info(run.pool.node(address).query("INFO", "server", timeout_s=FAST_ANSWER_S))
@@ -39,10 +42,10 @@ def record_restart(run: Run, master: Address) -> str:
 
 
 def checked_master(run: Run, master: Address) -> Replication:
-    """``INFO replication`` of the master to move. It comes with the run id, so it is known to be that of the process which the plan has seen.
+    """Return the master's ``INFO replication``, after checking that it is still a master and has not restarted.
 
     Raises:
-        RefusedError: The node cannot be asked, has restarted, or is no longer a master.
+        RefusedError: The node cannot be queried, has restarted, or is no longer a master.
     """
     try:
         server, state = run.pool.node(master).query_many([("INFO", "server"), ("INFO", "replication")])
@@ -57,17 +60,20 @@ def checked_master(run: Run, master: Address) -> Replication:
 
 
 def has_crashed(run: Run, replica: Address) -> bool:
-    """Whether a replica has crashed since the run began. Another one may have started since, perhaps without the data."""
+    """Return whether a replica refuses connections or has restarted during the run, perhaps without its data."""
     return refuses_connection(run.pool.node(replica)) or has_restarted(run, replica) is True
 
 
 def has_sentinel_crashed(run: Run, sentinel: Address) -> bool:
-    """Whether a Sentinel has crashed. A failover that it led has ended with it, and does not continue after a restart."""
+    """Return whether a Sentinel refuses connections, which means that it has crashed.
+
+    A failover that it led has ended with it, and does not continue after a restart.
+    """
     return refuses_connection(run.pool.sentinel(sentinel))
 
 
 def refuses_connection(client: Client) -> bool:
-    """Whether the host of a server answers that no process listens at its address."""
+    """Return whether connecting to a server fails with "connection refused". A timeout does not count."""
     try:
         client.query("ROLE", timeout_s=FAST_ANSWER_S)
     except LinkError as error:
@@ -78,7 +84,11 @@ def refuses_connection(client: Client) -> bool:
 
 
 def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
-    """Why the new master may have lost its data in a restart. Empty if nothing points to that, or if it is a replica again: nobody copies it then."""
+    """Explain why the new master may have lost its data in a restart.
+
+    Return an empty string if there is no sign of that, or if it is a replica again, so that no node will resync from
+    it.
+    """
     new = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(new, Replication) and not new.is_master:
         return ""
@@ -88,7 +98,8 @@ def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
     if not isinstance(new, Replication) or old is None or old.replication is None:
         return ""
     if plan.epoch is not None and new.replid == old.replication.replid:
-        # Only a Sentinel had missed this move. It may be so long ago that the master has forgotten the replid before it.
+        # Only a Sentinel had missed this move. It may be so long ago that the master has forgotten the replid before
+        # it.
         return ""
     if new.has_broken_with(old.replication):
         return (
@@ -96,5 +107,8 @@ def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
             " it has restarted, perhaps without its data, or it has copied a node that has"
         )
     if not is_reachable(run.snapshot, master) and new.began_behind(old.replication):
-        return f"the new master {master} was away when this run began, and lacks earlier writes: it may have restarted with old data"
+        return (
+            f"the new master {master} was away when this run began, and lacks earlier writes:"
+            " it may have restarted with old data"
+        )
     return ""

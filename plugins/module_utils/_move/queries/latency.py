@@ -21,15 +21,18 @@ from .nodes import FAST_ANSWER_S, replications
 from .sentinels import SENTINEL_ANSWER_S, poll_sentinels
 
 PROMOTION_BUDGET_MS = 120.0
-"""How long the promotion by the module may take (see :func:`is_near`). About then the leader orders the promotion of another replica."""
+"""How long the promotion by the module may take (see :func:`is_near`).
+
+About then the leader orders the promotion of another replica.
+"""
 MEASUREMENTS = 5
 
 
 def is_near(run: Run, plan: Plan) -> bool:
-    """Whether the module can promote before the leader orders the promotion of another replica.
+    """Return whether latency is low enough for the module to promote the replica before Sentinel promotes one.
 
-    The trigger, a reserved epoch and the hello to the leader must fit into that time, so as many questions are timed here. One slow answer may be due to a busy
-    host, so a few tries are made.
+    ``SENTINEL FAILOVER``, reserving the epoch and notifying the leader must fit into ``PROMOTION_BUDGET_MS``, so the
+    same number of queries is timed. A busy host can cause one slow reply, so the best of a few attempts counts.
     """
     for _attempt in range(MEASUREMENTS):
         began_s = run.clock.now_s()
@@ -46,9 +49,12 @@ def is_near(run: Run, plan: Plan) -> bool:
 
 
 def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
-    """See that the pause lasts for up to four round trips from the fence to the demotion. Otherwise writes would stop three times for nothing.
+    """Refuse the switchover if latency is so high that the write pause would expire before the demotion.
 
-    One slow answer may be due to a busy host, so the quickest of a few counts. If the whole plan was made in less time, nothing is measured.
+    Up to four round trips must fit into the pause. Otherwise all three attempts would stop writes and then fail.
+
+    One slow answer may be due to a busy host, so the quickest of a few counts. If the whole plan was made in less time,
+    nothing is measured.
 
     Raises:
         RefusedError: The pause is too short.
@@ -67,17 +73,22 @@ def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
             return
     raise failure(
         "too_far",
-        f"this host needs {1000 * needed_s:.0f} ms from pausing writes to the demotion, and the write pause allows {1000 * has_s:.0f} ms"
-        f" (round trips: master {1000 * master_s:.0f} ms, replicas {1000 * replicas_s:.0f} ms, Sentinels {1000 * sentinels_s:.0f} ms;"
+        f"this host needs {1000 * needed_s:.0f} ms from pausing writes to the demotion,"
+        f" and the write pause allows {1000 * has_s:.0f} ms"
+        f" (round trips: master {1000 * master_s:.0f} ms, replicas {1000 * replicas_s:.0f} ms,"
+        f" Sentinels {1000 * sentinels_s:.0f} ms;"
         f" down-after-milliseconds is {plan.down_after_ms})",
     )
 
 
 def _round_trips_s(run: Run, plan: Plan) -> list[float] | None:
-    """How long the master, the candidates and the Sentinels need to answer. ``None`` if the master does not.
+    """Measure the round-trip times to the master, the candidate replicas and the Sentinels, in that order.
 
-    The master gets as much time as in the discovery, so that a slow one is not taken for a silent one. If another server is silent, its
-    group counts as 0: waiting for it measures no distance, and the master may be too slow all the same.
+    Return ``None`` if the master is unreachable.
+
+    The master gets as much time as in the discovery, so that a slow one is not taken for a silent one. If another
+    server is silent, its group counts as 0: waiting for it measures no distance, and the master may be too slow all the
+    same.
     """
     master_s = _nodes_trip_s(run, (plan.old_master,), run.pool.options.connect_timeout_s)
     if master_s is None:
@@ -88,7 +99,7 @@ def _round_trips_s(run: Run, plan: Plan) -> list[float] | None:
 
 
 def _nodes_trip_s(run: Run, nodes: Sequence[Address], timeout_s: float) -> float | None:
-    """How long these nodes need to answer. ``None`` if one of them does not."""
+    """Measure the time to query these nodes in parallel. Return ``None`` if any query fails."""
     began_s = run.clock.now_s()
     answers = replications(run, nodes, timeout_s).values()
     return run.clock.now_s() - began_s if all(isinstance(it, Replication) for it in answers) else None

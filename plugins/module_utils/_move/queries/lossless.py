@@ -29,7 +29,8 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
         return
     if runs_older_version(run.snapshot, promotion.master, record.old_master):
         record.deny_lossless(
-            f"{promotion.master} runs an older version than {record.old_master}: a replica silently skips commands that it does not know"
+            f"{promotion.master} runs an older version than {record.old_master}:"
+            " a replica silently skips commands that it does not know"
         )
     elif skipped := skipped_writes(run.snapshot.node(promotion.master)):
         record.deny_lossless(f"{promotion.master} may lack writes: as a replica {skipped}")
@@ -47,7 +48,11 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
 
 
 def _restarted_source(run: Run, master: Address, demotion: Demotion) -> Address | None:
-    """A restarted node whose data the new master may have copied before its promotion. The old master passes on what it gets from that node."""
+    """Find a restarted replica whose stale data may have reached the new master, or return ``None``.
+
+    For example, the planned replica restarts empty, the demoted master resyncs from it, and passes the empty data set
+    on to the replica that Sentinel then promotes.
+    """
     reply = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(reply, Replication) and reply.continues(demotion.final):
         return None

@@ -28,23 +28,23 @@ from ..context import Run, each
 
 FAST_POLL_S = 0.001
 FAST_ANSWER_S = 0.25
-"""How long an answer may take while writes wait."""
+"""The timeout for queries that are sent while writes are paused."""
 NOT_ASKED = "not asked"
 
 LATE_BYTES_WAIT_S = 0.05
 
 
 def replication(run: Run, address: Address, timeout_s: float | None = None) -> Replication:
-    """``INFO replication`` of a node.
+    """Query a node's ``INFO replication``, and return it parsed.
 
     Raises:
-        ServerError: The node cannot be asked.
+        ServerError: The node cannot be queried.
     """
     return parse_replication(parse_info(run.pool.node(address).query("INFO", "replication", timeout_s=timeout_s)))
 
 
 def role(run: Run, address: Address, default: str | None = None) -> str | None:
-    """The role that a node reports: ``master`` or ``replica``. ``default`` if the node cannot be asked."""
+    """Query a node's role, and return ``master`` or ``replica``. Return ``default`` if the query fails."""
     try:
         return parse_role(run.pool.node(address).query("ROLE", timeout_s=FAST_ANSWER_S)).role
     except ServerError:
@@ -52,7 +52,7 @@ def role(run: Run, address: Address, default: str | None = None) -> str | None:
 
 
 def replications(run: Run, addresses: Sequence[Address], timeout_s: float) -> dict[Address, Replication | ServerError]:
-    """``INFO replication`` of several nodes, which are asked in parallel."""
+    """Query ``INFO replication`` on several nodes in parallel. Return each node's parsed reply, or its error."""
 
     def parse(replies: Sequence[Any]) -> Replication:
         return parse_replication(parse_info(replies[0]))
@@ -68,12 +68,12 @@ def wait_applied(
     deadline_s: float,
     meanwhile: Callable[[], None] = lambda: None,
 ) -> dict[Address, str]:
-    """Wait until every node has applied a position.
+    """Wait until every node has applied the replication stream up to ``wanted``.
 
     Args:
         run: The run.
         addresses: The nodes.
-        wanted: The position.
+        wanted: The replication id and offset to reach.
         deadline_s: When to give up, in monotonic seconds.
         meanwhile: Called before each poll.
 
@@ -103,7 +103,7 @@ def wait_applied(
 
 
 def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
-    """Why a node has not applied a position. Empty if it has."""
+    """Explain why a replica has not reached the replication offset ``wanted``. Return an empty string if it has."""
     if isinstance(answer, ServerError):
         return answer.message
     if answer.has_applied(wanted):
@@ -114,7 +114,10 @@ def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
 
 
 def why_not_following(run: Run, node: Address, answer: Replication, master: Address, new: Replication | None) -> str:
-    """Why a node does not follow the new master. Empty if it does. ``new`` is the answer of the new master, if there is one."""
+    """Explain why ``node`` is not replicating from the new master. Return an empty string if it is.
+
+    ``answer`` is the node's ``INFO replication``, and ``new`` is the master's, or ``None`` if that is not available.
+    """
     if answer.is_master:
         return "it still reports the role master"
     if not run.same_now(answer.master, master):
@@ -124,7 +127,10 @@ def why_not_following(run: Run, node: Address, answer: Replication, master: Addr
 
 
 def roles_of_all(run: Run, master: Address, others: Sequence[Address] = ()) -> dict[Address, str | None]:
-    """The role that each node of the plan reports, the new master first. ``None`` for a node that does not answer."""
+    """Query the roles of ``master``, ``others`` and all nodes in the plan, in that order.
+
+    An unreachable node maps to ``None``.
+    """
     plan = run.record.plan
     known = (*plan.others, plan.replica_to_promote, plan.old_master) if plan else ()
     nodes: list[Address] = []
@@ -137,7 +143,7 @@ def roles_of_all(run: Run, master: Address, others: Sequence[Address] = ()) -> d
 
 
 def replica_roles(run: Run, plan: Plan) -> dict[Address, str | None]:
-    """What the replica to promote and the other replicas are by now. ``None`` for one that does not answer."""
+    """Query the current role of every node in the plan but the old master. An unreachable node maps to ``None``."""
     others = [address for address in plan.others if not run.same_now(address, plan.old_master)]
     roles = run.pool.gather([plan.replica_to_promote, *others], lambda address: role(run, address))
     return {address: it if isinstance(it, str) else None for address, it in roles.items()}

@@ -17,15 +17,18 @@ from .nodes import FAST_ANSWER_S, replication, replications
 from .sentinels import concurrent_failovers
 
 STANDS_S = 3.0
-"""How long after the demotion an old master that does not answer is taken for a replica. The lock keeps other runs away from it, and no person is
-as quick. Waiting for its answer would leave writes stopped until Sentinel promotes by itself, half a minute later."""
+"""How long after the demotion an old master that does not answer is taken for a replica.
+
+The lock keeps other runs away from it, and no person is as quick. Waiting for its answer would leave writes stopped
+until Sentinel promotes by itself, half a minute later.
+"""
 
 
 def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | None:
-    """See that the old master is still a replica. If it takes writes, a failover to another node would lose them.
+    """Check that the old master is still a replica. If it takes writes, a failover to another node would lose them.
 
     Returns:
-        What it says. ``None`` if it does not answer, and the demotion is at most ``STANDS_S`` ago.
+        Its ``INFO replication``, or ``None`` if it is unreachable but was demoted at most ``STANDS_S`` ago.
 
     Raises:
         UnknownOutcomeError: Somebody has made it a master since, or it does not answer and the demotion is longer ago.
@@ -46,10 +49,13 @@ def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | N
 def require_no_own_writes(
     run: Run, plan: Plan, demotion: Demotion, old_master: Replication, poll: SentinelPoll
 ) -> None:
-    """See that the old master has got nothing since its demotion, except from the new master of a failover that the poll shows.
+    """Check that the old master has accepted no client writes since its demotion.
 
-    A node draws a new replication id each time that it is promoted. So a master that has the present id of the old master has begun that replid.
-    If the replid before it is the one that ended with the demotion, the old master has begun none of its own.
+    For example, somebody promotes it, clients write, and it is demoted again. A failover would now lose those writes.
+
+    Its offset may only have grown by replicating from the new master of a failover that ``poll`` shows. Every promotion
+    creates a replication id, so that is proven if the old master has the new master's id, and its previous id is the
+    one that ended with the demotion.
 
     Raises:
         UnknownOutcomeError: Its offset has gone on for another reason.

@@ -16,11 +16,13 @@ from ..context import Run
 
 
 def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
-    """Return the connections of the node that holds the lock.
+    """Check that no earlier run of this module holds the lock on a node, and return the node's ``CLIENT LIST``.
+
+    The lock is a connection with a reserved client name.
 
     Raises:
         RefusedError: An earlier run holds the lock.
-        ServerError: The node cannot be asked.
+        ServerError: The node cannot be queried.
     """
     # The id is asked each time: after a lost connection the new one has the same name and another id.
     own = int(client.query("CLIENT", "ID"))

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the new master takes writes. That all Sentinels report it is not enough.
+"""Checks that the new master accepts writes, which it may not do even when all Sentinels report it.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -19,16 +19,18 @@ from .nodes import FAST_ANSWER_S, replications
 
 
 def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
-    """Record whether the new master has the replicas that its ``min-replicas-to-write`` demands, and since when."""
+    """Record whether the new master rejects writes because of ``min-replicas-to-write``, or when that ended."""
     record, known = run.record, run.snapshot.node(master)
     wanted = wanted_replicas(known) if known is not None else 0
     if not answer.is_master:
         return
     if answer.good_replicas is not None and answer.good_replicas < wanted:
         outage = Outage(
-            f"The new master {master} refuses every write: {answer.good_replicas} of the {wanted} replicas that its min-replicas-to-write demands"
+            f"The new master {master} refuses every write:"
+            f" {answer.good_replicas} of the {wanted} replicas that its min-replicas-to-write demands"
             " are in sync",
-            f"Writes resume when enough replicas follow: their logs say why they do not. To take writes without them, send CONFIG SET"
+            "Writes resume when enough replicas follow: their logs say why they do not."
+            " To take writes without them, send CONFIG SET"
             f" min-replicas-to-write {answer.good_replicas} to {master}, and set it back afterwards.",
         )
         record.writes_refused(outage)
@@ -37,7 +39,7 @@ def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
 
 
 def ask_if_writable(run: Run, master: Address) -> None:
-    """Ask a new master whether it takes writes, if it needs replicas for that."""
+    """Query and record whether the new master accepts writes. Do nothing unless it has ``min-replicas-to-write``."""
     known = run.snapshot.node(master)
     if known is not None and known.reachable and wanted_replicas(known):
         answer = replications(run, (master,), FAST_ANSWER_S)[master]
@@ -46,7 +48,10 @@ def ask_if_writable(run: Run, master: Address) -> None:
 
 
 def notice_stuck_leader(run: Run, poll: SentinelPoll | None = None) -> bool:
-    """Record and return whether a Sentinel waits for a new master that has died. Without a poll, the snapshot counts."""
+    """Record and return whether a Sentinel's failover is stuck because the new master has died.
+
+    If ``poll`` is ``None``, use the snapshot from the start of the run.
+    """
     replies = {address: (it.entry, it.reported) for address, it in poll.replies.items()} if poll else None
     check = stuck_leader_in(run.snapshot) if replies is None else stuck_leader(run.snapshot, replies)
     run.record.leader_stuck(Outage(check.detail, check.remedy) if check else None)

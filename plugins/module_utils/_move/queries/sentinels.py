@@ -30,7 +30,12 @@ from ..values import LedFailover, SentinelPoll, SentinelReply
 SENTINEL_ANSWER_S = 0.5
 SENTINEL_POLL_S = 0.25
 LEADER_SILENCE_S = 3.0
-"""A leader that is alive orders the promotion within a few ticks. After this time without an action it will not act any more."""
+"""How long a leading Sentinel may stay idle before it is assumed never to act.
+
+A working one sends the promotion within a few timer ticks.
+
+After this time without an action it will not act any more.
+"""
 
 TRIGGER_ANSWER_S = 2.0
 
@@ -39,13 +44,16 @@ FRESH_POLL_WAIT_S = 1.0
 DEAD_SERVER_WAIT_S = 5.0
 """How long to wait if only servers that no longer answer are missing. Others are waited for longer."""
 STAYS_WAIT_S = 0.5
-"""How long to wait if a Sentinel knows the epoch of this move and reports another master. It keeps that master for ever."""
+"""How long to wait if a Sentinel knows the epoch of this move and reports another master.
+
+It keeps that master for ever.
+"""
 
 PROMOTION_POLL_S = 0.004
 
 
 def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tuple[ReplicaEntry, ...]]:
-    """The replicas that each of these Sentinels shows. A Sentinel that does not answer is skipped."""
+    """Query ``SENTINEL REPLICAS`` on each of these Sentinels. Those that fail to answer are left out of the result."""
     answers = run.pool.gather(
         sentinels,
         lambda address: parse_replica_entries(
@@ -56,10 +64,10 @@ def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tu
 
 
 def reported_master(run: Run, sentinel: Address) -> Address | None:
-    """The master that a Sentinel reports to clients.
+    """Ask a Sentinel for the master's address, as a client would. Return ``None`` if it does not know the master.
 
     Raises:
-        ServerError: The Sentinel cannot be asked.
+        ServerError: The Sentinel cannot be queried.
     """
     return parse_reported(run.pool.sentinel(sentinel).query(*_master_question(run), timeout_s=SENTINEL_ANSWER_S))
 
@@ -69,29 +77,29 @@ def _master_question(run: Run) -> tuple[str, str, str]:
 
 
 def parse_reported(reply: Any) -> Address | None:
-    """The address in a reply of ``SENTINEL GET-MASTER-ADDR-BY-NAME``."""
+    """Return the address in a reply of ``SENTINEL GET-MASTER-ADDR-BY-NAME``."""
     return Address(str(reply[0]), int(reply[1])) if reply else None
 
 
 def parse_poll(replies: Sequence[Any]) -> SentinelReply:
-    """Read the replies to the questions of a poll, in the order of the questions."""
+    """Parse one Sentinel's replies to ``SENTINEL MASTER``, ``GET-MASTER-ADDR-BY-NAME`` and, optionally, ``INFO``."""
     entry, named, *info = replies
     tilt = bool(info) and parse_info(info[0]).get("sentinel_tilt", "0") != "0"
     return SentinelReply(parse_master_entry(entry), parse_reported(named), tilt)
 
 
 def poll_commands(run: Run) -> list[tuple[object, ...]]:
-    """The questions that a poll sends to each Sentinel."""
+    """Return the commands that ask a Sentinel for the master's state and address."""
     return [("SENTINEL", "MASTER", run.request.master_name), _master_question(run)]
 
 
 def is_reported(run: Run, poll: SentinelPoll, node: Address) -> bool:
-    """Whether at least one Sentinel reports this node as the master in a poll."""
+    """Return whether at least one Sentinel reports this node as the master in a poll."""
     return any(run.same_now(reply.reported, node) for reply in poll.replies.values())
 
 
 def poll_sentinels(run: Run, tilt: bool = False, of: Iterable[Address] | None = None) -> SentinelPoll:
-    """Ask every Sentinel, in parallel, what it holds for the master and whether it leads a failover.
+    """Ask every Sentinel, in parallel, which master it reports and whether it is leading a failover.
 
     Args:
         run: The run.
@@ -102,7 +110,7 @@ def poll_sentinels(run: Run, tilt: bool = False, of: Iterable[Address] | None = 
 
 
 def poll_messages(run: Run, sentinels: Iterable[Address], tilt: bool = False) -> dict[Address, Message[SentinelReply]]:
-    """The messages of a poll of these Sentinels."""
+    """Build, without sending it, each Sentinel's query for the master's state. ``tilt`` adds a query for TILT mode."""
     questions = poll_commands(run) + ([("INFO", "sentinel")] if tilt else [])
     return {it: Message(run.pool.sentinel(it), questions, parse_poll, SENTINEL_ANSWER_S) for it in sentinels}
 
@@ -110,7 +118,10 @@ def poll_messages(run: Run, sentinels: Iterable[Address], tilt: bool = False) ->
 def poll_and_query(
     run: Run, to_sentinels: Mapping[Address, Message[SentinelReply]], to_nodes: Mapping[Address, Message[Value]]
 ) -> tuple[SentinelPoll, dict[Address, Value | ServerError]]:
-    """Poll Sentinels, and ask nodes in the same round trip. The nodes are asked last, so that a replica has the most time to catch up."""
+    """Poll Sentinels, and ask nodes in the same round trip.
+
+    The nodes are asked last, so that a replica has the most time to catch up.
+    """
     sent_at_s = run.clock.now_s()
     messages: dict[Address, Message[Any]] = {**to_sentinels, **to_nodes}
     answers = run.pool.exchange(messages)
@@ -120,14 +131,17 @@ def poll_and_query(
 
 
 def is_fresh(run: Run, poll: SentinelPoll) -> bool:
-    """Whether a poll is recent enough to act on: no failover that began after it has promoted a replica yet."""
+    """Return whether ``poll`` is so recent that no failover started after it can have promoted a replica yet."""
     return (run.clock.now_s() - poll.sent_at_s) * 1000 <= POLL_FRESH_MS
 
 
 def concurrent_failovers(
     run: Run, poll: SentinelPoll, old_master: Address, leader: Address | None = None
 ) -> dict[Address, str]:
-    """Sentinels that report another master than the old one, or lead a failover and are not ``leader``. Each with a text that says what it does."""
+    """Return the Sentinels that show a competing failover, each with a description.
+
+    Such a Sentinel reports another master than ``old_master``, or is leading a failover and is not our own ``leader``.
+    """
     found = {}
     for address, reply in poll.replies.items():
         if reply.reported is not None and not run.same_now(reply.reported, old_master):
@@ -138,12 +152,12 @@ def concurrent_failovers(
 
 
 def sentinels_in_words(found: Mapping[Address, str]) -> str:
-    """What :func:`concurrent_failovers` has found, as one text."""
+    """Format a description per Sentinel as one message: "Sentinel A reports X; Sentinel B ..."."""
     return "; ".join(f"Sentinel {address} {text}" for address, text in found.items())
 
 
 def sentinels_missing(poll: SentinelPoll) -> FailoverError:
-    """The error that names the Sentinels that have stopped answering."""
+    """Return the error that names the Sentinels that have stopped answering."""
     silent = "; ".join(
         f"Sentinel {address} has stopped answering: {text}" for address, text in poll.unreachable.items()
     )
@@ -162,7 +176,7 @@ class Dissent:
 
 
 def dissenting_sentinels(run: Run, master: Address, sentinels: Sequence[Address]) -> dict[Address, Dissent]:
-    """The Sentinels, of those given, that do not report ``master``."""
+    """Query these Sentinels, and return those that are unreachable or do not report ``master``, with the reason."""
     answers = run.pool.gather(sentinels, lambda address: reported_master(run, address))
     found = {}
     for address, answer in answers.items():
@@ -174,7 +188,10 @@ def dissenting_sentinels(run: Run, master: Address, sentinels: Sequence[Address]
 
 
 def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:
-    """Ask Sentinels for the ids of this run's connections, so that an order that is held up can be revoked. A Sentinel need not permit that."""
+    """Store the ``CLIENT ID`` of this run's connection to each Sentinel, or ``None`` if the Sentinel does not give it.
+
+    With the id, a delayed ``SENTINEL FAILOVER`` can be cancelled by killing its connection.
+    """
     clients = {address: run.pool.sentinel(address) for address in leaders}
     questions = {
         address: Message(client, [("CLIENT", "ID")], lambda replies: int(replies[0]), SENTINEL_ANSWER_S)
@@ -185,13 +202,13 @@ def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:
 
 
 def poll_until_fresh(run: Run, found: Callable[[SentinelPoll], str], since_s: float) -> str:
-    """Poll every Sentinel before an action. Return what speaks against the action, or an empty text.
+    """Poll the Sentinels until a poll is recent enough to act on. Return the reason not to act, or an empty string.
 
     On a busy host a poll may take longer than it stays valid. Then the poll is repeated, for a second at most.
 
     Args:
         run: The run.
-        found: Returns what in a poll speaks against the action, or an empty text.
+        found: Returns the reason why a poll forbids the action, or an empty string.
         since_s: When that second began, in monotonic seconds.
     """
     while True:
@@ -205,18 +222,24 @@ def poll_until_fresh(run: Run, found: Callable[[SentinelPoll], str], since_s: fl
 
 
 def reports_a_third(run: Run, named: Address | None, master: Address) -> bool:
-    """Whether a Sentinel reports neither the new master nor the old one. A Sentinel that is late still reports the old one."""
+    """Return whether the address ``named``, as reported by a Sentinel, is neither the new ``master`` nor the old one.
+
+    The old one is no sign of a conflict: that Sentinel has just not heard of the switchover yet.
+    """
     return named is not None and not any(run.same_now(named, known) for known in (master, run.record.old_master))
 
 
 def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
-    """Whether a Sentinel that reports another master will keep it. A Sentinel accepts no other master for an epoch that it already has."""
+    """Return whether a Sentinel is stuck with the master in ``entry``, so that waiting for it to switch is pointless.
+
+    That is so once it has reached this switchover's ``epoch``, because only a higher epoch changes a Sentinel's master.
+    """
     before = max((view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master), default=0)
     heard = epoch is not None and entry.config_epoch >= epoch and entry.config_epoch > before
     return heard and not entry.failover_in_progress
 
 
 def chosen_replica(run: Run, led: LedFailover) -> Address | None:
-    """The replica that the leader promotes, read off its events."""
+    """Return the replica in the leading Sentinel's last ``+selected-slave`` event, or ``None`` if there is none yet."""
     events = run.timeline.events(led.sent_at_s, "+selected-slave", run.request.master_name)
     return next((event.instance for sentinel, event in reversed(events) if sentinel == led.leader), None)

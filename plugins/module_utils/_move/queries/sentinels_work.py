@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds out whether the Sentinels work after a move: they get answers from the new master, and have saved its address.
+"""Checks after a switchover that the Sentinels can reach the new master, and have saved its address.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -23,14 +23,17 @@ from .sentinels import DEAD_SERVER_WAIT_S, SENTINEL_ANSWER_S, poll_sentinels
 ANSWER_POLL_S = 0.005
 LATER_ANSWER_POLL_S = 0.1
 TICKS_S = 0.25
-"""A Sentinel connects on its next tick, within 100 ms. It waits longer only if it has connected within the last second."""
+"""A Sentinel connects on its next tick, within 100 ms.
+
+It waits longer only if it has connected within the last second.
+"""
 
 
 def wait_for_answers(run: Run, master: Address, meanwhile: Callable[[], None]) -> None:
-    """Wait until each Sentinel that reports the new master has had an answer from it. If one has none, that is left to do.
+    """Wait until every Sentinel that reports the new master has reached it. Record a timeout as unfinished work.
 
-    It has closed its old connections, so only now does it show whether it can still connect and log in. One that saw this node down before
-    the move is not waited for.
+    It has closed its old connections, so only now does it show whether it can still connect and log in. One that saw
+    this node down before the move is not waited for.
     """
     excused = {view.address for view, row in run.snapshot.rows(master) if row.flags & CALLED_DOWN}
     sentinels = [address for address in run.sentinels if address not in excused]
@@ -54,9 +57,10 @@ def _poll_interval_s(waited_s: float) -> float:
 
 
 def notice_unsaved_sentinels(run: Run) -> None:
-    """Warn of each Sentinel that cannot save. It has just tried that by itself, but tells of a failure only if it is asked to try again.
+    """Send ``SENTINEL FLUSHCONFIG``, and warn about each Sentinel that cannot save its configuration file.
 
-    Before Redis 7.0 it never tells, and the permission to ask is optional.
+    Sentinel has just tried to save by itself, but reports a failure only in reply to this command, and only from Redis
+    7.0 on. A missing permission for the command is ignored.
     """
     if not run.request.rewrite_config:
         return

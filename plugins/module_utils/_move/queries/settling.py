@@ -28,7 +28,10 @@ from .outage import notice_refusal
 from .sentinels import replicas_shown, stays
 
 JUST_TAKEN_UP_MS = 10
-"""The age of an answer to a ping from which on it is certainly one, and not the moment at which a Sentinel took up the master."""
+"""The ``last-ok-ping-reply`` above which a Sentinel has really had a reply from the new master.
+
+A lower value may only mean that the Sentinel has just switched masters, which resets the counter.
+"""
 
 
 @dataclass
@@ -39,14 +42,14 @@ class NodeStates:
         wanted: The nodes that should follow the new master.
         asked: The new master, and the wanted nodes that can be asked.
         ignored: The wanted nodes that were down before the run. They are not waited for.
-        syncing: Nodes that were seen in the middle of a full synchronization.
-        states: For each node what is missing, or an empty text if it follows.
+        syncing: Nodes that were seen in the middle of a full resync.
+        states: For each node what is missing, or an empty string if it follows.
         dead: Nodes that did not answer the last time, and unasked nodes that the Sentinels see down.
         behind: Nodes that follow another node than the new master.
-        unasked: Nodes that cannot be asked from here. What the Sentinels show of them counts.
+        unasked: Nodes that cannot be queried from here. What the Sentinels show of them counts.
         demoted: The answer of the new master, if it says that it is a replica.
         silent_since_s: Since when the new master does not answer, in monotonic seconds. ``None`` if it answers.
-        heard_of: Whether a Sentinel has heard the new master since.
+        heard_of: Whether a Sentinel has reached the new master since ``silent_since_s``.
         masters: Nodes that say that they are masters.
         left_to_sentinel: Unasked nodes that nobody has told to follow. They are not waited for.
     """
@@ -70,7 +73,7 @@ class NodeStates:
         return (*self.ignored, *self.left_to_sentinel)
 
     def unsettled(self, master: Address) -> dict[Address, str]:
-        """What is still missing at each node, including the new master."""
+        """Return the nodes that the run is still waiting for, possibly including ``master``, each with its problem."""
         lacking = {address: text for address, text in self.states.items() if text and address not in self.excused}
         if self.silent_since_s is not None and not self.heard_of:
             return {master: "it does not answer, and no Sentinel has reached it since", **lacking}
@@ -78,7 +81,7 @@ class NodeStates:
 
 
 def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
-    """Ask the new master and the nodes that should follow it, and note what each still lacks."""
+    """Query the new master and its intended replicas, and update their replication states in ``waiting``."""
     answers = run.pool.gather(waiting.asked, lambda address: replication(run, address, timeout_s=1.0))
     waiting.masters = {address for address, it in answers.items() if isinstance(it, Replication) and it.is_master}
     new = answers.pop(master, None)
@@ -106,20 +109,27 @@ def _notice_new_master(run: Run, master: Address, waiting: NodeStates, new: Repl
         waiting.silent_since_s, waiting.heard_of = None, False
     elif waiting.silent_since_s is None:
         waiting.silent_since_s = run.clock.now_s()
-    # If the new master cannot be asked, the Sentinels are believed, once one of them has heard it since: they report it as the master.
+    # If the new master cannot be asked, the Sentinels are believed, once one of them has heard it since: they report it
+    # as the master.
     waiting.demoted = new if isinstance(new, Replication) and not new.is_master else None
     if isinstance(new, Replication):
         notice_refusal(run, master, new)
 
 
 def _deny_if_given_back(run: Run, address: Address) -> None:
-    """Deny ``lossless`` if the old master is a master again. What it has acknowledged since its demotion is lost once it follows."""
+    """Set ``lossless`` to false if ``address``, which reports the master role, is the old master.
+
+    Any write that it has accepted since its demotion is lost when it resyncs from the new master.
+    """
     if run.record.lossless and run.same_now(address, run.record.old_master):
         run.record.deny_lossless(why_two_masters(address))
 
 
 def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
-    """Note what the Sentinels show of the nodes that cannot be asked from here. Sentinel asks a node for its role every ten seconds."""
+    """Update ``waiting`` from ``SENTINEL REPLICAS`` for the nodes that this host cannot query.
+
+    Sentinel asks a node for its role every ten seconds.
+    """
     if not waiting.unasked:
         return
     table = [row for rows in replicas_shown(run, run.sentinels).values() for row in rows]
@@ -135,7 +145,10 @@ def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: NodeStates) -
 
 
 def notice_silence(run: Run, master: Address, waiting: NodeStates, poll: SentinelPoll) -> None:
-    """Note whether a Sentinel has heard a new master that does not answer the module. Otherwise it may have died, and nobody takes writes."""
+    """Record in ``waiting`` whether any Sentinel can still reach a new master that has stopped answering this host.
+
+    If none can, the master may have died, and no node accepts writes.
+    """
     if waiting.silent_since_s is None:
         return
     waiting.dead.add(master)
@@ -149,7 +162,7 @@ def notice_silence(run: Run, master: Address, waiting: NodeStates, poll: Sentine
 
 
 def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> dict[Address, str]:
-    """The Sentinels that do not report the new master yet or still lead a failover, each with the reason."""
+    """Return the Sentinels that do not report the new master yet or still lead a failover, each with the reason."""
     found = dict(poll.unreachable)
     for address, reply in poll.replies.items():
         if reply.entry.failover_in_progress:
@@ -162,20 +175,23 @@ def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: in
 
 
 def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> str:
-    """Why a Sentinel knows the epoch of this move and still reports another master: it adopts the epoch first, and then cannot resolve the host."""
+    """Return a hint if a Sentinel seems unable to resolve the new master's host name, or else an empty string.
+
+    The sign is a Sentinel that has the new epoch but another master: it adopts the epoch before it resolves the name.
+    """
     if not stays(run, entry, epoch) or not is_name(master):
         return ""
     return f", though it has heard of epoch {epoch}: {unresolved(master.host)}"
 
 
 def is_out_of_reach(run: Run, address: Address) -> bool:
-    """Whether a replica was attached and heard by others when the run began, and only this host could not reach it."""
+    """Return whether a replica was unreachable from this host when the run began, but Sentinel saw it replicating."""
     is_linked = any(row.is_linked for _view, row in run.snapshot.rows(address))
     return is_linked and node_state(run.snapshot, address).condition == Condition.UNREACHABLE
 
 
 def is_loading_now(run: Run, address: Address) -> bool:
-    """Whether a node says that it is loading its data."""
+    """Return whether a node says that it is loading its data."""
     try:
         info = parse_info(run.pool.node(address).query("INFO", timeout_s=1.0))
     except ServerError:
@@ -184,7 +200,7 @@ def is_loading_now(run: Run, address: Address) -> bool:
 
 
 def was_down(run: Run, address: Address) -> bool:
-    """Whether a node was down before the run: it did not answer the module, and a Sentinel saw it down."""
+    """Return whether a node was down before the run: it did not answer the module, and a Sentinel saw it down."""
     snapshot = run.snapshot
     node = snapshot.node(address)
     if node is not None and node.reachable:
@@ -220,7 +236,8 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
     for address in waiting.left_to_sentinel:
         if waiting.states.get(address):
             run.note(
-                f"{address} cannot be reached from here and is not waited for. Sentinel repoints it {when_repointed(run.snapshot)}"
+                f"{address} cannot be reached from here and is not waited for."
+                f" Sentinel repoints it {when_repointed(run.snapshot)}"
             )
     if count := max(full or 0, len(waiting.syncing)):
         named = f" ({', '.join(sorted(map(str, waiting.syncing)))})" if waiting.syncing else ""

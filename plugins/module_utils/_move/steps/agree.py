@@ -42,14 +42,16 @@ SILENT_S = 1.0
 
 
 def agree(run: Run, promotion: Promotion) -> Promotion:
-    """Wait until every Sentinel reports the new master. The end of the run decides whether a late one is left to do.
+    """Wait until every Sentinel reports the new master.
+
+    A late Sentinel only gets a note here. The final step, ``settle``, decides whether that fails the run.
 
     Returns:
         The promotion. If the Sentinels reported two masters and now all report the other one, that one is its master.
 
     Raises:
         UnknownOutcomeError: Sentinels of one epoch still report two masters.
-        IncompleteError: Sentinel has moved the master on meanwhile.
+        IncompleteError: Sentinel has failed over again in the meantime.
     """
     behind = [address for address in run.sentinels if address not in promotion.reported_by]
     dissents: dict[Address, Dissent] = {}
@@ -69,7 +71,7 @@ def agree(run: Run, promotion: Promotion) -> Promotion:
 
 
 def _with_master(run: Run, promotion: Promotion, kept: Address) -> Promotion:
-    """The promotion with ``kept`` as its master. The record changes, too, if that is another node."""
+    """Update the promotion and the run's record to name ``kept``, the master that survived a split brain."""
     if run.same_now(kept, promotion.master):
         return promotion
     run.record.sentinel_prevailed(kept)
@@ -88,7 +90,10 @@ def _wait_agreed(run: Run, promotion: Promotion, behind: Sequence[Address]) -> d
 
 
 def _is_in_vain(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent], waited_s: float) -> bool:
-    """Whether waiting is useless: for long enough, each of these Sentinels has not answered, or keeps the master that it names."""
+    """Return whether to stop waiting for the Sentinels in ``dissents`` to report the new master.
+
+    Waiting is pointless once each of them has been unreachable for a while, or has settled on another master.
+    """
     naming = [address for address, dissent in dissents.items() if dissent.answers]
     if waited_s < (STAYS_WAIT_S if len(naming) == len(dissents) else DEAD_SERVER_WAIT_S):
         return False
@@ -104,19 +109,22 @@ def _is_in_vain(run: Run, promotion: Promotion, dissents: Mapping[Address, Disse
 
 
 def _has_moved_on(run: Run, promotion: Promotion, poll: SentinelPoll) -> bool:
-    """Whether every Sentinel reports a third node, neither the old nor the new master, and none is about to promote another one."""
+    """Return whether another failover has won: every Sentinel reports neither our new master nor the old one.
+
+    Return ``False`` while a Sentinel is unreachable or may still promote a replica.
+    """
     at_rest = not poll.unreachable and not poll.undecided()
     return at_rest and all(reports_a_third(run, reply.reported, promotion.master) for reply in poll.replies.values())
 
 
 def _epoch_of(run: Run, promotion: Promotion, poll: SentinelPoll) -> int:
-    """The epoch of the Sentinels that report the new master."""
+    """Return the epoch of the Sentinels that report the new master."""
     ours = [it.entry.config_epoch for it in poll.replies.values() if run.same_now(it.reported, promotion.master)]
     return max(ours, default=promotion.epoch or 0)
 
 
 def _bring_together(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent]) -> Address | None:
-    """If Sentinels of one epoch report two masters, make all of them report one.
+    """Resolve a split brain, if Sentinels report different masters for the same epoch.
 
     A Sentinel that reports another master of a later epoch is right, and is left as it is.
 
@@ -125,7 +133,7 @@ def _bring_together(run: Run, promotion: Promotion, dissents: Mapping[Address, D
 
     Raises:
         UnknownOutcomeError: They still report two masters.
-        IncompleteError: Sentinel has moved the master on meanwhile.
+        IncompleteError: Sentinel has failed over again in the meantime.
     """
     tried: Resolution | None = None
     for _waited_s in run.polling_loop(SENTINEL_POLL_S, RESOLVE_FOR_S):
@@ -159,10 +167,10 @@ def _raise_if_moved_on(
 def wait_for_leaders_hello(
     run: Run, plan: Plan, led: LedFailover, promotion: Promotion, demotion: Demotion | None
 ) -> bool:
-    """Wait until the leader has seen the promotion and has told another Sentinel, which takes it up to a second.
+    """Wait until the leading Sentinel has seen the promotion and told another Sentinel, usually within a second.
 
-    If the new master crashes before the leader has seen it, the leader is made to give up. If the leader falls silent or has
-    forgotten its failover, the others are told in its place.
+    If the new master crashes before the leader has seen it, the leader is made to give up. If the leader falls silent
+    or has forgotten its failover, the others are told in its place.
 
     Returns:
         ``False`` if the leader has given up.
@@ -190,6 +198,9 @@ def wait_for_leaders_hello(
 
 
 def _has_spread(run: Run, leader: Address, master: Address, poll: SentinelPoll) -> bool:
-    """Whether a Sentinel has heard of the new master from the leader. If no other one answers, whether the leader knows the new master itself."""
+    """Return whether a Sentinel other than ``leader`` reports the new master.
+
+    If only the leader is reachable, return whether the leader reports it.
+    """
     others = [reply for address, reply in poll.replies.items() if address != leader]
     return any(run.same_now(reply.reported, master) for reply in others or poll.replies.values())

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step ``announce``: publishes the hello that names the new master, if nothing speaks against it.
+"""The step ``announce``: tells the Sentinels of the new master with a hello message, if that is safe.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -32,11 +32,12 @@ EPOCH_WAIT_S = 0.05
 
 @dataclass
 class TriggerChecks:
-    """What was asked in the round trip of the trigger.
+    """The results of the safety checks that run while ``SENTINEL FAILOVER`` is in flight.
 
     Attributes:
         poll: The poll of all Sentinels but the leader.
-        ineligible: Why the replica must not be promoted. Empty if it answers, and is still the process that has caught up.
+        ineligible: Why the replica must not be promoted. Empty if it answers, and is still the process that has caught
+            up.
     """
 
     poll: SentinelPoll
@@ -44,7 +45,10 @@ class TriggerChecks:
 
 
 def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerChecks) -> None:
-    """Poll the other Sentinels, and ask the replica which process it is."""
+    """Poll the Sentinels other than ``leader``, and check that the replica to promote has not restarted.
+
+    This runs while ``SENTINEL FAILOVER`` is in flight, and stores its findings in ``checks``.
+    """
     replica = plan.replica_to_promote
     question = Message(
         run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S
@@ -61,7 +65,10 @@ def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerC
 def announce_to_leader(
     run: Run, plan: Plan, led: LedFailover, routes: Routes, checks: TriggerChecks, reserved: ReservedEpoch | None
 ) -> tuple[LedFailover, str]:
-    """Publish the hello to the leader. Return the failover, and why the replica must not be promoted now; an empty text if it may."""
+    """Announce the planned master to the leading Sentinel, which ends its failover before it promotes any replica.
+
+    Return the updated ``led``, and the reason why the module must not promote now. An empty reason means that it may.
+    """
     with run.step(ANNOUNCE):
         if not led.ours:
             return led, f"Sentinel {led.leader} leads a failover that may not be of this run"
@@ -85,7 +92,10 @@ def _too_late(run: Run, led: LedFailover) -> str:
 
 
 def _epoch(run: Run, led: LedFailover) -> int | None:
-    """The epoch that the leader has just drawn, read off its events. ``None`` if the events do not come in time."""
+    """Return the epoch of the failover that has just started, taken from the leading Sentinel's events.
+
+    Return ``None`` if the events do not come in time.
+    """
     deadline_s = led.sent_at_s + EPOCH_WAIT_S
     run.pool.read_events(led.leader, 0)
     while True:
@@ -98,7 +108,9 @@ def _epoch(run: Run, led: LedFailover) -> int | None:
 
 
 def announce_master(run: Run, plan: Plan, demotion: Demotion, routes: Routes, epoch: int) -> Promotion | None:
-    """Announce a candidate that is a master already, with a reserved epoch. ``None`` if something speaks against it, or no Sentinel accepts it.
+    """Announce an already promoted replica to the Sentinels, using the reserved ``epoch``.
+
+    Return ``None`` if that is unsafe, for example during a competing failover, or if no Sentinel accepts it.
 
     Raises:
         UnknownOutcomeError: Somebody has made the old master a master again, or it did not report its role.
@@ -113,7 +125,10 @@ def announce_master(run: Run, plan: Plan, demotion: Demotion, routes: Routes, ep
 
 
 def announce_to_the_rest(run: Run, plan: Plan, epoch: int) -> Promotion:
-    """Some Sentinels report the candidate already: tell the others now, with the same epoch. By themselves they hear it within two seconds."""
+    """Announce the new master to the Sentinels that an interrupted run did not notify, using the same epoch.
+
+    Otherwise they would take up to two seconds to hear it from their peers.
+    """
     with run.step(ANNOUNCE):
         aware = plan.leaders[0]
         routes = {
@@ -127,5 +142,5 @@ def announce_to_the_rest(run: Run, plan: Plan, epoch: int) -> Promotion:
 
 
 def _current(run: Run, sentinel: Address) -> Address | None:
-    """The master that a Sentinel reported when the run began."""
+    """Return the master that a Sentinel reported when the run began."""
     return next(view.current for view in run.snapshot.monitoring_sentinels if view.address == sentinel)

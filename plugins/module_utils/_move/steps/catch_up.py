@@ -35,10 +35,10 @@ from ..values import EarlyRelease, SentinelPoll
 
 
 def catch_up(run: Run, plan: Plan, fence: Fence, clients: FencedClients) -> tuple[SentinelPoll, EarlyRelease]:
-    """Wait until every candidate has applied the position of the fence.
+    """Wait until every replica that may be promoted has reached the offset at which writes were stopped.
 
     Returns:
-        A poll of the Sentinels that shows no other failover, and what the demotion does about clients.
+        A poll of the Sentinels that shows no other failover, and the client connections to close with the demotion.
     """
     with run.step(CATCH_UP):
         deadline_s = fence.raised_at_s + plan.fence_budget_ms / 1000
@@ -65,10 +65,13 @@ def catch_up(run: Run, plan: Plan, fence: Fence, clients: FencedClients) -> tupl
 def _poll_and_ask_candidates(
     run: Run, plan: Plan, fence: Fence, listing: Message[str] | None
 ) -> tuple[SentinelPoll, dict[Address, str], str | ServerError]:
-    """One round trip. Note the process of each candidate that has caught up.
+    """Query the Sentinels, the candidate replicas' offsets and the master's clients in one round trip.
+
+    Store the ``run_id`` of each replica that has caught up, so that a later restart is detected.
 
     Returns:
-        The poll; the candidates that lack something, each with the reason; and a listing of the old master's connections.
+        The poll; the candidates that lack something, each with the reason; and a listing of the old master's
+        connections.
     """
 
     def question(address: Address) -> Message[Replication]:
@@ -89,7 +92,11 @@ def _poll_and_ask_candidates(
 
 
 def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, str]) -> FailoverError:
-    """Let writes resume. Return the error that names the candidates that are behind, unless somebody has begun a failover meanwhile."""
+    """Resume writes after the replicas failed to catch up in time, and return the error to raise.
+
+    The error names the lagging replicas. If another failover has started meanwhile, wait for it and report that
+    instead.
+    """
     pause_ms = lift_fence(run, fence)
     if found := concurrent_failovers(run, poll_sentinels(run), plan.old_master):
         begun = f"during the wait for the replicas, {sentinels_in_words(found)}"
@@ -107,7 +114,7 @@ def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, 
 
 
 def _require_calm(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> None:
-    """See that no Sentinel has begun a failover, which would collide with this one. A Sentinel that has fallen silent may have.
+    """Resume writes and abort if a Sentinel has started a competing failover, or too few answer to rule that out.
 
     Raises:
         AbortedError: A Sentinel has begun one and promoted no replica, or too few answer. Writes resume.

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step ``demote``: makes the old master a replica, and rolls back if it had acknowledged more than a candidate has.
+"""The step ``demote``: makes the old master a replica, and rolls back if a candidate lacks acknowledged writes.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -34,19 +34,22 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
     """Make the old master a replica, and close some of its connections right before.
 
     Returns:
-        ``None`` if the old master may have acknowledged more than a candidate has. Then it is still the master, or the master again.
+        ``None`` if the old master may have acknowledged more than a candidate has. Then it is still the master, or the
+        master again.
     """
     with run.step(DEMOTE):
         try:
             final, answers = _demote_once(run, plan, fence, poll, release)
         except LeaseExpiredError:
-            # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite the late writes.
+            # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite
+            # the late writes.
             _record_pause(run, lift_fence(run, fence), "the write pause expired before the demotion")
             return None
         if final is None or (_has_fallen_back(fence, final) and has_restarted(run, plan.old_master)):
             return _after_restart(run, plan, fence, poll)
         behind = _behind(run, plan, fence, final, answers)
-        # Behind a fence that stood, what came after the fence's position is no write. A candidate that no longer answers does not show that it has more.
+        # If the fence held, any later bytes are not client writes. A candidate that no longer answers cannot prove that
+        # it has caught up.
         if behind and not (fence.held and _all_have_applied(run, plan, behind, fence.position)):
             run.timeline.add(
                 EntryKind.LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}"
@@ -60,13 +63,15 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
                 f"the last that {plan.old_master} reached when it stopped being a master"
             )
         else:
-            # The fence stood until the transaction that demoted, and no client wrote meanwhile. So what came after the fence's offset is no write.
+            # The fence stood until the transaction that demoted, and no client wrote meanwhile. So what came after the
+            # fence's offset is no write.
             proof = (
                 f"{plan.replica_to_promote} had applied offset {fence.position}, "
                 f"after which {plan.old_master} acknowledged no write"
             )
             run.note(
-                f"{plan.old_master} ended at offset {final} by itself (expired keys or a ping) and may resynchronize in full"
+                f"{plan.old_master} ended at offset {final} by itself (expired keys or a ping) and may"
+                " resynchronize in full"
             )
         if release.workers_left:
             effect = f"up to {release.workers_left} blocking reads failed with UNBLOCKED"
@@ -81,29 +86,34 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
 
 
 def _has_fallen_back(fence: Fence, final: Position) -> bool:
-    """Whether the last position of the old master does not go on from that of the fence."""
+    """Return whether the master's offset fell or its replication id changed during the pause, as in a restart."""
     return final.replid != fence.position.replid or final.offset < fence.position.offset
 
 
 def _after_restart(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> Demotion:
-    """Go on although the old master has restarted. The candidates had caught up with the fence, and a rollback would make them copy older data."""
+    """Record that the old master restarted during its demotion, and return a ``Demotion`` so that the run continues.
+
+    The replicas had caught up when writes stopped. A rollback would make them resync from the restarted node's older
+    data.
+    """
     why = run.record.may_have_lost(
-        f"{plan.old_master} has restarted during its demotion: any write that it acknowledged after offset {fence.position} is lost"
+        f"{plan.old_master} has restarted during its demotion:"
+        f" any write that it acknowledged after offset {fence.position} is lost"
     )
     run.timeline.add(EntryKind.DEMOTED, plan.old_master, why)
     return Demotion(fence.position, (plan.replica_to_promote, *plan.other_candidates), "", poll)
 
 
 def _record_pause(run: Run, pause_ms: float, until: str) -> None:
-    """Record the write pause of an attempt that moved nothing."""
+    """Record and report the write pause of an aborted attempt. ``until`` describes the event that ended it."""
     run.record.paused_in_vain(pause_ms)
     run.note(f"writes were paused for up to {pause_ms:g} ms, until {until}")
 
 
 def _all_have_applied(run: Run, plan: Plan, behind: Iterable[Address], wanted: Position) -> bool:
-    """Whether the replica to promote shows now that it has applied a position, and no other candidate shows that it has not.
+    """Return whether the replica to promote, and every reachable replica in ``behind``, has reached ``wanted``.
 
-    Every other candidate was seen to have applied it before. One that no longer answers holds nobody up.
+    The other replicas were seen at that offset earlier, so one that has become unreachable is ignored.
     """
     answers = replications(run, tuple({plan.replica_to_promote, *behind}), FAST_ANSWER_S)
     shown = {address: it.has_applied(wanted) for address, it in answers.items() if isinstance(it, Replication)}
@@ -111,10 +121,12 @@ def _all_have_applied(run: Run, plan: Plan, behind: Iterable[Address], wanted: P
 
 
 def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answers) -> dict[Address, str]:
-    """The candidates that lack something up to the last position, each with the reason. Sentinel could promote any of them.
+    """Return the candidate replicas that have not reached the old master's ``final`` offset, each with the reason.
 
-    All were seen to have reached the fence's position. They are asked again only if the old master went on from there. Otherwise ``answers`` is
-    enough, which the replica to promote gave during the demotion.
+    Sentinel could promote any of them.
+
+    All were seen to have reached the fence's position. They are asked again only if the old master went on from there.
+    Otherwise ``answers`` is enough, which the replica to promote gave during the demotion.
     """
     if final != fence.position or not answers:
         other_candidates = () if final == fence.position else plan.other_candidates
@@ -130,7 +142,11 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
 def _demote_once(
     run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: EarlyRelease
 ) -> tuple[Position | None, Answers]:
-    """Demote. Return the last position of the old master, if that is known, and what the replica to promote said in the same round trip."""
+    """Send the transaction that demotes the old master.
+
+    Return its final replication position (``None`` if a restart has hidden that), and the ``INFO replication`` that the
+    replica to promote gave in the same round trip.
+    """
     answers: dict[Address, Replication | ServerError] = {}
 
     def ask_replica() -> None:
@@ -138,7 +154,8 @@ def _demote_once(
 
     try:
         if plan.fence == FenceKind.MIN_REPLICAS:
-            # Pings and expired keys still move the offset. Demoted ahead of the candidate, the old master would have to resynchronize in full.
+            # Pings and expired keys still move the offset. Demoted ahead of the candidate, the old master would have to
+            # resynchronize in full.
             reached = replication(run, plan.old_master).position
             wait_applied(
                 run, (plan.replica_to_promote, *plan.other_candidates), reached, run.clock.now_s() + LATE_BYTES_WAIT_S
@@ -148,7 +165,8 @@ def _demote_once(
         if fence.demoted:
             raise demotion_in_doubt(
                 plan,
-                f"{plan.old_master} had stopped being a master before it was made a replica of {plan.replica_to_promote}: {error}",
+                f"{plan.old_master} had stopped being a master before it was made a replica of"
+                f" {plan.replica_to_promote}: {error}",
             ) from error
         raise failure("demotion_refused", str(error)) from error
     except LinkError as error:

@@ -20,12 +20,18 @@ from ..._state.commands import PROBED_COMMANDS
 from ..context import Run
 
 SPREAD_WAIT_S = 5.0
-"""Sentinels tell each other every two seconds who the master is. A Sentinel that has just started must connect first."""
+"""Sentinels tell each other every two seconds who the master is.
+
+A Sentinel that has just started must connect first.
+"""
 HELLO_POLL_S = 0.25
 
 
 def discover(run: Run, listen: bool) -> None:
-    """Give the run its snapshot. With ``listen``, also subscribe to the events of the Sentinels."""
+    """Query all Sentinels and nodes, and store their state in ``run.snapshot``.
+
+    With ``listen``, also subscribe to the events of the Sentinels.
+    """
     with run.step(DISCOVER):
         run.snapshot = snapshot_when_reconnected(run, _snapshot_when_all_know(run))
         run.record.discovered(run.snapshot)
@@ -34,7 +40,11 @@ def discover(run: Run, listen: bool) -> None:
 
 
 def _snapshot_when_all_know(run: Run) -> Snapshot:
-    """Take a snapshot. If some Sentinels do not know ``expected_master`` as the master yet, wait for them: they hear of it within two seconds."""
+    """Take a snapshot.
+
+    If some Sentinels do not know ``expected_master`` as the master yet, wait for them: they hear of it within two
+    seconds.
+    """
     snapshot = run.shared.snapshot or ask_everybody(run)
     for wait in run.polling_loop(HELLO_POLL_S, SPREAD_WAIT_S):
         snapshot = ask_everybody(run) if wait.is_retry else snapshot
@@ -47,7 +57,10 @@ def _snapshot_when_all_know(run: Run) -> Snapshot:
 
 
 def snapshot_when_reconnected(run: Run, snapshot: Snapshot) -> Snapshot:
-    """This snapshot, or a later one if Sentinels are reconnecting to a replica. A drain has waited for that in its shared snapshot."""
+    """Wait briefly while a Sentinel is reconnecting to a replica, and return an up-to-date snapshot.
+
+    Return ``snapshot`` itself if none is reconnecting, or if it comes from a drain, which has already waited.
+    """
     for wait in run.polling_loop(RECONNECT_POLL_S, RECONNECT_WAIT_S):
         snapshot = ask_everybody(run) if wait.is_retry else snapshot
         if snapshot is run.shared.snapshot or not awaits_reconnection(snapshot, run.request):
@@ -65,7 +78,7 @@ def ask_everybody(run: Run) -> Snapshot:
 
 
 def _listen(run: Run) -> tuple[Address, ...]:
-    """Subscribe to the events of every Sentinel. Return the Sentinels that send none."""
+    """Subscribe to the events of every Sentinel. Return the Sentinels for which that failed."""
     unsubscribed = []
     listen = run.shared.listen or run.pool.listen
     for address in run.sentinels:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step ``finish``: finds out whether the candidate of an interrupted run has every acknowledged write, and rolls back if not.
+"""The step ``finish``: checks that an interrupted run's candidate has every acknowledged write, or rolls back.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -31,12 +31,12 @@ from ..values import Demotion, SentinelPoll
 
 
 def find_demotion(run: Run, plan: Plan) -> Demotion:
-    """The demotion that an earlier run has made, after a check that the candidate has every acknowledged write.
+    """Reconstruct an interrupted run's demotion, and check that the replica to promote has every acknowledged write.
 
     Raises:
         AbortedError: The candidate lacks writes, and the old master is the master again.
         UnknownOutcomeError: The candidate lacks writes, and a Sentinel may be about to promote it.
-        RefusedError: A node cannot be asked.
+        RefusedError: A node cannot be queried.
     """
     with run.step(FINISH):
         note_connection_ids(run, plan.leaders)
@@ -63,14 +63,19 @@ def _demotion(run: Run, plan: Plan) -> Demotion:
             # The candidate may have much more than the old master, which would then overwrite it.
             raise failure(
                 "master_changed",
-                f"{plan.old_master} is a replica of {candidate} and has another replid; it may have restarted without its data",
+                f"{plan.old_master} is a replica of {candidate} and has another replid;"
+                " it may have restarted without its data",
             )
         raise _roll_back_for_lagging(run, plan, candidate, final.position)
     return Demotion(final.position, (), "", poll, candidate_is_master=True)
 
 
 def _demotion_in_sync(run: Run, plan: Plan, poll: SentinelPoll, final: Replication, found: Replication) -> Demotion:
-    """The demotion, if the candidate has all that the old master has now. That is a proof only if the old master has kept all that it had."""
+    """Build the ``Demotion`` for a resumed run whose replica (``found``) has caught up with the old master (``final``).
+
+    It proves that nothing was lost only if the old master has not restarted or fully resynced since. Roll back and
+    raise if Sentinel would prefer another replica that lags.
+    """
     candidate = plan.replica_to_promote
     if why := _why_end_is_unknown(run, plan, final):
         run.note(f"{plan.old_master} no longer shows its final offset as master: {why}")
@@ -83,14 +88,18 @@ def _demotion_in_sync(run: Run, plan: Plan, poll: SentinelPoll, final: Replicati
 
 
 def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
-    """Why the old master may have acknowledged more than it has now. Empty if nothing points to that."""
+    """Explain why the old master's offset may no longer cover all writes that it acknowledged, as after a restart.
+
+    Return an empty string if there is no sign of that.
+    """
     if has_copied(old_master):
         return f"its backlog suggests that it has copied {plan.replica_to_promote} since, or restarted"
     try:
         calls = parse_info(run.pool.node(plan.old_master).query("INFO", "commandstats"))
     except ServerError as error:
         return error.message
-    # A node that was started as a replica serves the other replicas, too. Only the count of commands shows that nobody has demoted it.
+    # A node that was started as a replica serves the other replicas, too. Only the count of commands shows that nobody
+    # has demoted it.
     was_demoted = any(f"cmdstat_{command}" in calls for command in ("replicaof", "slaveof", "failover"))
     known = run.snapshot.node(plan.old_master)
     if not was_demoted or (known is not None and known.was_never_followed):
@@ -99,14 +108,14 @@ def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
 
 
 def _continues(old_master: Replication, candidate: Replication) -> bool:
-    """Whether the replication stream of the old master continues that of the candidate."""
+    """Return whether the replication stream of the old master continues that of the candidate."""
     if old_master.replid == candidate.replid:
         return True
     return old_master.replid2 == candidate.replid and candidate.applied_offset < old_master.second_offset
 
 
 def _started_later(run: Run, candidate: Address, old_master: Address) -> bool:
-    """Whether the candidate has run for a shorter time than the old master."""
+    """Return whether the candidate has run for a shorter time than the old master."""
     one, other = run.snapshot.node(candidate), run.snapshot.node(old_master)
     if one is None or other is None or one.uptime_s is None or other.uptime_s is None:
         return False
@@ -114,9 +123,12 @@ def _started_later(run: Run, candidate: Address, old_master: Address) -> bool:
 
 
 def _preferred_and_behind(run: Run, plan: Plan, candidate: Replication, final: Position) -> Address | None:
-    """A replica that lacks acknowledged writes, and that Sentinel would promote before the candidate. ``None`` if there is none, or if this run promotes.
+    """Find a replica that lacks acknowledged writes, but that Sentinel may prefer to the planned one.
 
-    The interrupted run had seen to it that Sentinel chooses the candidate. A replica that was away then may have come back since.
+    Return ``None`` if there is none, or if this run promotes.
+
+    The interrupted run had seen to it that Sentinel chooses the candidate. A replica that was away then may have come
+    back since.
     """
     if plan.promotion == PromotedBy.MODULE or candidate.is_master:
         return None
@@ -135,7 +147,8 @@ def _has_everything(candidate: Replication, old_master: Replication) -> bool:
     if not candidate.is_master:
         return candidate.has_applied(old_master.position)
     if old_master.replid == candidate.replid:
-        # The old master follows the candidate already. Both must have left the same earlier replid, and the old master no later than the candidate.
+        # The old master follows the candidate already. Both must have left the same earlier replid, and the old master
+        # no later than the candidate.
         # After a full copy the old master knows no earlier replid, so nothing can be shown.
         return old_master.replid2 == candidate.replid2 and -1 < old_master.second_offset <= candidate.second_offset
     # The offset of the candidate also counts its writes as a master. What it had before them ends at its second offset.
@@ -143,14 +156,18 @@ def _has_everything(candidate: Replication, old_master: Replication) -> bool:
 
 
 def _roll_back_for_lagging(run: Run, plan: Plan, lacking: Address, final: Position) -> FailoverError:
-    """A replica lacks acknowledged writes: make the old master the master again, if certainly no Sentinel promotes that replica.
+    """Promote the old master again because the replica ``lacking`` misses acknowledged writes.
 
-    A Sentinel that does not answer may be about to promote it. No Sentinel is told to, because then the writes would be lost.
+    This is done only if every Sentinel answers and none shows a failover, since an unreachable one may be about to
+    promote that replica. The run never triggers a failover here, because that would lose the writes.
 
     Returns:
         The error that says what became of the old master.
     """
-    missing = f"{lacking} lacks writes that {plan.old_master} had acknowledged before an interrupted run demoted {plan.old_master}"
+    missing = (
+        f"{lacking} lacks writes that {plan.old_master} had acknowledged before an interrupted run"
+        f" demoted {plan.old_master}"
+    )
     everyone = [view.address for view in run.snapshot.present_sentinels]
     for wait in run.polling_loop(SENTINEL_POLL_S, LEADER_SILENCE_S):
         poll = poll_sentinels(run, of=everyone)

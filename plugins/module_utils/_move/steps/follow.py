@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step ``follow``: makes the other replicas follow the new master, those that need a full synchronization one at a time.
+"""The step ``follow``: repoints the other replicas to the new master, one at a time if they need a full resync.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -29,10 +29,11 @@ FULL_SYNC_POLL_S = 0.1
 
 
 def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
-    """Make every replica that can resynchronize partially follow the new master, and write the roles to the configuration files.
+    """Repoint the replicas that can resync partially to the new master, and save the roles with ``CONFIG REWRITE``.
 
     Returns:
-        The replicas that need a full synchronization. They are left to :func:`follow_in_turn`, so that nothing else waits for them.
+        The replicas that need a full resync. They are left to :func:`follow_in_turn`, so that nothing else waits for
+        them.
     """
     with run.step(FOLLOW):
         ask_if_writable(run, promotion.master)
@@ -49,7 +50,8 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
         for address, it in before.items():
             if not isinstance(it, Replication):
                 run.note(
-                    f"{address} could not be told to follow {promotion.master} ({it.message}); Sentinel will reconfigure it later"
+                    f"{address} could not be told to follow {promotion.master} ({it.message});"
+                    " Sentinel will reconfigure it later"
                 )
         for address, text in not_to_follow(run, plan, promotion.master, known).items():
             run.note(f"{address} was not told to follow {promotion.master}: {text}")
@@ -61,10 +63,13 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
 
 
 def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Address, deadline_s: float) -> None:
-    """Make the replicas that need a full synchronization follow, one after the other. Each costs the new master a copy of all its data.
+    """Repoint the replicas that need a full resync (``costly``) to the new master, one at a time.
 
-    The copy for one replica may take minutes. So each replica is asked anew before its turn. The function stops when the time is over, when this
-    master has become a replica, or when no Sentinel reports it any more. The end of the run reports the replicas that do not follow yet.
+    Each costs the new master a copy of all its data.
+
+    The copy for one replica may take minutes. So each replica is asked anew before its turn. The function stops when
+    the time is over, when this master has become a replica, or when no Sentinel reports it any more. The end of the run
+    reports the replicas that do not follow yet.
     """
     if not costly:
         return
@@ -79,7 +84,10 @@ def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Addr
 
 
 def _by_cost(run: Run, master: Address, known: Mapping[Address, Replication]) -> tuple[list[Address], list[Address]]:
-    """The nodes that surely can resynchronize partially, and those that may need a full synchronization."""
+    """Split the nodes into those that can resync partially from ``master``, and those that may need a full resync.
+
+    If the master cannot be queried, all are in the first list.
+    """
     try:
         new = replication(run, master, timeout_s=FAST_ANSWER_S)
     except ServerError:
@@ -96,9 +104,10 @@ def _resynchronizes_partially(replica: Replication, master: Replication) -> bool
 
 
 def _wait_linked(run: Run, address: Address, master: Address, deadline_s: float) -> None:
-    """Wait until the replica has its copy of the data, or the time is over.
+    """Wait until a replica has finished its full resync from ``master``, or until the deadline.
 
-    The wait also ends if another failover has changed the role of the replica or of the new master. No copy would come then.
+    The wait also ends if another failover has changed the role of the replica or of the new master. No copy would come
+    then.
     """
     for wait in run.polling_loop(FULL_SYNC_POLL_S, deadline_s=deadline_s, strict=True):
         try:

@@ -24,10 +24,10 @@ from ..queries.other_runs import check_lock
 
 
 def lock(run: Run, plan: Plan) -> None:
-    """Keep other runs of the module away from the old master.
+    """Lock the old master against concurrent runs of this module, by holding a connection with a reserved name.
 
     Raises:
-        RefusedError: Another run holds the lock, or the node cannot be asked.
+        RefusedError: Another run holds the lock, or the node cannot be queried.
     """
     with run.step(LOCK):
         client = run.pool.lock(plan.old_master)
@@ -43,7 +43,10 @@ def lock(run: Run, plan: Plan) -> None:
 
 
 def _refuse_new_cordon(run: Run, plan: Plan) -> None:
-    """The snapshot of a drain may be older than a cordon. The move would promote that replica, or restore its priority without the cordon."""
+    """Refuse the switchover if a replica was cordoned (barred from promotion) after the drain took its snapshot.
+
+    Otherwise the run could promote that replica, or erase the cordon when it restores ``replica-priority``.
+    """
     replicas = [
         it for it in (plan.replica_to_promote, *plan.other_candidates, *plan.lagging) if is_reachable(run.snapshot, it)
     ]
@@ -53,9 +56,10 @@ def _refuse_new_cordon(run: Run, plan: Plan) -> None:
 
 
 def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
-    """Note a pause of writes that somebody else has begun: the demotion ends it, and its owner should know.
+    """Add a note if another client has paused writes on the master, because the demotion will end that pause.
 
-    Newer servers report a pause in INFO. On others it shows by Sentinel's PUBLISH, which comes every two seconds and waits.
+    Newer servers report a pause in INFO. On others it shows by Sentinel's PUBLISH, which comes every two seconds and
+    waits.
     """
     node = run.snapshot.node(master)
     paused = node.info.get("paused_actions", "none") if node is not None else "none"
@@ -64,7 +68,10 @@ def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
 
 
 def lock_new_master(run: Run, master: Address) -> None:
-    """Keep other runs away from the new master, too. They would take what this run has not restored yet for the remains of an interrupted run."""
+    """Lock the new master against concurrent runs of this module. A failure only adds a note.
+
+    Another run would mistake this run's temporary settings for leftovers of an interrupted run.
+    """
     if not is_reachable(run.snapshot, master):
         return
     try:

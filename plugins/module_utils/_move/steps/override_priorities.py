@@ -33,17 +33,17 @@ InSync = Callable[[Run, Plan], Plan]
 def override_priorities(
     run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync | None = None
 ) -> tuple[Plan, tuple[Address, ...]]:
-    """Raise the priorities that the plan names, and wait until the Sentinels show them.
+    """Raise ``replica-priority`` on the replicas that must not be promoted, and wait until Sentinel has noticed.
 
     Args:
         run: The run.
-        plan: What to do.
+        plan: The plan of the switchover.
         raised: Keeps the priorities that are raised.
         in_sync: Makes replicas catch up that rejoin meanwhile. Only a fenced move needs that.
 
     Returns:
-        The plan, with the replicas that Sentinel could not choose when it was made and could choose since. And the Sentinels that may lead: those in
-        ``plan.leaders`` that would choose a replica that will do.
+        The plan, extended by any replicas that have become electable since it was made, and those Sentinels in
+        ``plan.leaders`` that would now choose an acceptable replica.
 
     Raises:
         RefusedError: No such Sentinel was found in time.
@@ -72,7 +72,11 @@ def override_priorities(
 
 
 def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
-    """The Sentinels in ``plan.leaders`` that would choose well. If a replica lags, none if any Sentinel would not."""
+    """Return the Sentinels in ``plan.leaders`` that would promote an acceptable replica right now.
+
+    If a replica lags, return none until that is true of every Sentinel, so that no failover can promote the lagging
+    one.
+    """
     asked = run.sentinels if plan.lagging else plan.leaders
     shown = replicas_shown(run, asked)
     showing = {address for address, entries in shown.items() if chooses_well(run, plan, address, entries)}
@@ -82,7 +86,9 @@ def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
 
 
 def _with_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync) -> Plan:
-    """The plan with the replicas that no Sentinel could choose when it was made, and that one could prefer now. They have to catch up, too.
+    """Extend the plan by replicas that have come back since it was made, and that Sentinel could now prefer.
+
+    Wait for them to catch up, and raise their priority numbers where needed.
 
     Raises:
         RefusedError: The replica to promote, or the master, is no longer eligible.
@@ -105,7 +111,7 @@ def _with_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InS
 
 
 def _rejoined(run: Run, plan: Plan) -> dict[Address, int]:
-    """The ``replica-priority`` of each replica that is not in the plan, and that a Sentinel could prefer to the replica to promote."""
+    """Return the replicas outside the plan that Sentinel could now prefer, each with its ``replica-priority``."""
     snapshot = run.snapshot
     planned = (plan.replica_to_promote, *plan.other_candidates, *plan.lagging)
     most = dict(plan.priorities)[plan.replica_to_promote]
@@ -120,7 +126,10 @@ def _rejoined(run: Run, plan: Plan) -> dict[Address, int]:
 
 
 def chooses_well(run: Run, plan: Plan, sentinel: Address, entries: tuple[ReplicaEntry, ...]) -> bool:
-    """Whether a Sentinel that shows these replicas would choose the replica to promote, or another candidate if the plan allows any candidate."""
+    """Return whether a Sentinel whose ``SENTINEL REPLICAS`` reply is ``entries`` would promote an acceptable replica.
+
+    That is the planned one, or any other candidate if ``plan.any_candidate`` is set.
+    """
     snapshot = run.snapshot
     candidate = next((entry for entry in entries if snapshot.same(entry.address, plan.new_master)), None)
     if candidate is None or candidate.down:

@@ -23,10 +23,12 @@ from ..queries.logins import check_logins
 
 
 def make_plan(run: Run, began_s: float) -> Plan:
-    """Decide what to do. ``began_s`` is when the discovery began, in monotonic seconds.
+    """Build and record the plan, and check replication logins and latency against the live servers.
+
+    ``began_s`` is when the discovery began, in monotonic seconds.
 
     Raises:
-        RefusedError: Something speaks against the request. Every reason is named.
+        RefusedError: A check has failed. Every reason is named.
     """
     with run.step(PLAN):
         plan = decide(run.snapshot, run.request, run.unsubscribed or ())
@@ -41,7 +43,7 @@ def make_plan(run: Run, began_s: float) -> Plan:
 
 
 def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
-    """The same plan, or one in which Sentinel promotes, because this host is too far away to do it in time."""
+    """Return a plan in which Sentinel promotes if this host's latency is too high to do it in time, else ``plan``."""
     if is_near(run, plan):
         return plan
     why = f"this host's latency is too high: it could not promote and tell the leader within {PROMOTION_BUDGET_MS:g} ms"

@@ -26,13 +26,16 @@ from ..queries.nodes import replication, wait_applied
 
 
 def probe(run: Run, plan: Plan) -> Plan:
-    """See that the replica to promote reaches the offset that the master has now. If it does not, take another one, unless the caller names it.
+    """Check, before writes are stopped, that the replica to promote can catch up with the master's current offset.
+
+    If it cannot, choose another replica, unless the user named this one.
 
     Returns:
-        The plan without the other candidates that do not reach it: under the fence nobody waits for them.
+        The updated plan, in which replicas that did not catch up are no longer waited for during the write pause.
 
     Raises:
-        RefusedError: No replica that may be promoted reaches it, one cannot be asked, or the master has restarted or is no longer a master.
+        RefusedError: No replica that may be promoted reaches it, one cannot be queried, or the master has restarted or
+            is no longer a master.
     """
     with run.step(PROBE):
         while True:
@@ -46,7 +49,10 @@ def probe(run: Run, plan: Plan) -> Plan:
 
 
 def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | None:
-    """The plan to promote another replica than the one that does not keep up. ``None`` if there is none."""
+    """Plan again with another replica, because the chosen one cannot catch up, and update ``run`` to match.
+
+    Return ``None`` if no other replica is suitable, or if the user named the target.
+    """
     if run.request.target is not None and not run.request.is_proposal:
         return None
     behind = refused.seen["behind"]
@@ -106,7 +112,10 @@ def _required_answer(run: Run, address: Address) -> Replication:
 
 
 def without(plan: Plan, lagging: Collection[Address]) -> Plan:
-    """The plan without these candidates. Nobody waits for them. If Sentinel could choose one of them, its priority will be raised."""
+    """Return a copy of the plan in which the ``lagging`` replicas are no longer waited for.
+
+    The new plan also raises their ``replica-priority`` if Sentinel could choose them.
+    """
     priorities = dict(plan.priorities)
     target_priority = priorities[plan.replica_to_promote]
     raised = {it.address for it in plan.priority_overrides}

@@ -29,10 +29,13 @@ from ..values import Demotion, Promotion
 def promote_candidate(
     run: Run, plan: Plan, demotion: Demotion, leader: Address, epoch: int, routes: Routes
 ) -> Promotion | None:
-    """Promote the replica that the leader reports since it has accepted the hello. ``None`` if it cannot become a master.
+    """Promote the replica that was just announced to the leading Sentinel, and notify the other Sentinels.
+
+    Return ``None`` if it cannot become a master.
 
     Raises:
-        UnknownOutcomeError: The replica does not answer, so it may be a master. Or the Sentinels could not be corrected.
+        UnknownOutcomeError: The replica does not answer, so it may be a master. Or the Sentinels could not be
+            corrected.
     """
     with run.step(PROMOTE):
         promotion = _promote_and_announce(run, plan, leader, epoch, routes)
@@ -40,13 +43,16 @@ def promote_candidate(
 
 
 def resume_promotion(run: Run, plan: Plan, demotion: Demotion, epoch: int) -> Promotion | None:
-    """As :func:`promote_candidate`, if an interrupted run has announced the replica."""
+    """Promote the replica that an interrupted run announced to the Sentinels. Return ``None`` if it cannot be."""
     with run.step(PROMOTE):
         return promote_announced(run, plan, demotion, plan.leaders[0], epoch)
 
 
 def _promote_and_announce(run: Run, plan: Plan, leader: Address, epoch: int, routes: Routes) -> Promotion | None:
-    """Promote the replica, and tell the other Sentinels in the same round trip. ``None`` if the replica has not confirmed it."""
+    """Promote the replica, and tell the other Sentinels in the same round trip.
+
+    Return ``None`` if the replica has not confirmed it.
+    """
     replica = plan.replica_to_promote
     try:
         # A run that resumes a move has prepared none.
@@ -60,7 +66,7 @@ def _promote_and_announce(run: Run, plan: Plan, leader: Address, epoch: int, rou
         closed = f"; connections closed: {len(order.with_it)}" if order.with_it else ""
         run.timeline.add(EntryKind.PROMOTED, replica, f"{replica} is a master{closed}")
 
-    # Even an order that gets no answer may have arrived, and then nobody promotes again.
+    # The promotion may run even if its reply is lost, and is then never sent again.
     run.sent_order = order
     command = Message(order.client, order.commands, promoted, SENTINEL_ANSWER_S, once=True)
     messages: dict[Address, Message[Any]] = {replica: command, **hellos(run, routes, epoch)}

@@ -63,7 +63,10 @@ class _PromotionWait:
 
 
 def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotion | None) -> Promotion | None:
-    """Wait until there is a new master. ``None`` if the leader has certainly given up, perhaps because this run made it."""
+    """Wait until Sentinel's failover has produced a new master, and return that promotion.
+
+    Return ``None`` if the leading Sentinel has certainly aborted the failover, perhaps because this run made it.
+    """
     # In these cases it is not enough that the replica is a master: the leader may not continue with it.
     by_polls = led.hello_epoch is not None or (demotion is not None and demotion.candidate_is_master)
     watch = _PromotionWait(led, run.clock.now_s() + LEADER_SILENCE_S)
@@ -74,7 +77,7 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
             now = role(run, plan.replica_to_promote)
             if now == "master" and not by_polls and not has_restarted(run, plan.replica_to_promote):
                 return _promoted(run, plan.replica_to_promote, led, watch.helped)
-            # A quick restart shows in no failed question.
+            # A restart can be so quick that no query fails.
             restarted = demotion is not None and _fence_restarted(run, plan, led, answers=now is not None)
             may_have_crashed = restarted or (answered and now is None)
             if run.clock.now_s() >= poll_at_s or may_have_crashed:
@@ -87,18 +90,26 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
             wait.pending = f"Sentinel {led.leader} leads the failover, and no Sentinel reports a new master yet"
     raise failure(
         "promotion_timeout",
-        f"no Sentinel reported a new master within {run.request.timeout_s:g} s, and Sentinel {led.leader} has not given up",
+        f"no Sentinel reported a new master within {run.request.timeout_s:g} s,"
+        f" and Sentinel {led.leader} has not given up",
     )
 
 
 def _fence_restarted(run: Run, plan: Plan, led: LedFailover, answers: bool) -> bool:
-    """Fence the replica that the leader promotes if it has just restarted, and return whether it has. ``answers`` is about the planned one."""
+    """Block writes on the replica that Sentinel is promoting if it has just restarted. Return whether it has.
+
+    ``answers`` says whether the planned replica is reachable. If not, that replica is not queried again.
+    """
     chosen = chosen_replica(run, led) or plan.replica_to_promote
     return (answers or not run.same_now(chosen, plan.replica_to_promote)) and fence_if_restarted(run, chosen)
 
 
 def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, demotion: Demotion | None) -> None:
-    """End the wait if a poll shows how the failover has ended. Otherwise help a leader that does not get on."""
+    """Handle one poll of the Sentinels while waiting for Sentinel to promote a replica.
+
+    If the failover has ended, store the outcome in ``watch``. If the leading Sentinel is stuck, promote or announce the
+    replica in its place.
+    """
     led = watch.led
     if demotion is not None and led.hello_epoch is not None and has_ended_by_hello(run, plan, led, poll):
         watch.is_over, watch.promotion = True, after_late_hello(run, plan, demotion, led, led.hello_epoch)
@@ -118,7 +129,12 @@ def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, dem
 
 
 def _poll_during_promotion(run: Run, plan: Plan, guard: bool) -> SentinelPoll:
-    """Poll the Sentinels. With ``guard``, first protect the old master: a slow Sentinel would leave it time to copy a replica that has restarted."""
+    """Poll the Sentinels.
+
+    With ``guard``, first detach the old master from the replica to promote if that has crashed.
+
+    Otherwise the replica could restart empty, and the old master resync from it, while a slow Sentinel delays the poll.
+    """
     if guard:
         keep_data_if_crashed(run, plan)
     return poll_sentinels(run, tilt=True)
@@ -130,10 +146,10 @@ def _promoted(run: Run, master: Address, led: LedFailover, for_leader: bool) -> 
 
 
 def _winner(run: Run, plan: Plan, poll: SentinelPoll) -> Address | None:
-    """The replica that a Sentinel reports as the new master. ``None`` if there is none yet.
+    """Return the replica that a Sentinel reports as the new master. Return ``None`` if there is none yet.
 
-    The leader reports it once it has seen the promotion, even if the module cannot reach the replica. The other Sentinels report it once the leader
-    has told them.
+    The leader reports it once it has seen the promotion, even if the module cannot reach the replica. The other
+    Sentinels report it once the leader has told them.
     """
     named = [
         reply.reported
@@ -145,17 +161,19 @@ def _winner(run: Run, plan: Plan, poll: SentinelPoll) -> Address | None:
     roles = [(name, role(run, name)) for name in named]
     if master := next((name for name, it in roles if it == "master"), None):
         return master
-    # A named node that cannot be asked from here is the master if no Sentinel says otherwise. One that is a replica was demoted by a second failover.
+    # A named node that cannot be asked from here is the master if no Sentinel says otherwise. One that is a replica was
+    # demoted by a second failover.
     agreed = bool(named) and len(named) == len(poll.replies) and all(run.same_now(named[0], name) for name in named)
     nobody_else = all(it is None for _name, it in roles) or not (poll.unreachable or poll.undecided())
     return named[0] if agreed and nobody_else else None
 
 
 def _gave_up(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool:
-    """Whether the leader has certainly given up.
+    """Return whether the leading Sentinel has certainly abandoned its failover without promoting a replica.
 
-    A silent leader may still act, unless it has crashed. No Sentinel may lead a failover or report another master. Besides, an event must say
-    that the failover was aborted, or the candidate must still be a replica 3 s after the trigger.
+    A silent leader may still act, unless it has crashed. No Sentinel may lead a failover or report another master.
+    Besides, an event must say that the failover was aborted, or the candidate must still be a replica 3 s after the
+    trigger.
     """
     if concurrent_failovers(run, poll, plan.old_master):
         return False

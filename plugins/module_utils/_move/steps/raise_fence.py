@@ -18,10 +18,12 @@ from ..context import Run
 
 
 def raise_fence(run: Run, plan: Plan, fence: Fence) -> None:
-    """Stop writes on the old master, and see that it still has the history that was checked.
+    """Stop writes on the old master, and check that its replication id has not changed since the last check.
+
+    If the master has just restarted empty, for example, replicas would catch up with it and still lack earlier writes.
 
     Raises:
-        FailoverError: Writes could not be stopped, or the node has another history. Replicas that catch up with that one prove nothing.
+        FailoverError: Writes could not be stopped, or the replication id has changed.
     """
     with run.step(FENCE):
         if plan.promotion == PromotedBy.MODULE:
@@ -39,5 +41,8 @@ def raise_fence(run: Run, plan: Plan, fence: Fence) -> None:
         )
         if fence.position.replid != run.checked_replid:
             pause_ms = lift_fence(run, fence)
-            why = f"{fence.address} has a new replication id: it has restarted or been a replica, and may lack its last writes"
+            why = (
+                f"{fence.address} has a new replication id: it has restarted or been a replica,"
+                " and may lack its last writes"
+            )
             raise failure("master_changed", run.record.may_have_lost(why), {"stood_ms": pause_ms})

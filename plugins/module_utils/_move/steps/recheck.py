@@ -25,9 +25,11 @@ from ..values import SentinelPoll
 
 
 def recheck(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
-    """Check once more, right before writes stop: the master is a master and has not restarted, the candidates and the leader answer.
+    """Repeat the essential checks right before writes are stopped.
 
-    Besides, no Sentinel is in TILT, and there is no failover and no other run. The connections that the promotion will close are listed here.
+    The master must still be a master and not have restarted. The candidate replicas and the leading Sentinel must
+    answer. There must be no Sentinel in TILT, no failover and no other run. This also lists the connections that the
+    promotion will close.
 
     Returns:
         What the Sentinels said.
@@ -53,7 +55,7 @@ def recheck(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
 
 
 def _ask_candidates(run: Run, plan: Plan) -> None:
-    """See that every candidate answers. A silent one would hold up writes for nothing."""
+    """Raise ``ServerError`` if a candidate replica is unreachable, rather than pause writes to wait for it."""
     answers = replications(run, (plan.replica_to_promote, *plan.other_candidates), FAST_ANSWER_S)
     for answer in answers.values():
         if isinstance(answer, ServerError):
@@ -67,11 +69,13 @@ def _refuse_if_late(run: Run) -> None:
 
 
 def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
-    """See that enough Sentinels answer, and that no other failover is in progress. Every strategy does this right before it begins.
+    """Check that enough Sentinels answer, and that no other failover is in progress.
+
+    Every strategy does this right before it begins.
 
     Raises:
-        RefusedError: Too few Sentinels answer, or one is in TILT, leads a failover, or reports another master. Or the user wants the run to end, or it
-            is too late.
+        RefusedError: Too few Sentinels answer, or one is in TILT, leads a failover, or reports another master. Or the
+            user wants the run to end, or it is too late.
     """
     run.stop_if_requested()
     _refuse_if_late(run)

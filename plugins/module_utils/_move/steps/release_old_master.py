@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step ``disconnect``: sees that the old master follows, saves its role, and has its clients disconnected. So are the new master's old ones.
+"""The step ``disconnect``: repoints the old master, saves its role, and closes old connections on both masters.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -23,7 +23,11 @@ from ..queries.outage import ask_again_if_refusing
 
 
 def disconnect_clients(run: Run, plan: Plan, master: Address) -> None:
-    """Close the connections of clients that still read or subscribe at the old master, as Sentinel does. No write is waiting there any more."""
+    """Disconnect the old master's remaining readers and subscribers, as Sentinel does. No write is pending by now.
+
+    First make sure that it replicates from ``master``, and save its role. Finally close the connections that ``master``
+    still has from its time as a replica.
+    """
     with run.step(DISCONNECT):
         old_master = plan.old_master
         try:

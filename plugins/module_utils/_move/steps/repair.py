@@ -55,9 +55,10 @@ def repair(run: Run, repairs: Sequence[Repair]) -> None:
 
 
 def complete_role_changes(run: Run) -> None:
-    """In a run that moves nothing, do what follows a change of role: save the role, and send stranded writers away.
+    """Clean up after earlier role changes, in a run that does not move the master.
 
-    An earlier run may have been killed before that.
+    Save unsaved roles with ``CONFIG REWRITE``, and disconnect clients that still write to a demoted master. An earlier
+    run may have been killed before it did so.
     """
     changes = _role_changes(run)
     try_to_save_roles(run, _roles_in_doubt(run, changes))
@@ -67,7 +68,10 @@ def complete_role_changes(run: Run) -> None:
 
 
 def would_save_roles(run: Run) -> bool:
-    """For check mode: whether a run that moves and repairs nothing would rewrite a file. A note names the nodes."""
+    """Return, for check mode, whether an otherwise idle run would send ``CONFIG REWRITE``.
+
+    Add a note naming the nodes.
+    """
     addresses = [it for it in _roles_in_doubt(run, _role_changes(run)) if may_rewrite(run.snapshot.node(it))]
     if addresses:
         run.note(would_save(addresses))
@@ -81,7 +85,10 @@ def _role_changes(run: Run) -> dict[Address, RoleChanges]:
 
 
 def _roles_in_doubt(run: Run, changes: Mapping[Address, RoleChanges]) -> list[Address]:
-    """The nodes with a sign that their role was not saved. Without one the file stays as it is: it may have an edit that waits for a restart."""
+    """Return the nodes whose role seems to have changed without a ``CONFIG REWRITE``.
+
+    Other nodes' files are left alone, because a rewrite could undo a manual edit that is waiting for a restart.
+    """
     if not run.request.rewrite_config:
         return []
     was_interrupted = run.request.save_roles or bool(run.record.repaired)
@@ -112,13 +119,13 @@ def _repair_sentinel(run: Run, repair: Repair) -> None:
 
 
 def _refuse_if_moved(run: Run, replica: Address, master: Address) -> None:
-    """See that ``replica`` is still a replica and ``master`` still a master, before the one is told to follow the other.
+    """Check that ``replica`` and ``master`` still have those roles, before ``REPLICAOF`` is sent.
 
     The snapshot of a drain may be old. If the replica was promoted since, it would lose what it has acknowledged.
 
     Raises:
         RefusedError: The roles have changed.
-        ServerError: One of the two nodes cannot be asked.
+        ServerError: One of the two nodes cannot be queried.
     """
     roles = {address: parse_role(run.pool.node(address).query("ROLE")) for address in (replica, master)}
     if roles[replica].is_master:

@@ -21,18 +21,21 @@ from ..values import ReservedEpoch, SentinelPoll
 
 
 def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> ReservedEpoch | None:
-    """Tell every Sentinel but the leader that the next epoch is taken. This happens before writes stop, because each Sentinel writes its file for it.
+    """Tell every Sentinel but the leader that the next epoch is in use, so that a competing failover gets a higher one.
 
-    The next epoch is a guess, and nothing depends on it. The leader draws its own epoch. If that is higher, the others are told it later.
+    This happens before writes stop, because each Sentinel writes its file for it.
+
+    The next epoch is a guess, and nothing depends on it. The leader draws its own epoch. If that is higher, the others
+    are told it later.
 
     Args:
         run: The run.
-        plan: What to do.
+        plan: The plan of the switchover.
         leader: The Sentinel that will lead.
         poll: A poll of all Sentinels that has just ended.
 
     Returns:
-        What the Sentinels know now. ``None`` if one of them has not read it.
+        The reserved epoch, or ``None`` if a Sentinel did not confirm it.
     """
     epoch = 1 + max(reply.entry.config_epoch for reply in poll.replies.values())
     routes = other_sentinels(routes_to(run.snapshot, plan.replica_to_promote, leader), leader)
@@ -48,7 +51,10 @@ def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> 
 
 
 def reserve_next_epoch(run: Run, routes: Routes) -> int | None:
-    """Reserve the next epoch on these Sentinels, for a hello without a leader. ``None`` if one of them has not read it."""
+    """Reserve the next epoch on these Sentinels, in order to announce a master without running a failover.
+
+    Return the epoch, or ``None`` if a Sentinel did not confirm it.
+    """
     with run.step(RESERVE_EPOCH):
         epoch = 1 + max((reply.entry.config_epoch for reply in poll_sentinels(run).replies.values()), default=0)
         return epoch if reserve_on_all(run, routes, epoch) else None

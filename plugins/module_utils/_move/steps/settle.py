@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The step ``settle``: waits until every server has settled, or records what is left to do.
+"""The step ``settle``: waits until all replicas and Sentinels use the new master, or records which do not.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -59,10 +59,12 @@ SETTLE_POLL_S = 0.01
 LONGEST_SETTLE_POLL_S = 0.1
 POLL_PART_OF_WAIT = 0.05
 """The pause between two polls is this part of the time that was waited, within the two limits above.
-A full synchronization may take minutes, and each poll asks every server."""
+
+A full resync may take minutes, and each poll asks every server.
+"""
 
 MOST_ORDERS = 3
-"""How often a node is told to follow, while it does not. An order may be lost."""
+"""The maximum number of times that ``REPLICAOF`` is sent to one node here, since a command may be lost."""
 
 
 @dataclass
@@ -72,7 +74,8 @@ class _Settling(NodeStates):
     Attributes:
         orders_sent: How often each node was told once more to follow.
         promoted_again: Whether the new master was made a master once more.
-        split: The split of the Sentinels, if the last poll showed one: some report another master with the epoch of this move.
+        split: The split of the Sentinels, if the last poll showed one: some report another master with the epoch of
+            this move.
         split_since_s: Since when there is a split, in monotonic seconds.
         resolve_at_s: When to try next to make the Sentinels agree, in monotonic seconds.
         gave_up: Whether the wait has ended with something left to do.
@@ -91,7 +94,9 @@ class _Settling(NodeStates):
 
 
 def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadline_s: float | None = None) -> None:
-    """Restore the priorities. Wait until no failover is in progress, every replica follows, and every Sentinel reports the new master.
+    """Restore the priorities.
+
+    Wait until no failover is in progress, every replica follows, and every Sentinel reports the new master.
 
     Args:
         run: The run.
@@ -100,7 +105,7 @@ def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadli
         deadline_s: When to give up, in monotonic seconds. ``None`` means: the option ``timeout``, counted from now.
 
     Raises:
-        IncompleteError: Sentinel has moved the master on meanwhile.
+        IncompleteError: Sentinel has failed over again in the meantime.
         UnknownOutcomeError: Sentinels still report two masters.
     """
     master = run.record.new_master or plan.replica_to_promote
@@ -128,13 +133,13 @@ def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadli
 
 def _verify_sentinels(run: Run, master: Address, waiting: _Settling) -> None:
     notice_unsaved_sentinels(run)
-    # That the new master is dead or demoted is left to do already.
+    # A dead or demoted new master has already been recorded as unfinished work.
     if master not in waiting.unsettled(master):
         wait_for_answers(run, master, lambda: disconnect_stranded_if_due(run))
 
 
 def _save_roles(run: Run, plan: Plan, master: Address, waiting: _Settling) -> None:
-    """Save the roles that somebody else has changed: an interrupted run, or a failover that was joined."""
+    """Send ``CONFIG REWRITE`` to nodes whose role was changed by an interrupted run or by somebody else's failover."""
     if not run.request.rewrite_config:
         run.note(NOT_REWRITTEN)
     elif plan.action == Action.JOIN or run.record.demoted_first:
@@ -145,7 +150,11 @@ def _save_roles(run: Run, plan: Plan, master: Address, waiting: _Settling) -> No
 def _wait_for_servers_and_clients(
     run: Run, plan: Plan, master: Address, waiting: _Settling, deadline_s: float
 ) -> FailoverError | Address | None:
-    """Wait until every server has settled, and until no client comes back to the old master. It returns what ``_wait_settled`` does."""
+    """Wait until all replicas and Sentinels use ``master``, and clients have stopped returning to the old master.
+
+    Return an error after a later failover or an unresolved split brain, the surviving master's address if a split brain
+    was resolved in favour of another node, and otherwise ``None``.
+    """
     ended = _wait_settled(run, plan, master, waiting, deadline_s)
     if ended is None and waiting.states.get(plan.old_master) == "":
         watch_old_master(run, plan.old_master)
@@ -182,10 +191,12 @@ def _waiting(run: Run, plan: Plan, master: Address) -> _Settling:
 def _wait_settled(
     run: Run, plan: Plan, master: Address, waiting: _Settling, deadline_s: float
 ) -> FailoverError | Address | None:
-    """Wait until every server has settled, or the time is over.
+    """Wait until every replica follows ``master`` and every Sentinel reports it, or until the deadline.
 
     Returns:
-        An error, if the Sentinels do not come to report this master. An address, if they had named two masters and now all report the other one.
+        An error after a later failover or an unresolved split brain. The surviving master's address if a split brain
+        was resolved in favour of another node. Otherwise ``None``, also after a timeout, which is recorded as
+        unfinished work.
     """
     counted_from_s = run.clock.now_s()
     epoch = 0
@@ -236,7 +247,10 @@ def _wait_limit_s(
     nodes: Mapping[Address, str],
     sentinels: Mapping[Address, str],
 ) -> float:
-    """How long to wait in all for these nodes and Sentinels. There is no limit as long as one of them may settle by itself."""
+    """Return the total time to wait for the ``nodes`` and ``sentinels`` that do not use the new master yet.
+
+    It is short if all are unreachable or stuck on another master, and infinite while any may still get there by itself.
+    """
     staying = {address for address, reply in poll.replies.items() if stays(run, reply.entry, epoch)}
     if waiting.split is not None:
         too_late = run.clock.now_s() > waiting.split_since_s + RESOLVE_WITHIN_S
@@ -251,8 +265,8 @@ def _wait_limit_s(
 def _promote_again(run: Run, master: Address, waiting: _Settling, poll: SentinelPoll) -> None:
     """Make the new master a master again, once, if another failover at the same time has left no master at all.
 
-    Two leaders that chose two replicas may make each of them follow the other. Then every Sentinel reports a master that is a replica. No node would
-    take writes until the next failover of the Sentinels, half a minute later.
+    Two leaders that chose two replicas may make each of them follow the other. Then every Sentinel reports a master
+    that is a replica. No node would take writes until the next failover of the Sentinels, half a minute later.
     """
     if waiting.demoted is None:
         return
@@ -276,7 +290,10 @@ def _notice_split(run: Run, master: Address, waiting: _Settling, poll: SentinelP
 
 
 def _bring_together(run: Run, waiting: _Settling) -> Address | None:
-    """Make the Sentinels agree, if they have named two masters for a while. Return the master that all name now, or ``None``."""
+    """Try to resolve a lasting split brain among the Sentinels, and return the master that they now agree on.
+
+    Return ``None`` if there is no split brain, no attempt is due, or the attempt fails.
+    """
     now_s = run.clock.now_s()
     if waiting.split is None or not waiting.resolve_at_s <= now_s <= waiting.split_since_s + RESOLVE_WITHIN_S:
         return None
@@ -288,7 +305,7 @@ def _bring_together(run: Run, waiting: _Settling) -> Address | None:
 
 
 def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> None:
-    """Record what is left to do."""
+    """Record as unfinished work each node and Sentinel that has not settled, and a master that rejects writes."""
     if run.record.refusal is not None:
         run.left(f"{master}: it needs more replicas")
     for address, text in nodes.items():
@@ -298,12 +315,15 @@ def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: M
 
 
 def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Settling, poll: SentinelPoll) -> None:
-    """Tell nodes to follow the new master if Sentinel would do so only after failover-timeout.
+    """Send ``REPLICAOF`` to nodes that do not follow the new master, and that Sentinel would repoint only much later.
 
-    There are four such cases. If the module promoted, no Sentinel led the failover to its end, and a replica that could not be told before may
-    answer now. If a failover was joined, Sentinel told only the replicas in its table, and a master that an interrupted run had demoted is not among
-    them. If Sentinel promoted another replica than was planned, the demoted master still follows the planned one. If Sentinels were made to agree,
-    their failovers ended before they had told any replica or second master.
+    Sentinel would wait for ``failover-timeout``.
+
+    There are four such cases. If the module promoted, no Sentinel led the failover to its end, and a replica that could
+    not be told before may answer now. If a failover was joined, Sentinel told only the replicas in its table, and a
+    master that an interrupted run had demoted is not among them. If Sentinel promoted another replica than was planned,
+    the demoted master still follows the planned one. If Sentinels were made to agree, their failovers ended before they
+    had told any replica or second master.
 
     No node is told while another failover may still replace the new master.
     """
@@ -326,7 +346,10 @@ def _demote_again(run: Run, plan: Plan, master: Address, waiting: _Settling) -> 
 
 
 def _spend_order(run: Run, address: Address, waiting: _Settling) -> bool:
-    """Whether a node may get one more of its few orders now. One that is loading would refuse it, and is told when it has finished."""
+    """Return whether ``REPLICAOF`` may be sent to a node again, and if so count the attempt against ``MOST_ORDERS``.
+
+    A node that is loading would reject the command, so it keeps its attempts until it has finished.
+    """
     may_get_one = waiting.orders_sent[address] < MOST_ORDERS and not is_loading_now(run, address)
     waiting.orders_sent[address] += may_get_one
     return may_get_one

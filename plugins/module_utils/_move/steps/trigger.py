@@ -34,7 +34,9 @@ from ..values import Demotion, LedFailover, SentinelPoll
 
 
 def _fresh_poll(run: Run, plan: Plan, poll: SentinelPoll | None, demotion: Demotion | None) -> SentinelPoll:
-    """A poll that is recent enough to act on: ``poll``, or a new one. Before a new poll, the old master is asked whether it is still a replica.
+    """Return ``poll`` if it is recent enough to act on, or else poll the Sentinels again.
+
+    Before a new poll, the old master is asked whether it is still a replica.
 
     Raises:
         UnknownOutcomeError: The old master is a master again, or did not report its role.
@@ -59,9 +61,13 @@ def trigger_failover(
     demotion: Demotion | None,
     meanwhile: Callable[[Address], None] = lambda _leader: None,
 ) -> LedFailover | None:
-    """Tell Sentinels to fail over, one after the other, until one takes the order. ``None`` if certainly none of them has taken it.
+    """Send ``SENTINEL FAILOVER`` to each of ``leaders`` in turn until one accepts, and return that failover.
 
-    ``meanwhile`` is called with each of these Sentinels while the order is on its way. It must not ask that Sentinel.
+    A failover that somebody else has started is returned instead, if one is found. Return ``None`` if certainly no
+    Sentinel has accepted.
+
+    ``meanwhile`` is called with each Sentinel's address while the command is in flight, and must not query that
+    Sentinel.
     """
     led = _trigger(run, plan, leaders, poll, demotion, meanwhile)
     if led is not None:
@@ -112,7 +118,10 @@ def _trigger(
 
 
 def _concurrent_failover(run: Run, plan: Plan, poll: SentinelPoll) -> LedFailover | None:
-    """A failover that somebody else has begun, or has finished. A second one would lead away from its new master. ``None`` if there is none."""
+    """Return a failover that somebody else has started or finished, or ``None`` if ``poll`` shows none.
+
+    Triggering a second one would replace the master that the first has promoted.
+    """
     found = concurrent_failovers(run, poll, plan.old_master)
     for address, text in found.items():
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, address, text)
@@ -121,7 +130,7 @@ def _concurrent_failover(run: Run, plan: Plan, poll: SentinelPoll) -> LedFailove
 
 
 def _is_revoked(run: Run, leader: Address, connection_id: int | None) -> bool:
-    """Let a Sentinel close the connection on which an order may still arrive. Return whether it has."""
+    """Cancel a delayed ``SENTINEL FAILOVER`` by killing its connection on the Sentinel. Return whether that worked."""
     if connection_id is None:
         return False
     try:
@@ -132,9 +141,10 @@ def _is_revoked(run: Run, leader: Address, connection_id: int | None) -> bool:
 
 
 def _certainly_not_taken(run: Run, plan: Plan, leader: Address, connection_id: int | None) -> bool:
-    """Whether an order whose answer was lost has no effect, now or later. That is so if it is revoked, and the Sentinel has not begun.
+    """Return whether a ``SENTINEL FAILOVER`` that got no reply has certainly not run, and never will.
 
-    If it cannot be revoked, the Sentinel must answer and do nothing for 3 s. One that does not answer may still receive the order.
+    This tries to kill the command's connection, and then checks that no failover has started. If the connection cannot
+    be killed, the Sentinel must answer and stay idle for 3 s. An unreachable Sentinel may still receive the command.
     """
     revoked = False
     for _waited_s in run.polling_loop(SENTINEL_POLL_S, LEADER_SILENCE_S):

@@ -33,7 +33,8 @@ def wait_for_failover(run: Run, plan: Plan) -> Address | None:
 def _agreed_master(run: Run, plan: Plan) -> Address | None:
     for wait in run.polling_loop(JOIN_POLL_S, run.request.timeout_s, strict=True):
         poll = poll_sentinels(run)
-        # An identity is an address as this host reaches it. It only serves to compare: no server and no result may get it.
+        # An identity is an address as this host reaches it. It only serves to compare: no server and no result may get
+        # it.
         names = {
             run.snapshot.identity(it.reported) if it.reported else None: it.reported for it in poll.replies.values()
         }

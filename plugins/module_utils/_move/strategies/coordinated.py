@@ -33,7 +33,10 @@ HEARD_WAIT_S = 3.0
 """A Sentinel that hears a master gets an answer every second (``SENTINEL_PING_PERIOD``)."""
 HEARD_POLL_S = 0.1
 SHORT_TIMEOUT_MS = 10_000
-"""The ``failover-timeout`` that is suggested after a failed handover. A lower one would also cut Sentinel's elections short."""
+"""The ``failover-timeout`` that is suggested after a failed handover.
+
+A lower one would also cut Sentinel's elections short.
+"""
 ROLE_WAIT_S = 11.0
 """A Sentinel asks a master for its role every ten seconds (``SENTINEL_INFO_PERIOD``)."""
 
@@ -53,7 +56,10 @@ def coordinated(run: Run, plan: Plan) -> None:
 
 
 def _hand_over(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> Promotion:
-    """Let the leader make the servers hand over. A master that cannot connect to the replica stays demoted, also after the leader has given up.
+    """Send ``SENTINEL FAILOVER ...
+
+    COORDINATED`` to ``leader``, and wait for the new master. A master that cannot connect to the replica stays demoted,
+    also after the leader has given up.
 
     Raises:
         AbortedError: No Sentinel took the order, or the old master was seen to be a master afterwards.
@@ -74,8 +80,8 @@ def _hand_over(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> Pro
 def _warn_of_postponed_failovers(run: Run, poll: SentinelPoll) -> None:
     """Say for how long a failed handover blocks automatic failovers, and how to shorten that.
 
-    Every Sentinel that has voted waits for twice ``failover-timeout``. It uses the current value of that setting, so the
-    wait comes back if the setting is restored too early.
+    Every Sentinel that has voted waits for twice ``failover-timeout``. It uses the current value of that setting, so
+    the wait comes back if the setting is restored too early.
     """
     if run.record.leader is None:
         return
@@ -84,7 +90,8 @@ def _warn_of_postponed_failovers(run: Run, poll: SentinelPoll) -> None:
     remedy = "A successful switchover ends this wait."
     if usual_ms > SHORT_TIMEOUT_MS:
         remedy += (
-            f" To cut it to {2 * SHORT_TIMEOUT_MS // 1000} s, send every Sentinel SENTINEL SET {run.request.master_name}"
+            f" To cut it to {2 * SHORT_TIMEOUT_MS // 1000} s,"
+            f" send every Sentinel SENTINEL SET {run.request.master_name}"
             f" failover-timeout {SHORT_TIMEOUT_MS}, and set it back to {usual_ms} after {blocked_s} s."
         )
     text = f"after a failed handover, Sentinel starts no automatic failover of {run.request.master_name}"
@@ -92,7 +99,11 @@ def _warn_of_postponed_failovers(run: Run, poll: SentinelPoll) -> None:
 
 
 def _is_still_master(run: Run, master: Address) -> bool:
-    """Whether the node says that it is a master: to this run, or from now on to a Sentinel. A Sentinel that has lost contact keeps the last role."""
+    """Return whether the node is confirmed to be a master still, directly or by a Sentinel's next ``INFO``.
+
+    Older information from a Sentinel does not count, because a Sentinel that has lost contact keeps showing the last
+    role.
+    """
     began_s = run.clock.now_s()
     for wait in run.polling_loop(SENTINEL_POLL_S, ROLE_WAIT_S):
         if (said := role(run, master)) is not None:
@@ -108,10 +119,11 @@ def _is_still_master(run: Run, master: Address) -> bool:
 
 
 def _in_doubt(run: Run, plan: Plan, error: FailoverError) -> UnknownOutcomeError:
-    """The error, with the news that there may be no master, and the way to get one back."""
+    """Extend ``error`` to say that there may be no master, and how to get one back with ``FAILOVER ABORT``."""
     doubt = run.record.may_have_lost(f"it is not known whether {plan.old_master} is still a master, or any node is one")
     way_back = (
-        f"If no node is a master, and INFO replication on {plan.old_master} still shows failover-in-progress after a short wait,"
+        f"If no node is a master, and INFO replication on {plan.old_master} still shows"
+        " failover-in-progress after a short wait,"
         " send it FAILOVER ABORT: that makes it the master again. Its log says why it could not hand over."
     )
     remedy = Remedy(way_back, error.remedy)
@@ -119,10 +131,13 @@ def _in_doubt(run: Run, plan: Plan, error: FailoverError) -> UnknownOutcomeError
 
 
 def _wait_until_heard(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
-    """Wait until the leader has heard the master again. The module may not reach it, or may have waited for the Sentinels for half a minute.
+    """Wait until the leading Sentinel gets a new ``PING`` reply from the master, which proves that the master is alive.
 
-    A master that has just died cannot hand over. The failover would come to nothing, and then the Sentinels begin none by themselves for twice
-    ``failover-timeout``. So the try would keep them from moving the dead master for six minutes, unless the setting is lower.
+    The module may be unable to reach the master itself, or its information may be half a minute old.
+
+    A master that has just died cannot hand over. The failover would come to nothing, and then the Sentinels begin none
+    by themselves for twice ``failover-timeout``. So the try would keep them from moving the dead master for six
+    minutes, unless the setting is lower.
 
     Returns:
         What the Sentinels said.

@@ -25,24 +25,26 @@ from ..steps.raise_fence import raise_fence
 from ..values import Demotion
 
 FENCE_ATTEMPTS = 3
-"""How often the fence is raised at most, if writes come after it."""
+"""The maximum number of attempts to stop writes and demote, if writes slip through or the pause expires."""
 
 
 def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
-    """Stop writes, wait until the candidates have caught up, and make the old master a replica of the replica to promote.
+    """Stop writes, wait for the replicas to catch up, and make the old master follow the replica to promote.
 
     Args:
         run: The run.
-        plan: What to do.
+        plan: The plan of the switchover.
         attempt: The number of this attempt, from 1 to ``FENCE_ATTEMPTS``.
 
     Returns:
-        ``None`` if a further attempt is to be made, because writes may have come after the fence. The old master is the master then.
+        ``None`` if a further attempt is to be made, because writes may have come after the fence. The old master is the
+        master then.
 
     Raises:
         AbortedError: Nothing was moved; the old master is the master.
         UnknownOutcomeError: It is not known whether the old master is still a master, or Sentinel has replaced it.
-        IncompleteError: The old master is the master again, and may have lost writes. Or somebody else has moved the master.
+        IncompleteError: The old master is the master again, and may have lost writes. Or somebody else has moved the
+            master.
     """
     fence = fence_of(run.pool.node(plan.old_master), run.pool.spare(plan.old_master), plan, run.clock)
     run.end_held_pause = fence.end_held_pause
@@ -73,7 +75,8 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     if not fence.demoted:
         raise failure(
             "fence_lapsed",
-            f"the write pause on {plan.old_master} (lease {plan.lease_ms} ms) expired before the demotion, in the last of {FENCE_ATTEMPTS} attempts",
+            f"the write pause on {plan.old_master} (lease {plan.lease_ms} ms) expired before the demotion,"
+            f" in the last of {FENCE_ATTEMPTS} attempts",
         )
     scripts = (
         " (before Redis 6.2.6 scripts can write despite min-replicas-to-write)"
@@ -82,30 +85,41 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     )
     raise failure(
         "late_writes",
-        f"in the last of {FENCE_ATTEMPTS} attempts, {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
+        f"in the last of {FENCE_ATTEMPTS} attempts,"
+        f" {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
         f"{plan.old_master} is the master again",
     )
 
 
 def _notice_restart(run: Run, plan: Plan, error: FailoverError) -> None:
-    """An attempt may have failed because the old master has restarted. Then it is not enough to say that nothing was moved."""
+    """Record possible data loss if an attempt was aborted and the old master turns out to have restarted.
+
+    Otherwise the result would only say that the master did not move.
+    """
     if isinstance(error, AbortedError) and not run.record.loss and has_restarted(run, plan.old_master):
         record_restart(run, plan.old_master)
 
 
 def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
-    """Rewrite the file of the old master if Sentinel has demoted it. Sentinel may have saved the fence there, and a restart would bring it back."""
+    """Send ``CONFIG REWRITE`` to the old master if Sentinel demoted it while this run was blocking writes.
+
+    Sentinel may have saved the raised ``min-replicas-to-write`` to the file, and a restart would bring it back.
+    """
     if role(run, plan.old_master) != "replica" or successor(run, plan.old_master, poll_sentinels(run)) is None:
         return
     try:
         rewrite(run, run.pool.node(plan.old_master))
     except LinkError as error:
         run.left(
-            f"{plan.old_master}: CONFIG REWRITE ({error.message}); its file may still have the raised min-replicas-to-write"
+            f"{plan.old_master}: CONFIG REWRITE ({error.message});"
+            " its file may still have the raised min-replicas-to-write"
         )
 
 
 def _yield_after_a_stall(run: Run, plan: Plan, began_s: float) -> None:
-    """If an attempt took longer than down-after-milliseconds, the old master may have stalled, too. Then Sentinel may have replaced it."""
+    """Check whether Sentinel replaced the old master during an attempt that outlasted ``down-after-milliseconds``.
+
+    The master may have stalled for that long. If it was replaced, demote it and raise ``UnknownOutcomeError``.
+    """
     if 1000 * (run.clock.now_s() - began_s) > plan.down_after_ms and role(run, plan.old_master) == "master":
         yield_if_replaced(run, plan.old_master)

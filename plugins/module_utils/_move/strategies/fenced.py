@@ -28,7 +28,7 @@ from .promotion import promote
 
 
 def fenced(run: Run, plan: Plan) -> None:
-    """Move the master with the strategy ``fenced``: the old master stops being a master before the new one becomes one."""
+    """Run a ``fenced`` switchover: stop writes, let the replicas catch up, demote the master, and only then promote."""
     with priority_overrides(run) as raised:
         plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
         with _write_pause(run, plan):
@@ -38,7 +38,8 @@ def fenced(run: Run, plan: Plan) -> None:
             while (demotion := stop_and_demote(run, plan, attempt)) is None:
                 attempt += 1
                 plan = replace(plan, release=plan.release.for_next_attempt())
-                # After a roll-back the replicas may need a second to connect again. If one lags now, the plan may name another replica to promote.
+                # After a roll-back the replicas may need a second to connect again. If one lags now, the plan may name
+                # another replica to promote.
                 plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
                 recheck(run, plan, leaders[0])
             promotion = promote(run, plan, leaders, demotion, reserved)
@@ -48,7 +49,10 @@ def fenced(run: Run, plan: Plan) -> None:
 
 @contextmanager
 def _write_pause(run: Run, plan: Plan) -> Iterator[None]:
-    """Let one run at a time stop writes. If Sentinel promotes, its timers set the pace, so runs need not wait for each other."""
+    """Let parallel switchovers pause writes one at a time, and end any remaining pause when the block exits.
+
+    If Sentinel promotes, its timers set the pace, so runs need not wait for each other.
+    """
     if plan.promotion != PromotedBy.MODULE:
         yield
         return
@@ -62,9 +66,10 @@ def _write_pause(run: Run, plan: Plan) -> Iterator[None]:
 
 
 def _reserve_if_alone(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> ReservedEpoch | None:
-    """Tell the other Sentinels that the next epoch is taken, unless other masters are moved at the same time.
+    """Reserve the next epoch on the Sentinels other than ``leader``. Return ``None`` if that is skipped or fails.
 
-    Their failovers raise the epoch of the leader all the time, so a guess would soon be too low.
+    It is skipped if Sentinel promotes, or if other masters are switched over in parallel: their failovers keep raising
+    the leader's epoch, so the reserved one would soon be too low.
     """
     return (
         reserve_ahead(run, plan, leader, poll) if plan.promotion == PromotedBy.MODULE and run.shared.is_alone else None

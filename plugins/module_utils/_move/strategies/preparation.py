@@ -15,14 +15,14 @@ from ..steps.plan import make_plan
 
 
 def prepare(run: Run, listen: bool) -> Plan:
-    """Ask every server, and decide what to do.
+    """Take a snapshot of all Sentinels and nodes, and return the plan for the user's request.
 
     Args:
         run: The run. It gets its snapshot here.
         listen: Also subscribe to the events of the Sentinels.
 
     Raises:
-        RefusedError: Something speaks against the request. Every reason is named.
+        RefusedError: A check has failed. Every reason is named.
     """
     began_s = run.clock.now_s()
     discover(run, listen)

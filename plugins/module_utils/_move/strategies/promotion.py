@@ -3,9 +3,10 @@
 
 """The steps from the demotion to the new master, by the module or by Sentinel.
 
-The module needs three round trips: the trigger, the hello to the leader, the promotion. No replica is promoted while a Sentinel could still promote
-another one. Only the leader could, and it ends its failover when it accepts the hello. So the promotion waits for that, and goes out together with
-the hellos to the other Sentinels. docs/internals/protocol.md has the reason for each guard.
+The module needs three round trips: the trigger, the hello to the leader, the promotion. No replica is promoted while a
+Sentinel could still promote another one. Only the leader could, and it ends its failover when it accepts the hello. So
+the promotion waits for that, and goes out together with the hellos to the other Sentinels. docs/internals/protocol.md
+has the reason for each guard.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -56,11 +57,13 @@ def by_module(
     demotion: Demotion,
     reserved: ReservedEpoch | None = None,
 ) -> Promotion:
-    """Trigger the failover, end it with a hello, and promote the replica. If that is no longer certainly safe, leave the rest to Sentinel.
+    """Start a Sentinel failover, end it early by announcing the new master, and promote the replica directly.
+
+    If that is no longer certainly safe, leave the rest to Sentinel.
 
     Args:
         run: The run.
-        plan: What to do.
+        plan: The plan of the switchover.
         leaders: The Sentinels that may lead, the best first.
         demotion: The demotion of the old master.
         reserved: The epoch of which the other Sentinels know already that it is taken.
@@ -92,15 +95,16 @@ def by_sentinel(
     demotion: Demotion | None = None,
     led: LedFailover | None = None,
 ) -> Promotion:
-    """Let a Sentinel promote, and wait for the new master. If the Sentinel gives up, tell one again.
+    """Trigger a Sentinel failover, and wait for the new master. In a fenced switchover, retry if Sentinel gives up.
 
     Args:
         run: The run.
-        plan: What to do.
+        plan: The plan of the switchover.
         leaders: The Sentinels that may lead, the best first.
         poll: The last poll of all Sentinels.
-        demotion: The demotion of the old master. ``None`` if the old master was not demoted. If the run found the candidate as a master that no
-            Sentinel knows (``candidate_is_master``), only the master that a Sentinel reports counts.
+        demotion: The demotion of the old master. ``None`` if the old master was not demoted. If the run found the
+            candidate as a master that no Sentinel knows (``candidate_is_master``), only the master that a Sentinel
+            reports counts.
         led: The failover that is already in progress, if there is one.
 
     Raises:
@@ -123,17 +127,21 @@ def by_sentinel(
                 second_master = candidate_is_master and not run.same_now(promotion.master, plan.replica_to_promote)
                 return replace(promotion, second_master=plan.replica_to_promote) if second_master else promotion
             if plan.strategy != Strategy.FENCED or any(has_crashed(run, replica) for replica in caught_up):
-                # Either the old master is still a master, and nothing is urgent. Or a replica may have lost its data, and Sentinel could choose it.
+                # Either the old master is still a master, and nothing is urgent. Or a replica may have lost its data,
+                # and Sentinel could choose it.
                 break
             led, poll = None, None
         return without_a_leader(run, plan, triggered, demotion)
 
 
 def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
-    """Tell every Sentinel of a candidate that is a master already. No Sentinel leads a failover, so none can promote another replica.
+    """Announce an already promoted replica to every Sentinel with a hello message, without ``SENTINEL FAILOVER``.
 
-    First every Sentinel is told that the next epoch is taken. Then comes a poll of all Sentinels. It shows every failover that began before.
-    A failover that begins later gets a higher epoch, and wins. A silent Sentinel may lead a failover of the same epoch, so every one must answer.
+    No Sentinel leads a failover, so none can promote another replica.
+
+    First every Sentinel is told that the next epoch is taken. Then comes a poll of all Sentinels. It shows every
+    failover that began before. A failover that begins later gets a higher epoch, and wins. A non-responding Sentinel
+    may lead a failover of the same epoch, so every one must answer.
 
     Returns:
         ``None`` if something speaks against telling them, or if no Sentinel reports the new master afterwards.
@@ -150,7 +158,11 @@ def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
 
 
 def without_a_leader(run: Run, plan: Plan, triggered: Sequence[Address], demotion: Demotion | None) -> Promotion:
-    """No Sentinel promotes. Promote another replica if the old master has lost its data. Otherwise raise the error of :func:`roll_back_if_safe`."""
+    """Recover after no Sentinel has promoted a replica: usually, roll back if that is safe, and raise an error.
+
+    If the old master has lost its data by resyncing from a restarted replica, promote an intact replica instead, and
+    return that promotion.
+    """
     run.pool.release_events()
     was_master = demotion is not None and demotion.candidate_is_master
     dead = plan.strategy == Strategy.FENCED and (bool(triggered) or was_master) and has_certainly_crashed(run, plan)

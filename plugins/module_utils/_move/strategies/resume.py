@@ -43,7 +43,8 @@ def _finished(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
         announced = by_hello(run, plan, demotion)
         if announced is not None:
             return announced
-        # A new poll is needed: somebody may have begun a failover meanwhile, and a trigger at the same time could get the same epoch.
+        # A new poll is needed: somebody may have begun a failover meanwhile, and a trigger at the same time could get
+        # the same epoch.
         demotion = replace(demotion, poll=poll_sentinels(run))
     # The priorities that the interrupted run has raised stay raised until the end of this run.
     return promote(run, plan, plan.leaders, demotion)
