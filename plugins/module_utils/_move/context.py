@@ -87,7 +87,7 @@ class Run:
             if a drain keeps watching them.
         run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it
             nothing.
-        announced_in_vain: A replica that this run announced to the Sentinels, but that was never promoted. A
+        announced_not_promoted: A replica that this run announced to the Sentinels, but that was never promoted. A
             ``+switch-master`` event for it does not mean that it was a master.
         restart_fences: The replicas that have restarted while Sentinel promoted, each with the settings to restore.
             Empty ones if it is not fenced.
@@ -110,7 +110,7 @@ class Run:
     stranded: Stranded | None = None
     refused_clients: tuple[ClientRow, ...] | None = ()
     run_ids: dict[Address, str] = field(default_factory=dict)
-    announced_in_vain: Address | None = None
+    announced_not_promoted: Address | None = None
     restart_fences: dict[Address, FenceSettings] = field(default_factory=dict)
 
     @contextmanager

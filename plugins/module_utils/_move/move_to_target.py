@@ -27,7 +27,7 @@ from .faults.later_failover import moved_on_since
 from .record import Record
 from .result import result_of_both_moves
 from .single_move import failback_of, result_of_error, result_of_move, target_is_avoided
-from .steps.discover import ask_everybody, snapshot_when_reconnected
+from .steps.discover import snapshot_when_reconnected, take_new_snapshot
 from .strategies.preparation import prepare
 
 SECOND_MOVE_WAIT_S = 15.0
@@ -81,7 +81,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         shared=replace(run.shared, snapshot=None),
         # A restart between the two moves must not pass for the state in which the second one begins.
         run_ids={here: run.run_id_of(here)} if here is not None and run.run_id_of(here) else {},
-        announced_in_vain=None,
+        announced_not_promoted=None,
     )
     second = result_of_move(further, lambda: _decided_anew(further))
     if _was_too_slow(run.record):
@@ -135,7 +135,7 @@ def _refusal(run: Run) -> FailoverError | None:
 
     If there is none, return ``None`` and keep the snapshot in ``run.shared`` for planning.
     """
-    snapshot = snapshot_when_reconnected(run, ask_everybody(run))
+    snapshot = snapshot_when_reconnected(run, take_new_snapshot(run))
     try:
         plan = decide(snapshot, run.request, run.unsubscribed or ())
     except RefusedError as refused:

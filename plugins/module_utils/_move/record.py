@@ -178,7 +178,7 @@ class Record:
         self.move_begun()
         self.was_fenced, self.fenced_at_s, self.fenced_at = True, at_s, at
 
-    def paused_in_vain(self, pause_ms: float) -> None:
+    def add_aborted_pause(self, pause_ms: float) -> None:
         """Record the write pause of an attempt that was aborted or rolled back. The longest one is kept."""
         self.earlier_pause_ms = max(self.earlier_pause_ms, pause_ms)
 

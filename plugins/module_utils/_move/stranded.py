@@ -48,7 +48,7 @@ SLOW_POLL_AFTER_S, SLOW_POLL_S = 7.0, 0.5
 A client that is still there after that may know no other address.
 """
 ANSWER_S = 1.0
-MOST_UNEXPLAINED = 3
+MAX_UNEXPLAINED_POLLS = 3
 """After this many polls with rejected writes but no identifiable writer, all active connections are closed.
 
 ``CLIENT LIST`` shows only the last command of a connection, and that may be a read.
@@ -184,7 +184,7 @@ class Stranded:
         # A client that connects for each request is refused once for each connection, and needs no help.
         is_unexplained = not found and (new.writes or 0) > new.connections
         self._unexplained = self._unexplained + 1 if is_unexplained else 0
-        if self._unexplained < MOST_UNEXPLAINED:
+        if self._unexplained < MAX_UNEXPLAINED_POLLS:
             return found
         self._unexplained = 0
         return [row for row in rows if may_write(row) and row.idle_s <= ACTIVE_S]

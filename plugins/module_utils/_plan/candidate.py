@@ -240,7 +240,7 @@ def _choose(
         raise refuse([hidden_check(eligibility, "is not listed by any Sentinel, so Sentinel cannot promote it")])
     suited, notes = best_suited(snapshot, request, allowed, compared)
     if not suited:
-        raise refuse(_why_nobody(snapshot, request, allowed, compared))
+        raise refuse(_why_no_replica_is_eligible(snapshot, request, allowed, compared))
     return suited[0], notes
 
 
@@ -259,7 +259,7 @@ def _avoid_remedy(snapshot: Snapshot, request: Request, replicas: list[Eligibili
     )
 
 
-def _why_nobody(
+def _why_no_replica_is_eligible(
     snapshot: Snapshot, request: Request, allowed: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> list[Check]:
     """Return the failed checks that explain why no replica in ``allowed`` can be promoted, best replica first."""

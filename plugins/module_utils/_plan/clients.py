@@ -21,7 +21,7 @@ from .._model.release import Release
 from .._model.replies import ClientRow
 from .._model.snapshot import NodeView
 
-MOST_GROUPS = 50
+MAX_GROUPS = 50
 """The maximum number of rows in the table of clients. One more row sums up the rest."""
 LONGEST_NAME = 80
 OTHER_HOSTS = "other hosts"
@@ -91,9 +91,9 @@ def client_groups(
         _client_group(
             *key, members, _describe_expected_client_errors(members, release, fence_refuses) if release else ""
         )
-        for key, members in ranked[:MOST_GROUPS]
+        for key, members in ranked[:MAX_GROUPS]
     ]
-    if rest := [row for _key, members in ranked[MOST_GROUPS:] for row in members]:
+    if rest := [row for _key, members in ranked[MAX_GROUPS:] for row in members]:
         groups.append(_client_group(OTHER_HOSTS, "", "", rest, ""))
     return tuple(groups)
 

@@ -96,7 +96,7 @@ def _decide(snapshot: Snapshot, request: Request, unsubscribed: Collection[Addre
     stays = _plan_to_stay(snapshot, request, old_master, repairs, notes)
     if stays is not None:
         _require_master_role(snapshot, old_master)
-        return replace(stays, notes=(*stays.notes, *_doubts(snapshot, request, old_master, repairs)))
+        return replace(stays, notes=(*stays.notes, *_warnings_about_master(snapshot, request, old_master, repairs)))
     _require_time(request)
     lossy = request.strategy == Strategy.PLAIN or is_down(snapshot)
     if not lossy:
@@ -222,7 +222,9 @@ def _require_master_role(snapshot: Snapshot, named: Address, may_load: bool = Tr
         _require(check_master_node(snapshot))
 
 
-def _doubts(snapshot: Snapshot, request: Request, named: Address, repairs: Sequence[Repair]) -> list[str]:
+def _warnings_about_master(
+    snapshot: Snapshot, request: Request, named: Address, repairs: Sequence[Repair]
+) -> list[str]:
     """Return warnings for a run that leaves the master ``named`` in place.
 
     They say that this master is unreachable, is not the only working master, or may lack data.

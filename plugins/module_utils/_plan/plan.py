@@ -30,7 +30,7 @@ SENTINEL_RECOVERS_MS = 30_000
 
 It takes 10 s until INFO shows the new role, and 20 s until Sentinel marks that master as down (``sentinel.c``).
 """
-LEAST_RECOVERING_DOWN_AFTER_MS = 4_000
+MIN_RECOVERING_DOWN_AFTER_MS = 4_000
 """The lowest down-after with which Sentinel reliably replaces a demoted master before Redis 7.0.
 
 In those versions, a master that is demoted drops its replicas. Sentinel promotes no replica whose link went down more
@@ -211,7 +211,7 @@ def self_recovery_within_ms(old_master: NodeView, down_after_ms: int) -> int | N
 
     Return ``None`` if Sentinel may never do so.
     """
-    if old_master.compatible_version < (7, 0, 0) and down_after_ms < LEAST_RECOVERING_DOWN_AFTER_MS:
+    if old_master.compatible_version < (7, 0, 0) and down_after_ms < MIN_RECOVERING_DOWN_AFTER_MS:
         return None
     return down_after_ms + SENTINEL_RECOVERS_MS
 

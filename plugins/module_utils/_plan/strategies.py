@@ -50,7 +50,7 @@ from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
 from .plan import Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
 from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause_ms
 
-OUT_OF_OUR_REACH = (
+NO_ACCESS_CODES = (
     "node_unreachable",
     "node_auth",
     "node_tls",
@@ -120,7 +120,7 @@ def _automatic(move: Move) -> Strategy:
     blockers = fenced_blockers(move)
     if not blockers:
         return Strategy.FENCED
-    if any(check.name not in OUT_OF_OUR_REACH for check in blockers):
+    if any(check.name not in NO_ACCESS_CODES for check in blockers):
         # These problems affect any demotion of this master, so no other strategy helps.
         raise refuse(blockers)
     if is_down(move.snapshot):
@@ -161,7 +161,7 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
         RefusedError: The servers could not hand over, or Sentinel could not be made to choose the replica that the
             caller wants.
     """
-    if asked != Strategy.PLAIN and any(check.name not in OUT_OF_OUR_REACH for check in blockers):
+    if asked != Strategy.PLAIN and any(check.name not in NO_ACCESS_CODES for check in blockers):
         raise refuse(blockers)
     if asked == Strategy.COORDINATED:
         _require_master_recently_seen(move)
@@ -234,7 +234,7 @@ def fenced_blockers(move: Move) -> list[Check]:
     blockers += _candidate_blockers(move, master, candidate)
     for override in fenced_overrides(move):
         node = snapshot.node(override.address)
-        blockers += _unasked(override.address, node) or command_checks(
+        blockers += _unreachable_checks(override.address, node) or command_checks(
             _known(node), SETTING_COMMANDS, "a replica that must not be chosen"
         )
     blockers += critical(check_hidden_replicas(snapshot, move.request.max_lag_bytes))
@@ -250,7 +250,7 @@ def _known(node: NodeView | None) -> NodeView:
     return node
 
 
-def _unasked(address: Address, node: NodeView | None) -> list[Check]:
+def _unreachable_checks(address: Address, node: NodeView | None) -> list[Check]:
     """Return a list with one failed check if the node could not be queried, or else an empty list."""
     if node is not None and node.reachable:
         return []
@@ -266,7 +266,7 @@ def _master_blockers(master: NodeView | None) -> list[Check]:
 
 
 def _candidate_blockers(move: Move, master: NodeView | None, candidate: NodeView | None) -> list[Check]:
-    unasked = _unasked(move.target.address, candidate)
+    unasked = _unreachable_checks(move.target.address, candidate)
     if unasked or master is None or not master.reachable:
         return unasked
     node = _known(candidate)
@@ -434,7 +434,7 @@ def _require_acceptance(move: Move) -> None:
         )
     if is_stalled(snapshot, address):
         text = f"the master {address} accepts connections, and no Sentinel sees it down"
-        raise refuse([refusal("master_not_down", text, _instead_of_losing(snapshot))])
+        raise refuse([refusal("master_not_down", text, _lossless_remedy(snapshot))])
     if heard_ms < DEAD_AFTER_MS or request.expected_master is None:
         raise refuse(
             [
@@ -442,7 +442,7 @@ def _require_acceptance(move: Move) -> None:
                     "master_not_down",
                     f"the master {address} cannot be queried from here, and no Sentinel majority sees it down;"
                     f" a Sentinel last reached it {heard_ms} ms ago",
-                    _instead_of_losing(snapshot) + " To move it sooner, give expected_master;"
+                    _lossless_remedy(snapshot) + " To move it sooner, give expected_master;"
                     f" that is accepted once no Sentinel has reached it for {DEAD_AFTER_MS // 1000} s.",
                 )
             ]
@@ -465,7 +465,7 @@ def _no_lossless_way(snapshot: Snapshot, blockers: list[Check]) -> RefusedError:
     If the master is up, the message lists only ``blockers``, because fixing them is all that the user has to do.
     """
     detail = "no lossless strategy is available, and the master is not down"
-    last = refusal("no_lossless_way", detail, _instead_of_losing(snapshot))
+    last = refusal("no_lossless_way", detail, _lossless_remedy(snapshot))
     return refuse(blockers, consequences=[last]) if _master_answers(snapshot) else refuse([*blockers, last])
 
 
@@ -474,7 +474,7 @@ def _master_answers(snapshot: Snapshot) -> bool:
     return master is not None and (master.reachable or master.error_code != "unreachable")
 
 
-def _instead_of_losing(snapshot: Snapshot) -> str:
+def _lossless_remedy(snapshot: Snapshot) -> str:
     if _master_answers(snapshot):
         return (
             "Fix the reported problems: the master is up,"

@@ -188,7 +188,7 @@ class Announcement:
     epoch: int
 
 
-def hello_under_way(snapshot: Snapshot) -> Announcement | None:
+def find_partial_announcement(snapshot: Snapshot) -> Announcement | None:
     """Find a newly promoted master that only some Sentinels report so far. Return ``None`` if there is none.
 
     This happens if a run was interrupted, or if a Sentinel was unreachable during the switchover.
@@ -280,7 +280,7 @@ def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | No
             ``target`` or ``avoid``.
     """
     unpromoted = _announced_but_unpromoted_replica(snapshot, request)
-    announced = unpromoted or hello_under_way(snapshot)
+    announced = unpromoted or find_partial_announcement(snapshot)
     if announced is None or (unpromoted is None and snapshot.same(request.expected_master, announced.promoted)):
         return None
     if unpromoted is not None:

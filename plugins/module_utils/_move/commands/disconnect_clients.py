@@ -34,7 +34,7 @@ from ..values import EarlyRelease
 from .fence import Fence
 
 DISCONNECT_POLL_S = 0.003
-MOST_DISCONNECT_WAIT_S = 0.06
+MAX_DISCONNECT_WAIT_S = 0.06
 """How long, at most, the connections of the old master stay open once every Sentinel reports the new master.
 
 A client that asked a Sentinel right before that moment may be about to send a write to the old master, on a new
@@ -227,7 +227,7 @@ def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:
     Returns:
         The connections that are left.
     """
-    deadline_s = run.clock.now_s() + MOST_DISCONNECT_WAIT_S
+    deadline_s = run.clock.now_s() + MAX_DISCONNECT_WAIT_S
     quiet_polls = 0
     for _wait in run.polling_loop(DISCONNECT_POLL_S, deadline_s=deadline_s):
         own_id, rows = other_connections(client, CLIENT_LIST_TIMEOUT_S)

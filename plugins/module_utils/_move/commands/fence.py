@@ -159,7 +159,7 @@ class Fence(ABC):
         Raises:
             ServerError: The fence could not be lifted.
         """
-        self._let_writes_go()
+        self._resume_writes()
         self._up = False
 
     def lift_if_up(self) -> float:
@@ -177,7 +177,7 @@ class Fence(ABC):
             try:
                 self.lift()
             except ServerError as error:
-                return self._not_lifted(error)
+                return self._handle_failed_lift(error)
         return self._clock.now_s()
 
     def forget(self) -> None:
@@ -254,11 +254,11 @@ class Fence(ABC):
         """Return the node's final replication id and offset as master, given the replies to the demotion."""
 
     @abstractmethod
-    def _let_writes_go(self) -> None:
+    def _resume_writes(self) -> None:
         """Let writes resume."""
 
     @abstractmethod
-    def _not_lifted(self, error: ServerError) -> float:
+    def _handle_failed_lift(self, error: ServerError) -> float:
         """Handle the error that kept the fence from being lifted.
 
         Return when writes resume all the same, in monotonic seconds.
@@ -324,10 +324,10 @@ class PauseFence(Fence):
     def _last_position(self, results: list[Reply]) -> Position:
         return _master_position(self.address, results[0])
 
-    def _let_writes_go(self) -> None:
+    def _resume_writes(self) -> None:
         self._client.query("CLIENT", "UNPAUSE")
 
-    def _not_lifted(self, error: ServerError) -> float:
+    def _handle_failed_lift(self, error: ServerError) -> float:
         """Return the time at which the pause expires by itself. The failed ``CLIENT UNPAUSE`` is not retried."""
         self._up = False
         return self._ends_at_s
@@ -387,13 +387,13 @@ class SettingsFence(Fence):
         fields = parse_info(persistence)
         return tuple(fields.get(name, "") for name in CHANGES), "\n".join(state)
 
-    def _let_writes_go(self) -> None:
+    def _resume_writes(self) -> None:
         if self._settings:
             # A delayed CONFIG SET that arrived after the restore would block writes for good.
             self.revoke()
             self._client.transact(*restoring_commands(self._settings))
 
-    def _not_lifted(self, error: ServerError) -> float:
+    def _handle_failed_lift(self, error: ServerError) -> float:
         """Keep trying to restore ``min-replicas-*`` for a few seconds, and return the time at which that succeeded.
 
         The settings never expire, and restoring them twice is harmless. Raise ``fence_left`` if every attempt fails.

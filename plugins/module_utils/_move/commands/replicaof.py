@@ -32,7 +32,7 @@ They are no write of a client. A write is longer, or brings a SELECT of its own.
 """
 
 
-def let_follow_anew(run: Run, plan: Plan, address: Address, master: Address) -> bool:
+def repoint_if_safe(run: Run, plan: Plan, address: Address, master: Address) -> bool:
     """Query a node's current role, and make it a replica of ``master`` if that is safe.
 
     Return ``False``, with a note, if the node is unreachable or must be left alone. ``True`` does not guarantee that
@@ -45,7 +45,7 @@ def let_follow_anew(run: Run, plan: Plan, address: Address, master: Address) -> 
             f"{address} could not be told to follow {master} ({error.message}); Sentinel will reconfigure it later"
         )
         return False
-    if left_alone := not_to_follow(run, plan, master, {address: now}):
+    if left_alone := unsafe_to_repoint(run, plan, master, {address: now}):
         run.note(f"{address} was not told to follow {master}: {left_alone[address]}")
         return False
     let_follow(run, address, now, master)
@@ -122,7 +122,9 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
         )
 
 
-def not_to_follow(run: Run, plan: Plan, master: Address, known: Mapping[Address, Replication]) -> dict[Address, str]:
+def unsafe_to_repoint(
+    run: Run, plan: Plan, master: Address, known: Mapping[Address, Replication]
+) -> dict[Address, str]:
     """Return the nodes in ``known`` that must not be made replicas of ``master``, each with the reason.
 
     Such a node may be an unrelated server that reuses the address, may hold the last copy of the data, or is now

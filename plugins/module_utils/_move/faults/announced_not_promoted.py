@@ -35,7 +35,7 @@ EVENTS_WAIT_S = 1.0
 
 Without them, the roles of the nodes decide.
 """
-MOST_REFUSALS = 2
+MAX_REFUSALS = 2
 
 
 @dataclass
@@ -128,18 +128,18 @@ def promote_announced(
     attempts = _Attempts(_as_planned(run, plan, ordered), may_have_arrived=tried or ordered is not None)
     for wait in run.polling_loop(POLL_S, run.request.timeout_s, strict=True):
         crashed = has_crashed(run, attempts.node) and not _is_followed(run, plan, demotion, attempts.node)
-        if crashed or attempts.refusals >= MOST_REFUSALS:
+        if crashed or attempts.refusals >= MAX_REFUSALS:
             _withdraw(run, plan, attempts, epoch, crashed)
             return None
         poll = poll_sentinels(run)
         if (later := _later_master(run, plan, poll, epoch)) is not None:
             return Promotion(later, PromotedBy.SENTINEL, leader)
-        master = None if poll.undecided() else _one_master(run, plan, demotion, attempts)
+        master = None if poll.undecided() else _find_or_promote_master(run, plan, demotion, attempts)
         if master is not None:
             if master != plan.replica_to_promote and not tried:
-                run.announced_in_vain = plan.replica_to_promote
+                run.announced_not_promoted = plan.replica_to_promote
             by = PromotedBy.MODULE if ordered is None and master == plan.replica_to_promote else PromotedBy.SENTINEL
-            return Promotion(master, by, leader, *_name_everywhere(run, plan, master, epoch, poll), for_leader=True)
+            return Promotion(master, by, leader, *_announce_to_all(run, plan, master, epoch, poll), for_leader=True)
         wait.pending = f"a Sentinel reports {plan.replica_to_promote}, and no node is seen to be a master"
     raise failure(
         "promotion_timeout",
@@ -181,7 +181,7 @@ def _later_master(run: Run, plan: Plan, poll: SentinelPoll, epoch: int) -> Addre
     return named
 
 
-def _one_master(run: Run, plan: Plan, demotion: Demotion, attempts: _Attempts) -> Address | None:
+def _find_or_promote_master(run: Run, plan: Plan, demotion: Demotion, attempts: _Attempts) -> Address | None:
     """Return the replica that has become master, after trying to promote ``attempts.node`` if none has.
 
     Return ``None`` if no promotion is confirmed yet.
@@ -232,7 +232,7 @@ def _promote(run: Run, attempts: _Attempts) -> bool:
     return True
 
 
-def _name_everywhere(
+def _announce_to_all(
     run: Run, plan: Plan, master: Address, epoch: int, poll: SentinelPoll
 ) -> tuple[int, tuple[Address, ...]]:
     """Tell the Sentinels of the master. Return its epoch, and the Sentinels that report it."""

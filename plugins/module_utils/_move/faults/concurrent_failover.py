@@ -97,7 +97,7 @@ def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
             run.note(f"{master} was a second master, and could not be told to follow {other} ({error.message})")
             return isinstance(error, ReplyError)
     run.note(f"{master} was a second master; this run made it follow {other}")
-    _retire(run, master)
+    _save_role_and_disconnect(run, master)
     return True
 
 
@@ -116,7 +116,7 @@ def _keep_trying_to_demote(run: Run, master: Address, poll: SentinelPoll) -> Non
             return
 
 
-def _retire(run: Run, demoted: Address) -> None:
+def _save_role_and_disconnect(run: Run, demoted: Address) -> None:
     """Run ``CONFIG REWRITE`` on a demoted master, and disconnect its clients.
 
     Sentinel does both only for a master that it demotes itself.

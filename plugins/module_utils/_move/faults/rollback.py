@@ -80,7 +80,7 @@ def _promote_old_master(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Posit
     # If writes are at risk, a copy is on its way, and there is no time to list connections. A run that resumes a move
     # has no earlier listing.
     order = order_for(run, plan.old_master, run.clients if at_risk is not None and run.clients else None)
-    if not _is_good_enough(run, plan, poll, at_risk):
+    if not _is_poll_recent_enough(run, plan, poll, at_risk):
         poll = poll_until_decided(run, plan.old_master)
         _require_no_concurrent_failover(run, plan, poll, at_risk)
     send(run, order)
@@ -105,7 +105,7 @@ def _failed(run: Run, plan: Plan, error: ServerError, at_risk: Position | None) 
     return failure("roll_back_failed", message, if_left_alone=plan.if_left_alone)
 
 
-def _is_good_enough(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> bool:
+def _is_poll_recent_enough(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None) -> bool:
     """Return whether ``poll`` is recent enough to roll back without polling the Sentinels again.
 
     If ``at_risk`` is set, a full resync is about to erase writes that only the old master has, and waiting for one slow

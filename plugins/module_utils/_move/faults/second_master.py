@@ -13,10 +13,10 @@ from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
 from ..._plan.plan import Plan
 from ..commands.disconnect_clients import close_connections
-from ..commands.replicaof import let_follow_anew
+from ..commands.replicaof import repoint_if_safe
 from ..context import Run
 from ..queries.nodes import role
-from ..queries.sentinels import reports_a_third
+from ..queries.sentinels import is_third_master
 from ..record import why_two_masters
 from ..values import SentinelPoll
 
@@ -35,9 +35,9 @@ def notice_second_master(run: Run, master: Address, poll: SentinelPoll) -> None:
     # A leader whose failover another one ends has ordered a promotion, and never reports it as done.
     for channel in ("+failover-state-wait-promotion", "+promoted-slave", "+switch-master"):
         events = run.timeline.events(since_s, channel, run.request.master_name)
-        in_vain = run.announced_in_vain if channel == "+switch-master" else None
-        named += [event.instance for _sentinel, event in events if not run.same_now(event.instance, in_vain)]
-    others = [it for it in named if reports_a_third(run, it, master)]
+        never_promoted = run.announced_not_promoted if channel == "+switch-master" else None
+        named += [event.instance for _sentinel, event in events if not run.same_now(event.instance, never_promoted)]
+    others = [it for it in named if is_third_master(run, it, master)]
     # Sentinel does this only to a node that was a second master. That may be the old master, too.
     converted = run.timeline.events(since_s, "+convert-to-slave", run.request.master_name)
     others += [event.instance for _sentinel, event in converted]
@@ -52,7 +52,7 @@ def demote_again(run: Run, plan: Plan, master: Address) -> None:
     Then send its clients away.
     """
     old_master = plan.old_master
-    if not let_follow_anew(run, plan, old_master, master) or role(run, old_master) != "replica":
+    if not repoint_if_safe(run, plan, old_master, master) or role(run, old_master) != "replica":
         return
     try:
         close_connections(run, run.pool.node(old_master))

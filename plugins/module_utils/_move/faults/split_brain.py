@@ -23,7 +23,7 @@ from ..commands.config_files import save_role
 from ..commands.hello import publish_hello, reserve_on_all
 from ..context import Run
 from ..queries.nodes import role, roles_of_all
-from ..queries.sentinels import dissenting_sentinels, poll_until_fresh, reports_a_third
+from ..queries.sentinels import dissenting_sentinels, is_third_master, poll_until_fresh
 from ..values import SentinelPoll
 from .no_master import make_master_again
 
@@ -81,7 +81,7 @@ def find_split(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> Spl
         for sentinel, reply in poll.replies.items()
         if reply.reported is not None and reply.entry.config_epoch == epoch
     }
-    others = {sentinel: named for sentinel, named in of_epoch.items() if reports_a_third(run, named, master)}
+    others = {sentinel: named for sentinel, named in of_epoch.items() if is_third_master(run, named, master)}
     named = any(run.same_now(it, master) for it in of_epoch.values())
     return SplitBrain(master, epoch, others) if named and others else None
 
@@ -116,7 +116,7 @@ def resolve_split(run: Run, split: SplitBrain) -> Resolution:
     kept, why_none = _node_to_keep(run, split)
     if kept is None:
         return Resolution(None, f"the Sentinels were not corrected: {why_none}")
-    if obstacle := poll_until_fresh(run, lambda poll: _disturbance(split, poll), run.clock.now_s()):
+    if obstacle := poll_until_fresh(run, lambda poll: _why_unsafe_to_resolve(split, poll), run.clock.now_s()):
         return Resolution(None, f"the Sentinels were not corrected: {obstacle}", kept)
     return _announce(run, split, kept, epoch)
 
@@ -154,7 +154,7 @@ def _is_reported(run: Run, split: SplitBrain, address: Address) -> bool:
     return any(run.same_now(address, named) for named in (split.master, *split.others.values()))
 
 
-def _disturbance(split: SplitBrain, poll: SentinelPoll) -> str:
+def _why_unsafe_to_resolve(split: SplitBrain, poll: SentinelPoll) -> str:
     """Explain why it is unsafe to resolve the split brain now, or return an empty string if it is safe.
 
     It is unsafe if a Sentinel is unreachable, may be about to promote a replica, or has a newer epoch.

@@ -221,7 +221,7 @@ def poll_until_fresh(run: Run, found: Callable[[SentinelPoll], str], since_s: fl
             return f"each poll of all Sentinels took longer than {POLL_FRESH_MS:g} ms"
 
 
-def reports_a_third(run: Run, named: Address | None, master: Address) -> bool:
+def is_third_master(run: Run, named: Address | None, master: Address) -> bool:
     """Return whether the address ``named``, as reported by a Sentinel, is neither the new ``master`` nor the old one.
 
     The old one is no sign of a conflict: that Sentinel has just not heard of the switchover yet.

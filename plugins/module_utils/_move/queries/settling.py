@@ -99,7 +99,7 @@ def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
             waiting.syncing.add(address)
         waiting.states[address] = why_not_following(run, address, answer, master, of_master)
         if answer.is_master:
-            _deny_if_given_back(run, address)
+            _deny_lossless_if_old_master(run, address)
         elif not run.same_now(answer.master, master):
             waiting.behind.add(address)
 
@@ -116,7 +116,7 @@ def _notice_new_master(run: Run, master: Address, waiting: NodeStates, new: Repl
         notice_refusal(run, master, new)
 
 
-def _deny_if_given_back(run: Run, address: Address) -> None:
+def _deny_lossless_if_old_master(run: Run, address: Address) -> None:
     """Set ``lossless`` to false if ``address``, which reports the master role, is the old master.
 
     Any write that it has accepted since its demotion is lost when it resyncs from the new master.
@@ -215,7 +215,7 @@ def was_down(run: Run, address: Address) -> bool:
     return any((*rows, *masters))
 
 
-def _against_full_syncs(run: Run, master: Address, waiting: NodeStates) -> str:
+def _full_resync_advice(run: Run, master: Address, waiting: NodeStates) -> str:
     new_master, replicas = run.snapshot.node(master), filter(None, map(run.snapshot.node, waiting.wanted))
     if too_old := [str(it.address) for it in replicas if new_master and not can_copy(it, new_master)]:
         return f"Upgrade {', '.join(too_old)}: an older version cannot read the new master's data"
@@ -248,7 +248,7 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
             if is_repeated
             else f"{count} of the replicas needed a full sync"
         )
-        run.note(f"{what}{named}. {_against_full_syncs(run, master, waiting)}")
+        run.note(f"{what}{named}. {_full_resync_advice(run, master, waiting)}")
     partial = full is not None and full <= len(waiting.syncing)
     for address in waiting.wanted:
         missing = waiting.states.get(address, "")

@@ -29,14 +29,14 @@ from ..queries.sentinels import (
     STAYS_WAIT_S,
     Dissent,
     dissenting_sentinels,
+    is_third_master,
     poll_sentinels,
-    reports_a_third,
     stays,
 )
 from ..values import Demotion, LedFailover, Promotion, SentinelPoll
 
 AGREE_POLL_S = 0.004
-MOST_AGREE_WAIT_S = 30.0
+MAX_AGREE_WAIT_S = 30.0
 SILENT_S = 1.0
 """After this time without an answer, the leader may be dead. One that is alive has told the others by then."""
 
@@ -58,7 +58,7 @@ def agree(run: Run, promotion: Promotion) -> Promotion:
     if behind:
         with run.step(AGREE):
             dissents = _wait_agreed(run, promotion, behind)
-            kept = _bring_together(run, promotion, dissents) if dissents else None
+            kept = _resolve_split_brain(run, promotion, dissents) if dissents else None
             if kept is not None:
                 promotion = _with_master(run, promotion, kept)
                 dissents = dissenting_sentinels(run, kept, run.sentinels)
@@ -82,14 +82,14 @@ def _wait_agreed(run: Run, promotion: Promotion, behind: Sequence[Address]) -> d
     for wait in run.polling_loop(AGREE_POLL_S):
         dissents = dissenting_sentinels(run, promotion.master, behind)
         behind = list(dissents)
-        is_late = wait.waited_s >= min(run.request.timeout_s, MOST_AGREE_WAIT_S)
-        if not dissents or is_late or _is_in_vain(run, promotion, dissents, wait.waited_s):
+        is_late = wait.waited_s >= min(run.request.timeout_s, MAX_AGREE_WAIT_S)
+        if not dissents or is_late or _is_waiting_pointless(run, promotion, dissents, wait.waited_s):
             break
         wait.pending = each(dissents, "Sentinel ")
     return dissents
 
 
-def _is_in_vain(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent], waited_s: float) -> bool:
+def _is_waiting_pointless(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent], waited_s: float) -> bool:
     """Return whether to stop waiting for the Sentinels in ``dissents`` to report the new master.
 
     Waiting is pointless once each of them has been unreachable for a while, or has settled on another master.
@@ -114,7 +114,7 @@ def _has_moved_on(run: Run, promotion: Promotion, poll: SentinelPoll) -> bool:
     Return ``False`` while a Sentinel is unreachable or may still promote a replica.
     """
     at_rest = not poll.unreachable and not poll.undecided()
-    return at_rest and all(reports_a_third(run, reply.reported, promotion.master) for reply in poll.replies.values())
+    return at_rest and all(is_third_master(run, reply.reported, promotion.master) for reply in poll.replies.values())
 
 
 def _epoch_of(run: Run, promotion: Promotion, poll: SentinelPoll) -> int:
@@ -123,7 +123,7 @@ def _epoch_of(run: Run, promotion: Promotion, poll: SentinelPoll) -> int:
     return max(ours, default=promotion.epoch or 0)
 
 
-def _bring_together(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent]) -> Address | None:
+def _resolve_split_brain(run: Run, promotion: Promotion, dissents: Mapping[Address, Dissent]) -> Address | None:
     """Resolve a split brain, if Sentinels report different masters for the same epoch.
 
     A Sentinel that reports another master of a later epoch is right, and is left as it is.
@@ -160,7 +160,7 @@ def _raise_if_moved_on(
     for address, it in poll.replies.items():
         # While a Sentinel leads a failover, its row shows the old address together with the new epoch.
         later = address in dissents and it.entry.config_epoch > epoch and not it.entry.failover_in_progress
-        if later and it.reported is not None and reports_a_third(run, it.reported, master):
+        if later and it.reported is not None and is_third_master(run, it.reported, master):
             raise moved_on_error(run, master, it.reported, it.entry.config_epoch)
 
 

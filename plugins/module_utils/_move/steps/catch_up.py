@@ -47,7 +47,7 @@ def catch_up(run: Run, plan: Plan, fence: Fence, clients: FencedClients) -> tupl
             if wait_s:
                 run.clock.sleep(wait_s)
             poll, late, listed = _poll_and_ask_candidates(run, plan, fence, clients.client_list_request())
-            _require_calm(run, plan, fence, poll)
+            _abort_if_competing_failover(run, plan, fence, poll)
             wait_s = 0.0 if late else clients.wait_left_s(listed)
             if wait_s:
                 continue
@@ -113,7 +113,7 @@ def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, 
     )
 
 
-def _require_calm(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> None:
+def _abort_if_competing_failover(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> None:
     """Resume writes and abort if a Sentinel has started a competing failover, or too few answer to rule that out.
 
     Raises:

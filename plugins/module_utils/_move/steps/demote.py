@@ -106,7 +106,7 @@ def _after_restart(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> De
 
 def _record_pause(run: Run, pause_ms: float, until: str) -> None:
     """Record and report the write pause of an aborted attempt. ``until`` describes the event that ended it."""
-    run.record.paused_in_vain(pause_ms)
+    run.record.add_aborted_pause(pause_ms)
     run.note(f"writes were paused for up to {pause_ms:g} ms, until {until}")
 
 

@@ -15,7 +15,7 @@ from ..._model.errors import LinkError
 from ..._model.snapshot import Snapshot
 from ..._model.steps import DISCOVER
 from ..._plan.reconnection import RECONNECT_POLL_S, RECONNECT_WAIT_S, awaits_reconnection
-from ..._plan.unfinished import hello_under_way
+from ..._plan.unfinished import find_partial_announcement
 from ..._state.commands import PROBED_COMMANDS
 from ..context import Run
 
@@ -45,10 +45,10 @@ def _snapshot_when_all_know(run: Run) -> Snapshot:
     If some Sentinels do not know ``expected_master`` as the master yet, wait for them: they hear of it within two
     seconds.
     """
-    snapshot = run.shared.snapshot or ask_everybody(run)
+    snapshot = run.shared.snapshot or take_new_snapshot(run)
     for wait in run.polling_loop(HELLO_POLL_S, SPREAD_WAIT_S):
-        snapshot = ask_everybody(run) if wait.is_retry else snapshot
-        announced = hello_under_way(snapshot)
+        snapshot = take_new_snapshot(run) if wait.is_retry else snapshot
+        announced = find_partial_announcement(snapshot)
         if not announced or not snapshot.same(run.request.expected_master, announced.promoted):
             break
         run.stop_if_requested()
@@ -62,7 +62,7 @@ def snapshot_when_reconnected(run: Run, snapshot: Snapshot) -> Snapshot:
     Return ``snapshot`` itself if none is reconnecting, or if it comes from a drain, which has already waited.
     """
     for wait in run.polling_loop(RECONNECT_POLL_S, RECONNECT_WAIT_S):
-        snapshot = ask_everybody(run) if wait.is_retry else snapshot
+        snapshot = take_new_snapshot(run) if wait.is_retry else snapshot
         if snapshot is run.shared.snapshot or not awaits_reconnection(snapshot, run.request):
             break
         run.stop_if_requested()
@@ -70,7 +70,7 @@ def snapshot_when_reconnected(run: Run, snapshot: Snapshot) -> Snapshot:
     return snapshot
 
 
-def ask_everybody(run: Run) -> Snapshot:
+def take_new_snapshot(run: Run) -> Snapshot:
     """Take a new snapshot of all servers."""
     request = run.request
     also = [address for address in (request.target, request.expected_master) if address is not None]

@@ -18,7 +18,7 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..commands.config_files import save_role
 from ..commands.disconnect_clients import disconnect_stranded_if_due
-from ..commands.replicaof import let_follow, let_follow_anew, not_to_follow
+from ..commands.replicaof import let_follow, repoint_if_safe, unsafe_to_repoint
 from ..context import Run, each
 from ..queries.nodes import FAST_ANSWER_S, replication, role, why_not_following
 from ..queries.outage import ask_again_if_refusing, ask_if_writable
@@ -53,10 +53,10 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
                     f"{address} could not be told to follow {promotion.master} ({it.message});"
                     " Sentinel will reconfigure it later"
                 )
-        for address, text in not_to_follow(run, plan, promotion.master, known).items():
+        for address, text in unsafe_to_repoint(run, plan, promotion.master, known).items():
             run.note(f"{address} was not told to follow {promotion.master}: {text}")
             del known[address]
-        quick, slow = _by_cost(run, promotion.master, known)
+        quick, slow = _split_by_resync_kind(run, promotion.master, known)
         run.pool.gather(quick, lambda address: let_follow(run, address, known[address], promotion.master))
         ask_again_if_refusing(run, promotion.master)
         return slow
@@ -79,11 +79,13 @@ def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Addr
                 return
             if not is_reported(run, poll_sentinels(run), master):
                 return
-            if let_follow_anew(run, plan, address, master):
+            if repoint_if_safe(run, plan, address, master):
                 _wait_linked(run, address, master, deadline_s)
 
 
-def _by_cost(run: Run, master: Address, known: Mapping[Address, Replication]) -> tuple[list[Address], list[Address]]:
+def _split_by_resync_kind(
+    run: Run, master: Address, known: Mapping[Address, Replication]
+) -> tuple[list[Address], list[Address]]:
     """Split the nodes into those that can resync partially from ``master``, and those that may need a full resync.
 
     If the master cannot be queried, all are in the first list.

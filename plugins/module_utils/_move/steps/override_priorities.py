@@ -79,7 +79,9 @@ def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
     """
     asked = run.sentinels if plan.lagging else plan.leaders
     shown = replicas_shown(run, asked)
-    showing = {address for address, entries in shown.items() if chooses_well(run, plan, address, entries)}
+    showing = {
+        address for address, entries in shown.items() if would_choose_acceptable_replica(run, plan, address, entries)
+    }
     if plan.lagging and len(showing) < len(run.sentinels):
         return ()
     return tuple(leader for leader in plan.leaders if leader in showing)
@@ -125,7 +127,7 @@ def _rejoined(run: Run, plan: Plan) -> dict[Address, int]:
     }
 
 
-def chooses_well(run: Run, plan: Plan, sentinel: Address, entries: tuple[ReplicaEntry, ...]) -> bool:
+def would_choose_acceptable_replica(run: Run, plan: Plan, sentinel: Address, entries: tuple[ReplicaEntry, ...]) -> bool:
     """Return whether a Sentinel whose ``SENTINEL REPLICAS`` reply is ``entries`` would promote an acceptable replica.
 
     That is the planned one, or any other candidate if ``plan.any_candidate`` is set.

@@ -16,7 +16,7 @@ from ..._plan.plan import Plan
 from ..commands.config_files import save_role
 from ..commands.disconnect_clients import close_connections
 from ..commands.promotion import close_the_rest
-from ..commands.replicaof import let_follow_anew, reconnect_at_once
+from ..commands.replicaof import reconnect_at_once, repoint_if_safe
 from ..context import Run
 from ..queries.nodes import replication
 from ..queries.outage import ask_again_if_refusing
@@ -33,7 +33,7 @@ def disconnect_clients(run: Run, plan: Plan, master: Address) -> None:
         try:
             now = replication(run, old_master)
             if now.is_master or not run.same_now(now.master, master):
-                let_follow_anew(run, plan, old_master, master)
+                repoint_if_safe(run, plan, old_master, master)
             else:
                 reconnect_at_once(run, old_master, now)
             save_role(run, old_master)

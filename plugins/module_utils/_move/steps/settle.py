@@ -23,7 +23,7 @@ from ..._state.commands import is_reachable
 from ..commands.config_files import NOT_REWRITTEN, save_other_roles
 from ..commands.disconnect_clients import disconnect_stranded_if_due, wait_until_clients_left, watch_old_master
 from ..commands.replica_priority import PriorityOverrides
-from ..commands.replicaof import let_follow_anew
+from ..commands.replicaof import repoint_if_safe
 from ..context import Run, each
 from ..faults.later_failover import epoch_of_move, later_failover, moved_on_error
 from ..faults.no_master import restore_reported_master
@@ -63,7 +63,7 @@ POLL_PART_OF_WAIT = 0.05
 A full resync may take minutes, and each poll asks every server.
 """
 
-MOST_ORDERS = 3
+MAX_REPLICAOF_ATTEMPTS = 3
 """The maximum number of times that ``REPLICAOF`` is sent to one node here, since a command may be lost."""
 
 
@@ -201,7 +201,7 @@ def _wait_settled(
     counted_from_s = run.clock.now_s()
     epoch = 0
     for wait in run.polling_loop(_poll_interval_s):
-        kept = _bring_together(run, waiting)
+        kept = _resolve_split_brain(run, waiting)
         if kept is not None and not run.same_now(kept, master):
             return kept
         poll_nodes(run, master, waiting)
@@ -229,7 +229,7 @@ def _wait_settled(
             counted_from_s = now_s
         if now_s >= min(deadline_s, counted_from_s + limit_s):
             break
-        wait.pending = _late_ones(nodes, sentinels)
+        wait.pending = _describe_unsettled(nodes, sentinels)
     waiting.gave_up = True
     _leave(run, master, nodes, sentinels)
     return None if waiting.split is None else split_error(run, waiting.split, waiting.resolution)
@@ -289,7 +289,7 @@ def _notice_split(run: Run, master: Address, waiting: _Settling, poll: SentinelP
     waiting.split = split
 
 
-def _bring_together(run: Run, waiting: _Settling) -> Address | None:
+def _resolve_split_brain(run: Run, waiting: _Settling) -> Address | None:
     """Try to resolve a lasting split brain among the Sentinels, and return the master that they now agree on.
 
     Return ``None`` if there is no split brain, no attempt is due, or the attempt fails.
@@ -332,8 +332,8 @@ def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Set
     if stays_master and (run.record.promotion == PromotedBy.MODULE or nobody_leads):
         strays = waiting.masters - {master} if run.record.split_was_resolved else set()
         for address in waiting.behind | strays:
-            if _spend_order(run, address, waiting):
-                let_follow_anew(run, plan, address, master)
+            if _use_replicaof_attempt(run, address, waiting):
+                repoint_if_safe(run, plan, address, master)
     is_back = {master, plan.old_master} <= waiting.masters and not run.same_now(master, plan.old_master)
     if stays_master and is_back and run.record.demoted_first and not poll.undecided():
         # Sentinel would let it take writes for another eight seconds or more.
@@ -341,21 +341,21 @@ def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Set
 
 
 def _demote_again(run: Run, plan: Plan, master: Address, waiting: _Settling) -> None:
-    if _spend_order(run, plan.old_master, waiting):
+    if _use_replicaof_attempt(run, plan.old_master, waiting):
         demote_again(run, plan, master)
 
 
-def _spend_order(run: Run, address: Address, waiting: _Settling) -> bool:
-    """Return whether ``REPLICAOF`` may be sent to a node again, and if so count the attempt against ``MOST_ORDERS``.
+def _use_replicaof_attempt(run: Run, address: Address, waiting: _Settling) -> bool:
+    """Return whether ``REPLICAOF`` may be sent to a node again, and if so use up one of its limited attempts.
 
     A node that is loading would reject the command, so it keeps its attempts until it has finished.
     """
-    may_get_one = waiting.orders_sent[address] < MOST_ORDERS and not is_loading_now(run, address)
+    may_get_one = waiting.orders_sent[address] < MAX_REPLICAOF_ATTEMPTS and not is_loading_now(run, address)
     waiting.orders_sent[address] += may_get_one
     return may_get_one
 
 
-def _late_ones(nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> str:
+def _describe_unsettled(nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> str:
     return "; ".join(filter(None, (each(nodes), each(sentinels, "Sentinel "))))
 
 

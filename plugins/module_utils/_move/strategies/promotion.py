@@ -77,14 +77,14 @@ def by_module(
         run, plan, leaders, demotion.poll, demotion, lambda it: check_during_trigger(run, plan, it, checks)
     )
     if led is None:
-        return without_a_leader(run, plan, (), demotion)
+        return recover_from_failed_promotion(run, plan, (), demotion)
     routes = routes_to(run.snapshot, plan.replica_to_promote, led.leader)
     led, obstacle = announce_to_leader(run, plan, led, routes, checks, reserved)
     if obstacle or led.hello_epoch is None:
         run.record.explain_promotion(f"it was left to Sentinel: {obstacle}")
         return by_sentinel(run, plan, leaders, None, demotion, led)
     promotion = promote_candidate(run, plan, demotion, led.leader, led.hello_epoch, other_sentinels(routes, led.leader))
-    return promotion or without_a_leader(run, plan, (led.leader,), demotion)
+    return promotion or recover_from_failed_promotion(run, plan, (led.leader,), demotion)
 
 
 def by_sentinel(
@@ -131,7 +131,7 @@ def by_sentinel(
                 # and Sentinel could choose it.
                 break
             led, poll = None, None
-        return without_a_leader(run, plan, triggered, demotion)
+        return recover_from_failed_promotion(run, plan, triggered, demotion)
 
 
 def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
@@ -157,7 +157,9 @@ def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
     return None if epoch is None else announce_master(run, plan, demotion, routes, epoch)
 
 
-def without_a_leader(run: Run, plan: Plan, triggered: Sequence[Address], demotion: Demotion | None) -> Promotion:
+def recover_from_failed_promotion(
+    run: Run, plan: Plan, triggered: Sequence[Address], demotion: Demotion | None
+) -> Promotion:
     """Recover after no Sentinel has promoted a replica: usually, roll back if that is safe, and raise an error.
 
     If the old master has lost its data by resyncing from a restarted replica, promote an intact replica instead, and

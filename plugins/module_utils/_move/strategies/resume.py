@@ -20,7 +20,7 @@ from ..steps.promote import resume_promotion
 from ..steps.repair import repair
 from ..values import Demotion, Promotion
 from .completion import complete, establish
-from .promotion import by_hello, promote, without_a_leader
+from .promotion import by_hello, promote, recover_from_failed_promotion
 
 
 def finish(run: Run, plan: Plan) -> None:
@@ -28,15 +28,15 @@ def finish(run: Run, plan: Plan) -> None:
     # The interrupted run had stopped the writes.
     run.record.move_begun()
     demotion = find_demotion(run, plan)
-    promotion = establish(run, _finished(run, plan, demotion), demotion)
+    promotion = establish(run, _finish_promotion(run, plan, demotion), demotion)
     complete(run, plan, promotion, demotion)
     repair(run, plan.repairs)
 
 
-def _finished(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
+def _finish_promotion(run: Run, plan: Plan, demotion: Demotion) -> Promotion:
     if plan.epoch is not None and not plan.promoted:
         promotion = resume_promotion(run, plan, demotion, plan.epoch)
-        return promotion or without_a_leader(run, plan, plan.leaders[:1], demotion)
+        return promotion or recover_from_failed_promotion(run, plan, plan.leaders[:1], demotion)
     if plan.epoch is not None:
         return announce_to_the_rest(run, plan, plan.epoch)
     if demotion.candidate_is_master and plan.promotion == PromotedBy.MODULE:
