@@ -102,7 +102,7 @@ def promote_for_leader(run: Run, plan: Plan, led: LedFailover, poll: SentinelPol
         make_master(run, chosen)
     except ServerError as error:
         run.record.note_failed_promotion(
-            f"Sentinel {led.leader} failed to promote {chosen}, and neither did this run ({error.message})"
+            f"Sentinel {led.leader} failed to promote {chosen}, and this run failed too ({error.message})"
         )
         return False
     run.note(

@@ -71,7 +71,7 @@ def announce_to_leader(
     """
     with run.step(ANNOUNCE):
         if not led.ours:
-            return led, f"Sentinel {led.leader} leads a failover that may not be of this run"
+            return led, f"Sentinel {led.leader} leads a failover that somebody else may have started"
         epoch = _epoch(run, led)
         if epoch is None:
             return led, f"Sentinel {led.leader} did not report its epoch within {EPOCH_WAIT_S * 1000:g} ms"
