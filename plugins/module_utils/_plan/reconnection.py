@@ -12,9 +12,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from .._checks.eligibility import NEVER_LINKED_MS
 from .._model.replies import NEVER_MS, ReplicaEntry
 from .._model.request import Request
-from .._model.snapshot import Snapshot
+from .._model.snapshot import NodeView, Snapshot
 
 RECONNECT_WAIT_S = 2.5
 """Two attempts of a Sentinel to reconnect, and time for its first INFO."""
@@ -22,9 +23,9 @@ RECONNECT_POLL_S = 0.2
 
 
 def awaits_reconnection(snapshot: Snapshot, request: Request) -> bool:
-    """Whether a switchover is to begin, and a Sentinel is reconnecting to a replica."""
+    """Whether a switchover is to begin, and a Sentinel is reconnecting to a replica or has yet to see its link."""
     return _begins_switchover(snapshot, request) and any(
-        _is_reconnecting(entry)
+        _is_reconnecting(entry) or _has_missed_first_link(entry, node)
         for node in snapshot.nodes
         if node.reachable and not node.is_master
         for _view, entry in snapshot.rows(node.address)
@@ -48,3 +49,12 @@ def _begins_switchover(snapshot: Snapshot, request: Request) -> bool:
 def _is_reconnecting(entry: ReplicaEntry) -> bool:
     has_just_answered = "s_down" not in entry.flags and entry.last_ok_ping_ms < 1000 * RECONNECT_WAIT_S
     return has_just_answered and ("disconnected" in entry.flags or entry.info_age_ms >= NEVER_MS)
+
+
+def _has_missed_first_link(entry: ReplicaEntry, node: NodeView) -> bool:
+    """Whether a Sentinel last asked a freshly demoted master just before its link came up.
+
+    Until then, Redis 6.0 says that the link has been down since 1970. Sentinel asks such a replica again every second.
+    """
+    is_linked = node.replication is not None and node.replication.link_up
+    return is_linked and not entry.down and entry.link_down_ms >= NEVER_LINKED_MS

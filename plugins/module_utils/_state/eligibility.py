@@ -20,7 +20,7 @@ from .markers import is_cordoned, without_override
 from .node_remedies import node_remedy, protected_mode_remedy
 from .node_state import WITHOUT_LINK, is_loading, node_state, why_cannot_save
 
-_NEVER_LINKED_MS = 10**12
+NEVER_LINKED_MS = 10**12
 """A replica that never had a link may count its downtime from 1970."""
 SENTINEL_INFO_MAX_AGE_MS = 30_000
 """Sentinel promotes no replica whose last INFO is older than this: three periods of 10 s (``sentinelSelectSlave``)."""
@@ -212,7 +212,7 @@ def sentinel_reasons(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms:
     if not entry.down and entry.info_age_ms > SENTINEL_INFO_MAX_AGE_MS:
         reasons.append(("target_stale", f"Sentinel {sentinel} {last_info(entry.info_age_ms)}"))
     if entry.link_down_ms > link_down_limit_ms:
-        since = "since it started" if entry.link_down_ms >= _NEVER_LINKED_MS else f"for {entry.link_down_ms} ms"
+        since = "since it started" if entry.link_down_ms >= NEVER_LINKED_MS else f"for {entry.link_down_ms} ms"
         reasons.append(("target_link_down", f"its link to the master has been down {since}"))
     return reasons
 

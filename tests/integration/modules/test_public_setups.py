@@ -135,6 +135,25 @@ def test_a_hidden_replica_is_reported_although_its_name_does_not_resolve() -> No
 
 
 @pytest.mark.exhaustive
+def test_a_replica_is_eligible_as_soon_as_its_first_link_is_up() -> None:
+    """An immediate failback sometimes meets this state on Redis 6.0. A wrong password makes it last long enough."""
+    with RebuiltDeployment(SETUPS["role-min-replicas"]) as deployment:
+        replica = deployment.nodes()[1]
+        given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "target": replica.address}
+
+        def dry_run() -> dict[str, Any]:
+            return deployment.run_module("failover", **given, check_mode=True)
+
+        replica.config_path.write_text(f"{replica.config_path.read_text()}masterauth wrong\n")
+        replica.restart()
+        deployment.wait_for(lambda: "since it started" in dry_run()["msg"], 30, "Sentinel to see the link down")
+        replica.command("CONFIG", "SET", "masterauth", PASSWORD)
+        deployment.wait_for(lambda: replica.command("ROLE")[3] == "connected", 30, "the link")
+        result = dry_run()
+    assert result["outcome"] == "planned", result["msg"]
+
+
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["role-announces-names", "compose-acl-users", "valkey-compose-short-timeout"])
 def test_the_first_run_with_playbooks(name: str, workspace: Workspace) -> None:
     with RebuiltDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():

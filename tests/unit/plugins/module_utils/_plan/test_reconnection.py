@@ -29,8 +29,9 @@ def seen(**of_r):
         ({"info_age_ms": NEVER_MS}, True),
         ({"flags": DISCONNECTED | {"s_down"}}, False),
         ({"flags": DISCONNECTED, "last_ok_ping_ms": 3000}, False),
+        ({"link_up": False, "link_down_ms": 1_798_413_214_000}, True),
     ],
-    ids=["connected", "disconnected", "no INFO yet", "down", "long silent"],
+    ids=["connected", "disconnected", "no INFO yet", "down", "long silent", "first link not seen yet"],
 )
 def test_it_waits_only_for_what_passes_in_a_moment(of_r, waits):
     assert awaits_reconnection(seen(**of_r), Request(NAME)) is waits
