@@ -109,7 +109,8 @@ def is_as_shown(page: str, output: str) -> bool:
     """Whether an output has every line of the first output that a page shows, whatever its numbers, paths and spaces."""
 
     def plain(text: str) -> str:
-        return re.sub(r"\d[\d.]*", "0", re.sub(r"/\S+", "/", " ".join(text.split())))
+        # On a busy machine, a time in milliseconds may become one in seconds.
+        return re.sub(r"\d[\d.]*( m?s\b)?", "0", re.sub(r"/\S+", "/", " ".join(text.split())))
 
     shown = next(block.text for block in blocks() if block.page == page and block.language == "text")
     return all(plain(line) in plain(output) for line in shown.splitlines() if line.strip() != "...")
