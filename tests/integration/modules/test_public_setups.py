@@ -141,15 +141,16 @@ def test_a_replica_is_eligible_as_soon_as_its_first_link_is_up() -> None:
         replica = deployment.nodes()[1]
         given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "target": replica.address}
 
-        def dry_run() -> dict[str, Any]:
-            return deployment.run_module("failover", **given, check_mode=True)
+        def is_seen_as_never_linked() -> bool:
+            rows = deployment.sentinels[0].command("SENTINEL SLAVES", "mymaster")
+            return any(int(row["master-link-down-time"]) > 10**12 for row in rows)
 
         replica.config_path.write_text(f"{replica.config_path.read_text()}masterauth wrong\n")
         replica.restart()
-        deployment.wait_for(lambda: "since it started" in dry_run()["msg"], 30, "Sentinel to see the link down")
+        deployment.wait_for(is_seen_as_never_linked, 30, "Sentinel to see the link down")
         replica.command("CONFIG", "SET", "masterauth", PASSWORD)
         deployment.wait_for(lambda: replica.command("ROLE")[3] == "connected", 30, "the link")
-        result = dry_run()
+        result = deployment.run_module("failover", **given, check_mode=True)
     assert result["outcome"] == "planned", result["msg"]
 
 
