@@ -15,8 +15,11 @@ from typing import Any
 DEFAULT_SENTINEL_PORT = 26379
 
 CLOSED_PORT = 1
-"""With TLS a node that follows itself is given this port of its own host. At its own port it would block on its own answer, for 5 s at each attempt
-(``syncWithMaster``; seen on Redis 7.0 and Valkey 9.1)."""
+"""A port on which nothing listens. It replaces a TLS node's own port when the node is made a replica of itself.
+
+Connecting to its real port, the node would block for 5 s per attempt, waiting for its own reply (``syncWithMaster``;
+seen on Redis 7.0 and Valkey 9.1).
+"""
 
 
 @dataclass(frozen=True, order=True)
@@ -30,7 +33,7 @@ class Address:
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
 
     def as_result(self) -> dict[str, Any]:
-        """The form that results carry: ``host`` and ``port``."""
+        """Return the address as a dictionary with ``host`` and ``port``, for a module result."""
         return {"host": self.host, "port": self.port}
 
 
@@ -53,7 +56,8 @@ def parse_address(text: str, default_port: int | None = None) -> Address:
     if not 1 <= port <= 65535:
         raise ValueError(f"{text!r}: the port must be from 1 to 65535")
     try:
-        # The socket module encodes every host in this way. Its own error for a host that it cannot encode would not name the host.
+        # The socket module encodes every host in this way. Its own error for a host that it cannot encode would not
+        # name the host.
         host.encode("idna")
     except UnicodeError as error:
         raise ValueError(f"{text!r}: this is not a valid host name ({error})") from error

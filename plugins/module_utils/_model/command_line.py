@@ -79,7 +79,7 @@ def with_reminder(line: str, missing: Iterable[str]) -> str:
 
 
 def with_commands(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Add to a module's result a list of the shell commands that it suggests, so that the action plugin can adapt them."""
+    """Return a module's result plus a list of the shell commands that it suggests, for the action plugin to adapt."""
     commands = {command.line: vars(command) for command in _find_shell_commands(result)}
     return {**result, COMMANDS: list(commands.values())} if commands else dict(result)
 
@@ -97,7 +97,7 @@ def _find_shell_commands(value: object) -> Iterator[Shell]:
 def module_command(
     module: str, options: Mapping[str, str], host: str = "localhost", arguments: Sequence[str] = ()
 ) -> str:
-    """The ad-hoc ``ansible`` command line for a module of this collection.
+    """Return the ad-hoc ``ansible`` command line for a module of this collection.
 
     The options are written as JSON if Ansible would misread one of them as ``name=value``.
     """
@@ -112,7 +112,7 @@ def module_command(
 
 
 def playbook_command(playbook: str, variables: Mapping[str, object], arguments: Sequence[str] = ()) -> str:
-    """The ``ansible-playbook`` command line that runs a playbook with these extra variables.
+    """Return the ``ansible-playbook`` command line that runs a playbook with these extra variables.
 
     Args:
         playbook: The full name of the playbook, or its file.
@@ -123,7 +123,7 @@ def playbook_command(playbook: str, variables: Mapping[str, object], arguments: 
 
 
 def extra_variables(variables: Mapping[str, object]) -> Iterator[str]:
-    """The ``-e`` arguments that set these variables."""
+    """Yield the ``-e`` arguments that set these variables."""
     for name, value in variables.items():
         is_word = not isinstance(value, (Mapping, list, tuple, type(None))) and _is_safe_without_quotes(
             _format_option_value(value)
@@ -146,7 +146,7 @@ def _is_safe_without_quotes(text: str) -> bool:
 
 
 def _needs_unsafe_tag(value: object) -> bool:
-    """Whether a value is literal text with Jinja delimiters, which Ansible must be told not to evaluate."""
+    """Return whether a value is literal text with Jinja delimiters, which Ansible must be told not to evaluate."""
     return isinstance(value, str) and not isinstance(value, Expression) and bool(_JINJA_OPENING_REGEX.search(value))
 
 

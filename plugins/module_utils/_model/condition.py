@@ -12,10 +12,10 @@ from .text_enum import TextEnum
 
 
 class Condition(TextEnum):
-    """What a node does. A node has one condition: the cause, if it has several symptoms."""
+    """The state of a node. A node with several symptoms gets the one condition that names their cause."""
 
     MASTER = "master"
-    """The Sentinels report it, and it is a master."""
+    """The node is a master, and the Sentinels report it as the master."""
     IN_SYNC = "in_sync"
     CANNOT_SAVE = "cannot_save"
     """It would be ``master`` or ``in_sync``, but its disk fails, so that it refuses writes as a master."""
@@ -23,23 +23,26 @@ class Condition(TextEnum):
     WAITING_FOR_SNAPSHOT = "waiting_for_snapshot"
     SYNCING = "syncing"
     LOADING = "loading"
-    """It answers INFO and little else, in whatever role."""
+    """The node, master or replica, is loading its data. It answers INFO and little else."""
     CONNECTING = "connecting"
     LINK_DOWN = "link_down"
     CANNOT_LOG_IN = "cannot_log_in"
     CANNOT_READ_FORMAT = "cannot_read_format"
     HELD = "held"
-    """``recover`` keeps it from copying a master. The node that the Sentinels report keeps the condition of its role."""
+    """``recover`` has blocked the node's replication, so that no resync overwrites its data.
+
+    The node that the Sentinels report as the master gets the condition of its role instead, even if it is held.
+    """
     FOLLOWS_ANOTHER = "follows_another"
     SECOND_MASTER = "second_master"
-    """It is a master, and the Sentinels do not all report it."""
+    """The node is a master, but not every Sentinel reports it as the master."""
     DEMOTED = "demoted"
-    """The Sentinels report it, and it is a replica."""
+    """The Sentinels report the node as the master, but it is a replica."""
     NO_ACCESS = "no_access"
-    """It runs, and refuses the login, the TLS handshake or the questions of this collection."""
+    """The node is running, but rejects this collection's login, TLS handshake or commands."""
     UNREACHABLE = "unreachable"
-    """It does not answer here, but a Sentinel or another node hears it."""
+    """This host cannot reach the node, but a Sentinel or another node can."""
     DEAD = "dead"
-    """Nobody hears it."""
+    """Neither this host, nor a Sentinel, nor another node can reach the node."""
     FOREIGN = "foreign"
     """It belongs to another deployment."""

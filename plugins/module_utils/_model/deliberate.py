@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The checks whose findings an operator may have chosen.
+"""The checks that warn of a set-up which the operator may have chosen on purpose.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -9,4 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 MAY_BE_DELIBERATE = frozenset({"persistence", "sentinel_placement"})
-"""They only warn, and only before a move. A waiver applies to their warnings. ``status_info`` takes no waivers, so it leaves them out."""
+"""Checks that only warn, and only before a switchover.
+
+Their warnings can be waived. ``status_info`` has no ``waivers`` option, so it leaves these checks out.
+"""

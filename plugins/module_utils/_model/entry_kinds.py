@@ -64,7 +64,9 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.TRIGGER_REFUSED: "the subject, a Sentinel, refused to fail over",
     EntryKind.TRIGGER_IN_DOUBT: "it is not known whether the subject, a Sentinel, received SENTINEL FAILOVER",
     EntryKind.TRIGGER_NOT_REACHED: "the subject, a Sentinel, never received SENTINEL FAILOVER",
-    EntryKind.CONCURRENT_FAILOVER_SEEN: "the subject, a Sentinel, has started its own failover or reports another master",
+    EntryKind.CONCURRENT_FAILOVER_SEEN: (
+        "the subject, a Sentinel, has started its own failover or reports another master"
+    ),
     EntryKind.PROMOTED: "the subject became a master",
     EntryKind.ANNOUNCED: "the subject, a Sentinel, was told and reports the new master",
     EntryKind.ANNOUNCE_FAILED: "the subject, a Sentinel, was told and does not report the new master",
@@ -79,5 +81,7 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.EVENTS_LOST: "the subject, a Sentinel, has stopped sending events",
     EntryKind.WAITING: "the run has waited for more than two seconds; the detail says for what",
 }
-"""Kind of a timeline entry of the module -> what it means. An entry for an event of a Sentinel has the event's channel as its kind, for example
-``+switch-master``."""
+"""Kind of a timeline entry of the module -> what it means.
+
+An entry for an event of a Sentinel has the event's channel as its kind, for example ``+switch-master``.
+"""

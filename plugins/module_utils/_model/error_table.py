@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every error code, with its outcome, meaning and default remedy. ``make generate`` writes docs/reference/errors.md from this table.
+"""Every error code, with its outcome, meaning and default remedy.
+
+``make generate`` writes docs/reference/errors.md from this table.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -17,9 +19,11 @@ class Row(NamedTuple):
     Attributes:
         meaning: What has happened, in Markdown.
         advice: What to do. Commands and names stand in backticks; there are no links, because results show it, too.
-        template: The default remedy of a result, if it says more than ``advice``. Who raises the error fills in the names in braces.
+        template: The default remedy of a result, if it says more than ``advice``. The code that raises the error fills
+            in the names in braces.
         outcome: What became of the deployment, if that is not the outcome of the section.
-        code: The code that the user sees, if that is not the key of the row. An error with two outcomes or remedies has two rows.
+        code: The code that the user sees, if that is not the key of the row. An error with two outcomes or remedies has
+            two rows.
     """
 
     meaning: str
@@ -30,12 +34,15 @@ class Row(NamedTuple):
 
     @property
     def remedy(self) -> str:
-        """The default remedy of a result, as plain text."""
+        """Return the default remedy of a result, as plain text."""
         return self.template or self.advice.replace("`", "")
 
 
 class Section(NamedTuple):
-    """The errors under one heading of the page. ``outcome`` is empty if they do not share one, or come from modules that have none."""
+    """The errors under one heading of the page.
+
+    ``outcome`` is empty if they do not share one, or come from modules that have none.
+    """
 
     title: str
     outcome: str
@@ -46,8 +53,8 @@ _LOOK = "Check this server, and the deployment with `topology_info`, and run aga
 _LOOK_AT_NODE = "Check this node and run again."
 _REPORT = "Report it with `msg`, and run again."
 _REPORT_IN_FULL = (
-    "This is a bug of the module, not a fault of the servers: please report it with this message. Check the deployment with topology_info, and run"
-    " again: the next run finishes or undoes what this one has begun."
+    "This is a bug of the module, not a fault of the servers: please report it with this message. Check the "
+    "deployment with topology_info, and run again: the next run finishes or undoes what this one has begun."
 )
 _SET_BY_HAND = "Set it by hand, or run again when the node is reachable."
 _EQUALISE = "Follow `remedy`, or add this code to `waivers`."
@@ -156,7 +163,8 @@ SECTIONS = (
             ),
             "no_replica": Row("Sentinel lists no replica.", "Attach one, or set `replica-announced yes`."),
             "no_failover": Row(
-                "The new master of a failover is down, and too few Sentinels are free to replace it. [No node takes writes](../runbooks/master-down.md).",
+                "The new master of a failover is down, and too few Sentinels are free to replace it. [No node takes "
+                "writes](../runbooks/master-down.md).",
                 "Follow `remedy`.",
             ),
         },
@@ -187,7 +195,8 @@ SECTIONS = (
                 "Enable them, or set `renamed_commands` and `sentinel rename-command`.",
             ),
             "master_is_replica": Row(
-                "The reported master is a replica. It may have [restarted without its data](../runbooks/master-down.md).",
+                "The reported master is a replica. It may have [restarted without its "
+                "data](../runbooks/master-down.md).",
                 "If not, follow `remedy`.",
             ),
             "master_loading": Row(
@@ -211,7 +220,8 @@ SECTIONS = (
                 "Follow `remedy` at once.",
             ),
             "other_names": Row(
-                "A server is monitored under [another name](../internals/design.md#a-master-with-several-names-is-not-moved), or by an unknown Sentinel.",
+                "A server is monitored under [another "
+                "name](../internals/design.md#a-master-with-several-names-is-not-moved), or by an unknown Sentinel.",
                 "Point the applications to one name, then `SENTINEL REMOVE` the other.",
             ),
             "foreign_node": Row(
@@ -229,8 +239,8 @@ SECTIONS = (
             ),
             "server_too_old": Row(
                 "A server is older than 6.0.",
-                "Upgrade the replicas first. Then stop every application that writes, or its writes are lost, and move the master with"
-                " `strategy: plain` and `accept_loss`. Upgrade the old master last.",
+                "Upgrade the replicas first. Then stop every application that writes, or its writes are lost, and "
+                "move the master with `strategy: plain` and `accept_loss`. Upgrade the old master last.",
             ),
             "node_failover_in_progress": Row(
                 "The master is running `FAILOVER`.", "Wait for it to end, or send `FAILOVER ABORT`."
@@ -314,7 +324,8 @@ SECTIONS = (
                 "As master, the replica would refuse writes: it cannot save to disk, or is nearly full with "
                 "`noeviction`.",
                 "Fix its disk, or its `maxmemory-policy`.",
-                "Check its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the master.",
+                "Check its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the "
+                "master.",
             ),
             "target_lagging": Row(
                 "The replica is more than `max_lag_bytes` behind the master.", "Wait, or raise `max_lag_bytes`."
@@ -322,7 +333,8 @@ SECTIONS = (
             "target_not_catching_up": Row(
                 "The replica is too slow to catch up within `catch_up_timeout`.",
                 "Wait, or raise that option.",
-                "Wait until the replica has caught up, or raise catch_up_timeout: the write pause may then last that long.",
+                "Wait until the replica has caught up, or raise catch_up_timeout: the write pause may then last that "
+                "long.",
                 code="target_lagging",
             ),
             "target_not_steerable": Row(
@@ -375,10 +387,11 @@ SECTIONS = (
             "program_failed": Row("The module has a bug.", _REPORT, _REPORT_IN_FULL),
             "another_run": Row(
                 "Another run is working on this master. Its lock is an open connection to a node.",
-                "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`, unless that is 0; `remedy` ends it at once.",
-                "Wait until that run has ended, and check with topology_info before you run again. If the host of that run is gone, the node closes the"
-                " connection by itself after twice tcp-keepalive (600 s unless it is set; never if it is 0)."
-                " To close it at once, send CLIENT KILL ID {connection} to {node}.",
+                "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`, unless that is 0; `remedy` "
+                "ends it at once.",
+                "Wait until that run has ended, and check with topology_info before you run again. If the host of "
+                "that run is gone, the node closes the connection by itself after twice tcp-keepalive (600 s unless "
+                "it is set; never if it is 0). To close it at once, send CLIENT KILL ID {connection} to {node}.",
             ),
             "repair_failed": Row(
                 "An interrupted run left a temporary setting behind, and it could not be restored.", _SET_BY_HAND
@@ -395,8 +408,8 @@ SECTIONS = (
             "too_far": Row(
                 "The servers answer [too slowly](../internals/protocol.md#if-the-pause-ends-too-early).",
                 "Run the module nearer to them, or raise `down-after-milliseconds` up to 8000.",
-                "Writes were not stopped. Run the module nearer to the servers, for example on the host of a Sentinel. Or raise down-after-milliseconds:"
-                " the pause lasts for a quarter of it, and 2 s at most.",
+                "Writes were not stopped. Run the module nearer to the servers, for example on the host of a "
+                "Sentinel. Or raise down-after-milliseconds: the pause lasts for a quarter of it, and 2 s at most.",
             ),
             "too_late": Row(
                 "The deadline in `not_after` has passed.",
@@ -412,7 +425,8 @@ SECTIONS = (
             "master_silent": Row(
                 "The master has stopped answering, and may have just died.",
                 "Wait: Sentinel moves a dead master itself.",
-                "Nothing was started. Wait: Sentinel itself moves a dead master, some seconds after down-after-milliseconds. Check with topology_info.",
+                "Nothing was started. Wait: Sentinel itself moves a dead master, some seconds after "
+                "down-after-milliseconds. Check with topology_info.",
             ),
             "failover_started": Row(
                 "A Sentinel started its own failover after the checks.", "Check with `topology_info` and run again."
@@ -434,21 +448,24 @@ SECTIONS = (
                 "Nothing was moved, and a pause ends by itself. Check this node and run again.",
             ),
             "fence_lapsed": Row(
-                "The pause [expired before the demotion](../internals/protocol.md#if-the-pause-ends-too-early) in the last try.",
+                "The pause [expired before the demotion](../internals/protocol.md#if-the-pause-ends-too-early) in the "
+                "last try.",
                 "Check for stalls of this host or a Sentinel, or do as for `too_far`.",
-                "Nothing was moved or lost. Check for stalls of this host and for a slow Sentinel, run the module nearer to the servers, or raise"
-                " down-after-milliseconds: the pause may last a quarter of it.",
+                "Nothing was moved or lost. Check for stalls of this host and for a slow Sentinel, run the module "
+                "nearer to the servers, or raise down-after-milliseconds: the pause may last a quarter of it.",
             ),
             "catch_up_timeout": Row(
                 "The replicas did not catch up in time.",
                 "Find what slows them, or raise `catch_up_timeout` up to half of `down-after-milliseconds`.",
-                "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows this replica, or raise catch_up_timeout.",
+                "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows this replica, or raise "
+                "catch_up_timeout.",
             ),
             "late_writes": Row(
                 "The write pause ended early, so a replica that Sentinel could promote lacked some writes. The "
                 "rollback kept them.",
                 "Check for stalls of this host, or run at a quieter time.",
-                "Nothing was lost. The write pause ended too early: check for stalls of this host, raise down-after-milliseconds, or rerun at a quieter time.",
+                "Nothing was lost. The write pause ended too early: check for stalls of this host, raise "
+                "down-after-milliseconds, or rerun at a quieter time.",
             ),
             "demotion_refused": Row(
                 "The master refused to become a replica.",
@@ -473,8 +490,8 @@ SECTIONS = (
             "trigger_refused": Row(
                 "No Sentinel promoted the replica.",
                 "Check the Sentinels with `topology_info`.",
-                "Nothing was moved. Check the Sentinels with topology_info. After a failed failover, that Sentinel starts no automatic one for twice"
-                " failover-timeout.",
+                "Nothing was moved. Check the Sentinels with topology_info. After a failed failover, that Sentinel "
+                "starts no automatic one for twice failover-timeout.",
             ),
             "joined_failover_failed": Row(
                 "The module waited for a failover that was already in progress, and it ended without a new master.",
@@ -506,33 +523,38 @@ SECTIONS = (
             "moved_on": Row(
                 "Sentinel failed over again. There may be two masters, or none.",
                 "Check `topology_info` and the Sentinels' logs.",
-                "Check with topology_info whether one master is left. Find out in the logs of the Sentinels why they failed over."
-                " They may have seen {master} as down. Or a SENTINEL FAILOVER came late, perhaps from this run. Run again if the master should be elsewhere.",
+                "Check with topology_info whether one master is left. Find out in the logs of the Sentinels why they "
+                "failed over. They may have seen {master} as down. Or a SENTINEL FAILOVER came late, perhaps from "
+                "this run. Run again if the master should be elsewhere.",
             ),
             "rival_won": Row(
                 "A concurrent failover promoted a replica. The old master's last writes may be lost.",
                 "Find out who began it. Rerun if the master is misplaced.",
             ),
             "writes_lost": Row(
-                "The reinstated master [has copied a replica that was behind](../internals/protocol.md#if-the-pause-ends-too-early), has restarted,"
-                " or does not say what it has.",
+                "The reinstated master [has copied a replica that was "
+                "behind](../internals/protocol.md#if-the-pause-ends-too-early), has restarted, or does not say what "
+                "it has.",
                 "Check its data: writes may be missing.",
-                "The master was not moved, and writes continue. Check its data: the last writes before the demotion may be missing, or all data if a node has"
-                " restarted. Check for stalls of this host or of the network before you run again.",
+                "The master was not moved, and writes continue. Check its data: the last writes before the demotion "
+                "may be missing, or all data if a node has restarted. Check for stalls of this host or of the network "
+                "before you run again.",
             ),
             "new_master_restarted": Row(
-                "The new master [may have lost its data](../internals/protocol.md#if-the-new-master-has-lost-its-data) in a restart.",
+                "The new master [may have lost its "
+                "data](../internals/protocol.md#if-the-new-master-has-lost-its-data) in a restart.",
                 "At once, before another run: `SAVE` on the old master, and copy its dump file. Then follow `remedy`.",
-                "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy {master}."
-                " Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy its dump file to another folder."
-                " Do not run again before that. Then check the data of {master}."
-                " If they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is missing.",
+                "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy "
+                "{master}. Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy "
+                "its dump file to another folder. Do not run again before that. Then check the data of {master}. If "
+                "they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is "
+                "missing.",
             ),
             "new_master_restarted_and_copied": Row(
                 "The new master has restarted, and the old one may already have done a full resync from it.",
                 "Restore missing data from a backup.",
-                "Check the data of {master} before you continue. Its replicas copy what it has. If data are missing, restore them from a backup."
-                " Find out in its log why it has restarted.",
+                "Check the data of {master} before you continue. Its replicas copy what it has. If data are missing, "
+                "restore them from a backup. Find out in its log why it has restarted.",
                 code="new_master_restarted",
             ),
         },
@@ -556,23 +578,28 @@ SECTIONS = (
                 "Check the status.",
             ),
             "fence_left": Row(
-                "An unreachable node still refuses writes ([repair by hand](../runbooks/run-interrupted.md#repair-by-hand)).",
+                "An unreachable node still refuses writes ([repair by "
+                "hand](../runbooks/run-interrupted.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
-                "Run again as soon as this node is reachable: the run restores min-replicas-to-write. By hand: CONFIG SET {settings}",
+                "Run again as soon as this node is reachable: the run restores min-replicas-to-write. By hand: CONFIG "
+                "SET {settings}",
             ),
             "writes_missing": Row(
-                "After an interrupted run, the replica lacks acknowledged writes, and an unreachable Sentinel may promote it.",
+                "After an interrupted run, the replica lacks acknowledged writes, and an unreachable Sentinel may "
+                "promote it.",
                 "Bring that Sentinel back and run again at once, or these writes are lost.",
-                "Start this Sentinel, or make it reachable, and run again at once: the run makes {old_master} the master again, and nothing is lost. If the"
-                " process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If nobody does either, {if_left_alone}."
-                " If it promotes one, the writes that only {old_master} has are lost.",
+                "Start this Sentinel, or make it reachable, and run again at once: the run makes {old_master} the "
+                "master again, and nothing is lost. If the process of this Sentinel has certainly ended, REPLICAOF NO "
+                "ONE on {old_master} does the same. If nobody does either, {if_left_alone}. If it promotes one, the "
+                "writes that only {old_master} has are lost.",
             ),
             "demotion_in_doubt": Row(
-                "Contact was lost during the demotion. No write is lost unless one passed the fence or the master crashed."
-                " [Sentinel usually steps in](../runbooks/run-interrupted.md#if-nobody-runs-it-again).",
+                "Contact was lost during the demotion. No write is lost unless one passed the fence or the master "
+                "crashed. [Sentinel usually steps in](../runbooks/run-interrupted.md#if-nobody-runs-it-again).",
                 "Run again: that finishes the move.",
-                "If the old master is still a master, writes continue. If not, run again: the run finishes the move. Otherwise {if_left_alone}."
-                " No write is lost either way, unless the demotion came after the write pause had ended, and the replica was behind.",
+                "If the old master is still a master, writes continue. If not, run again: the run finishes the move. "
+                "Otherwise {if_left_alone}. No write is lost either way, unless the demotion came after the write "
+                "pause had ended, and the replica was behind.",
             ),
             "roll_back_failed": Row(
                 "The old master could not be made a master again. See `lossless`.",
@@ -582,19 +609,22 @@ SECTIONS = (
             "promotion_timeout": Row(
                 "No new master is confirmed within `timeout`.",
                 "Run again: that joins or finishes the failover.",
-                "The failover may still succeed. Check with topology_info, and run again: the run joins the failover, or finishes it.",
+                "The failover may still succeed. Check with topology_info, and run again: the run joins the failover, "
+                "or finishes it.",
             ),
             "promotion_in_doubt": Row(
-                "For example, a Sentinel may still promote the replica, or [failed over while the run stalled](../internals/protocol.md#if-the-run-stalls).",
+                "For example, a Sentinel may still promote the replica, or [failed over while the run "
+                "stalled](../internals/protocol.md#if-the-run-stalls).",
                 "Rerun: that joins, finishes or repeats the failover.",
             ),
             "sentinels_split": Row(
                 "The Sentinels report different masters with the same epoch, so they will never agree by themselves.",
-                "Find the true master. Copy the other Sentinels' `sentinel.conf` for its settings, then follow `remedy`.",
-                "Sentinels that disagree within one epoch never converge. Check with topology_info which of these nodes is the master{hint}. On each"
-                " Sentinel that reports another node: SENTINEL REMOVE {name}."
-                " Only then, on each of them: SENTINEL MONITOR {name} with the address of the master, and"
-                " SENTINEL SET for its settings.",
+                "Find the true master. Copy the other Sentinels' `sentinel.conf` for its settings, then follow "
+                "`remedy`.",
+                "Sentinels that disagree within one epoch never converge. Check with topology_info which of these "
+                "nodes is the master{hint}. On each Sentinel that reports another node: SENTINEL REMOVE {name}. Only "
+                "then, on each of them: SENTINEL MONITOR {name} with the address of the master, and SENTINEL SET for "
+                "its settings.",
             ),
             "joined_failover_unfinished": Row(
                 "The module waited for a failover that was already in progress. That failover is stuck or took longer "
@@ -645,7 +675,8 @@ SECTIONS = (
             "replica_incompatible": Row("The server could not replicate the master.", "Change what `msg` names."),
             "config_not_writable": Row(
                 "A node cannot write its configuration file. Its role is unchanged.",
-                "Let it write the file and its directory. If the file is read-only on purpose, set `rewrite_config: false`.",
+                "Let it write the file and its directory. If the file is read-only on purpose, set `rewrite_config: "
+                "false`.",
             ),
             "reset_stopped": Row(
                 "While the Sentinels were being reset, a node failed or a failover began.",

@@ -39,7 +39,7 @@ class FailoverError(Exception):
 
     @property
     def sentence(self) -> str:
-        """What is wrong and what to do, for ``msg``."""
+        """Return the message followed by the remedy, for the result's ``msg``."""
         end = "" if self.message.endswith("?") else "."
         return f"{self.message.rstrip('.')}{end} {self.remedy}"
 
@@ -74,7 +74,9 @@ _CLASSES = {it.outcome: it for it in (RefusedError, AbortedError, IncompleteErro
 def failure(
     key: str, message: str, seen: dict[str, Any] | None = None, *, remedy: str = "", **values: object
 ) -> FailoverError:
-    """Return the error of a row of ``error_table.py``. Its class follows from the row's outcome; without one it is a refusal.
+    """Build the exception for a row of ``error_table.py``.
+
+    The row's outcome selects the exception class. A row without an outcome gives a ``RefusedError``.
 
     Args:
         key: The key of the row, usually the error code.
@@ -112,7 +114,7 @@ class ServerError(Exception):
 
 
 class LinkError(ServerError):
-    """A server could not be asked.
+    """A server could not be reached, did not answer in time, or rejected the connection.
 
     Args:
         address: ``host:port`` of the server, as Sentinel or the user names it.

@@ -54,7 +54,7 @@ class Check:
     caused_by: str = field(default="", compare=False)
 
     def about(self, *servers: Address) -> Check:
-        """Return a copy with these ``servers``."""
+        """Return a copy of the finding that records which servers it concerns."""
         return replace(self, servers=servers)
 
     def as_result(self) -> dict[str, Any]:

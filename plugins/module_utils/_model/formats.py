@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The formats of what the collection stores and reads again later: history, state file, baseline and the plan in AWX's artifacts.
+"""Format versions of the stored data: history, state file, baseline, and the plan in AWX's artifacts.
 
-Raise a number only if an earlier release would misread the new format. A new key needs no new number. Pure. This module is private to the
-collection redis_ha.sentinel.
+Raise a number only if an earlier release would misread the new format. A new key needs no new number. Pure. This module
+is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -21,14 +21,19 @@ PLAN_FORMAT = 1
 
 
 class FormatError(ValueError):
-    """Stored data has a format that this release does not read. The message goes on after the name of the data."""
+    """Stored data has a format that this release cannot read.
+
+    The message has no subject ("has format 3, ..."): the caller puts the name of the data in front.
+    """
 
 
 def require_format(data: Mapping[str, Any], newest: int) -> None:
-    """Refuse data of a later release. Data without the key ``format`` is of a release that wrote none.
+    """Fail if stored data has a newer format version than this release can read.
+
+    Data without the key ``format`` is accepted, because early releases did not write that key.
 
     Raises:
-        FormatError: The format is newer than ``newest``, or no format at all.
+        FormatError: The format is newer than ``newest``, or is not a positive number.
     """
     named = data.get("format")
     # Ansible masks a number in a result if it equals a password.
@@ -41,5 +46,6 @@ def require_format(data: Mapping[str, Any], newest: int) -> None:
         )
     if int(number) > newest:
         raise FormatError(
-            f"has format {number}, and this release of redis_ha.sentinel reads up to format {newest}. Upgrade the collection"
+            f"has format {number}, and this release of redis_ha.sentinel reads up to format {newest}. Upgrade the "
+            "collection"
         )

@@ -26,22 +26,31 @@ _FORMER_WORDS = {
     "trigger_refused": "refused",
     "trigger_not_reached": "not reached",
 }
-"""A step, or a kind of entry -> its word in ``timeline[].what``. The others only have blanks in place of underscores."""
+"""Maps a step or a kind of timeline entry to its old name, which ``timeline[].what`` still shows.
+
+Other kinds are shown with spaces in place of underscores.
+"""
 
 
 def with_former_steps(steps_ms: Mapping[str, float]) -> dict[str, float]:
-    """The times of the steps, with the former keys. A step that the run did not take reports 0."""
+    """Return the step durations plus the keys that earlier releases had. A step that did not run reports 0."""
     return {**steps_ms, **{key: steps_ms.get(step or "", 0.0) for key, step in FORMER_STEPS.items()}}
 
 
 def is_only_former(key: str, phases_ms: Mapping[str, Any]) -> bool:
-    """Whether a key of ``phases_ms`` stands for no step that the run took, or repeats the time of another key."""
+    """Return whether a key of ``phases_ms`` is there only for backward compatibility.
+
+    That is the case if its step did not run, or if the same duration is also reported under the step's new name.
+    """
     step = FORMER_STEPS.get(key, key)
     return key in FORMER_STEPS and (not phases_ms[key] or (step != key and step in phases_ms))
 
 
 def with_what(timeline: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """The entries of a timeline, each with ``what``: the step that begins, what the module did, or the event of a Sentinel."""
+    """Return the timeline with the key ``what``, which earlier releases had, added to each entry.
+
+    Its value names the step that begins, the module's action, or the Sentinel event.
+    """
     return [{**entry, "what": _what(entry)} for entry in timeline]
 
 
@@ -53,7 +62,9 @@ def _what(entry: Mapping[str, Any]) -> str:
 
 
 def agree_ms(timeline: Sequence[Mapping[str, Any]]) -> float | None:
-    """Milliseconds from the promotion until every Sentinel reported the new master. ``None`` if the run did not see that.
+    """Return the milliseconds from the promotion until every Sentinel reported the new master.
+
+    ``None`` if the run did not see that.
 
     If an earlier run had promoted, the time counts from the step in which this run began to tell or ask the Sentinels.
     """

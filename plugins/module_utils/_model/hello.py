@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The hello that one Sentinel publishes to another after a promotion: what the message says, in whose name, and who can be told.
+"""Builds the Sentinel hello messages with which the module announces a new master to the Sentinels.
 
-A Sentinel that has promoted a replica publishes a hello with a higher configuration epoch to the others, and they change their master at once
-(``sentinelProcessHelloMessage`` in ``sentinel.c``). The module sends the very message that the leading Sentinel would send
-later.
+A Sentinel that has promoted a replica publishes a hello with a higher configuration epoch to the others, and they
+change their master at once (``sentinelProcessHelloMessage`` in ``sentinel.c``). The module sends the very message that
+the leading Sentinel would send later.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -21,21 +21,26 @@ from .replies import HELLO_CHANNEL, Event, PeerEntry
 from .snapshot import SentinelView, Snapshot
 
 FIRST_ORDER_MS = 104
-"""How long after the beginning of its failover a Sentinel orders the promotion, at the earliest: on the third tick, and ticks are at least
-52 ms apart (``sentinelTimer``)."""
+"""The shortest time from the start of a Sentinel's failover until it promotes a replica.
+
+It does so on its third timer tick, and ticks are at least 52 ms apart (``sentinelTimer``).
+"""
 POLL_FRESH_MS = FIRST_ORDER_MS - 44.0
-"""How old a poll of all Sentinels may be when the module acts on it. A failover that begins after the poll orders no promotion before
-``FIRST_ORDER_MS``. The module must be done by then, so a good part of that time is kept for the action."""
+"""How old a poll of all Sentinels may be when the module acts on it.
+
+A failover that begins after the poll orders no promotion before ``FIRST_ORDER_MS``. The module must be done by then, so
+a good part of that time is kept for the action.
+"""
 
 
 @dataclass(frozen=True)
 class Route:
-    """How one Sentinel is told.
+    """The values needed to build a hello message that one Sentinel will accept.
 
     Attributes:
-        receiver: The Sentinel that is told.
-        speaker: The Sentinel in whose name it is told, exactly as the receiver lists it. The receiver would enter an unknown one as a new
-            Sentinel, and count it for ever.
+        receiver: The Sentinel that gets the message.
+        speaker: The peer that the message names as its sender, exactly as the receiver lists it. The receiver would
+            enter an unknown one as a new Sentinel, and count it for ever.
         old_master: The master, exactly as the receiver names it.
         old_epoch: The configuration epoch that the receiver has for the old master.
         candidate: The replica to promote, exactly as the receiver spells it.
@@ -48,13 +53,14 @@ class Route:
     candidate: Address
 
     def new_master_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:
-        """The command that tells the receiver that the candidate is the master since this epoch."""
+        """Return the ``PUBLISH`` command that announces the candidate as the master of ``epoch``."""
         return self._hello(epoch, master_name, self.candidate, epoch)
 
     def epoch_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:
-        """The command that tells the receiver that this epoch is taken, and nothing else that is new to it.
+        """Return the ``PUBLISH`` command that raises the receiver's current epoch without changing its master.
 
-        Any failover that the receiver begins afterwards gets a higher epoch. Sentinels that report two masters in one epoch never agree by themselves.
+        Any failover that the receiver begins afterwards gets a higher epoch. Sentinels that report two masters in one
+        epoch never agree by themselves.
         """
         return self._hello(epoch, master_name, self.old_master, self.old_epoch)
 
@@ -75,20 +81,22 @@ class NoRoute:
 
 
 Routes = Mapping[Address, Union[Route, NoRoute]]
-"""The route to each of some Sentinels."""
+"""Maps a Sentinel's address to the values for its hello message, or to the reason why none can be sent."""
 
 
 def route_to(
     snapshot: Snapshot, view: SentinelView, candidate: Address, leader: Address | None = None
 ) -> Route | NoRoute:
-    """How a Sentinel can be told of a new master, or why it cannot.
+    """Return the values for a hello message that announces a new master to one Sentinel.
+
+    If the Sentinel would not accept such a message, return a ``NoRoute`` with the reason.
 
     Args:
         snapshot: What all Sentinels and nodes say.
         view: The Sentinel.
         candidate: The replica to promote.
-        leader: The Sentinel that leads; the others are told in its name. The leader itself is told in the name of any other Sentinel. If
-            the leader is not known yet, that holds for every Sentinel.
+        leader: The Sentinel that leads the failover, which the message names as its sender. Any peer is named instead
+            if the message goes to the leader itself, or if the leader is not known yet.
     """
     if view.hello_refused:
         return NoRoute(f"Sentinel {view.address} refuses PUBLISH to {HELLO_CHANNEL}: {view.hello_refused}")
@@ -109,14 +117,20 @@ def route_to(
 
 
 def routes_to(snapshot: Snapshot, candidate: Address, leader: Address | None = None) -> Routes:
-    """How each Sentinel that answers can be told, or why it cannot."""
+    """Return, per Sentinel, the values for a hello that announces ``candidate`` as master, or why none can be sent.
+
+    Only reachable Sentinels that monitor this master are included.
+    """
     return {view.address: route_to(snapshot, view, candidate, leader) for view in snapshot.monitoring_sentinels}
 
 
 def epoch_of(events: Sequence[Event], master_name: str) -> int | None:
-    """The epoch of the failover that a Sentinel has begun. The ``+new-epoch`` directly before the ``+try-failover`` of this master tells it.
+    """Return the epoch of the failover that a Sentinel has started, or ``None`` if its events do not show it.
 
-    The Sentinel publishes both events while it runs the command. Its masters share the epoch, so a later ``+new-epoch`` may belong to another master.
+    It is read from the ``+new-epoch`` event directly before this master's ``+try-failover``.
+
+    The Sentinel publishes both events while it runs the command. Its masters share the epoch, so a later ``+new-epoch``
+    may belong to another master.
 
     Args:
         events: What this Sentinel has published since it was told to fail over, in the order of publication.

@@ -3,6 +3,8 @@
 
 """The hold: a setting with which ``recover`` keeps a node from syncing with any master, and so protects its data.
 
+For example, the master restarts empty. Without a hold, its replicas resync from it, and the data is gone.
+
 A held node has a ``masteruser`` that no server knows, so it cannot authenticate to any master. That name encodes the
 original settings. It is a stored format, since it outlasts the run in the node's configuration file::
 
@@ -21,7 +23,10 @@ from .snapshot import NodeView
 HOLD_PREFIX = "redis_ha.sentinel:hold:"
 HOLD_FORMAT = 1
 PLACEHOLDER_AUTH = "redis_ha.sentinel:hold"
-"""The ``masterauth`` of a held node that had none. Without one a replica does not log in, and ignores its ``masteruser``."""
+"""The ``masterauth`` of a held node that had none.
+
+Without one a replica does not log in, and ignores its ``masteruser``.
+"""
 
 _HELD_MASTERUSER_REGEX = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:(?:([0-9]+)(u?))?:(.*)", re.DOTALL)
 
@@ -33,7 +38,8 @@ class Hold:
     Attributes:
         user: The node's own ``masteruser``; empty if it had none.
         priority: Its original ``replica-priority``, if the hold has set that to 0 to prevent a promotion.
-        is_undecided: Whether priority 0 is provisional, because the operator has not chosen a master yet. Stored as ``u`` after the priority.
+        is_undecided: Whether priority 0 is provisional, because the operator has not chosen a master yet. Stored as
+            ``u`` after the priority.
     """
 
     user: str = ""
@@ -42,7 +48,7 @@ class Hold:
 
     @property
     def is_held_as_diverged(self) -> bool:
-        """Whether a recovery has chosen another master, and left this node its diverged data."""
+        """Return whether ``recover`` chose another master, and blocks this node's resync to keep its diverged data."""
         return self.priority is not None and not self.is_undecided
 
     @property
@@ -53,13 +59,16 @@ class Hold:
 
 
 def is_held_as_diverged(node: NodeView) -> bool:
-    """Whether a finished recovery left this node held with its diverged data. Other holds mean an unfinished one."""
+    """Return whether a finished recovery left the node's replication blocked, to preserve its diverged data.
+
+    Any other kind of hold means that a recovery is unfinished.
+    """
     hold = hold_of(node)
     return hold is not None and hold.is_held_as_diverged
 
 
 def is_held(node: NodeView | None) -> bool:
-    """Whether ``recover``, of this or a later release, has blocked the node's replication through ``masteruser``.
+    """Return whether ``recover`` (of this or a later release) has blocked the node's replication via ``masteruser``.
 
     False if the node's settings were not read.
     """
@@ -67,7 +76,7 @@ def is_held(node: NodeView | None) -> bool:
 
 
 def hold_of(node: NodeView) -> Hold | None:
-    """The settings that ``recover`` stored in ``masteruser`` when it blocked the node's replication.
+    """Return the settings that ``recover`` stored in ``masteruser`` when it blocked the node's replication.
 
     ``None`` if the node is not blocked, or a later release has written the value.
     """

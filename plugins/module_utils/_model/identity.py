@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds out who is who in a snapshot. A run id identifies a server, and a replid identifies a deployment.
+"""Works out which addresses are the same server (by run id), and which servers belong together (by replication id).
 
-Sentinel lists servers by address, under one name of the master. Its tables may lack a server, or list a wrong one. What the servers say of
-themselves shows that: another replid, a hidden replica, a Sentinel that watches under another name.
+Sentinel lists servers by address, under one name of the master. Its tables may lack a server, or list a wrong one. What
+the servers say of themselves shows that: another replid, a hidden replica, a Sentinel that watches under another name.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -28,11 +28,14 @@ ID_DIGITS = 8
 """How many digits of its run id a Sentinel shows in the name of a connection."""
 
 
-# ---- one server, several addresses ------------------------------------------------------------------------------------
+# ---- one server, several addresses
+# ------------------------------------------------------------------------------------
 
 
 def one_server_once(nodes: Iterable[NodeView]) -> tuple[tuple[NodeView, ...], dict[Address, Address]]:
-    """Return each server once, and for each second address at which a server answered, its first address.
+    """Remove duplicates from nodes that answered at several addresses.
+
+    Return the unique nodes, and a map from each duplicate address to that node's first address.
 
     Nodes with the same run id are one server. A server makes up a new run id at each start.
     """
@@ -54,7 +57,7 @@ class DuplicateAddresses:
 
 
 def duplicate_addresses(snapshot: Snapshot) -> list[DuplicateAddresses]:
-    """Servers that a Sentinel takes for several. It has several rows with the same run id, and sees more than one of them up."""
+    """Find the servers that a Sentinel counts twice: it sees the same run id up at more than one address."""
     found = []
     for view in snapshot.monitoring_sentinels:
         rows: dict[str, list[Address]] = {}
@@ -74,18 +77,24 @@ def duplicate_addresses(snapshot: Snapshot) -> list[DuplicateAddresses]:
 
 @once_per_snapshot
 def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
-    """Nodes that our Sentinels list, but that belong to another deployment.
+    """Return the nodes that our Sentinels list, but that belong to another deployment.
 
-    A node belongs to this deployment if it follows another node of it, at whatever address, or shares its replid. That may be an
-    earlier part of the replid, if the node is a master that came back or a replica that lost its link. An empty node that has neither a link to
-    a master nor replicas counts as ours: nothing shows where it belongs, and it has nothing to lose. So does one that ``recover`` holds.
+    A node is ours if it replicates from one of our nodes, at whatever address, or shares our replication id. A previous
+    replication id is enough for a master that came back or a replica that lost its link.
+
+    An empty node with neither a master link nor replicas counts as ours: nothing shows where it belongs, and it has
+    nothing to lose. So does a node whose replication ``recover`` has blocked.
     """
     ours, live, past = _known_by_following(snapshot)
     return tuple(node for node in snapshot.nodes if _is_foreign(snapshot, node, ours, live, past))
 
 
 def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set[str]]:
-    """Return the masters that the Sentinels report with all direct and indirect followers, their present replids, and the earlier ones."""
+    """Return the addresses of this deployment's nodes, their current replication ids, and their previous ones.
+
+    The nodes are the masters that the Sentinels report, the nodes that have detached from them, and all their direct
+    and chained replicas.
+    """
     roots = {snapshot.identity(address) for view in snapshot.monitoring_sentinels for address in _named(view)}
     ours = roots | _split_off(snapshot, roots)
     followers = {
@@ -108,9 +117,11 @@ def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set
 
 
 def _split_off(snapshot: Snapshot, roots: set[Address]) -> set[Address]:
-    """Listed nodes that have stopped following: those that follow themselves, and masters that go on from the history of a reported master.
+    """Return the nodes that belong to this deployment although they no longer replicate from its master.
 
-    A master with replicas that no Sentinel of ours lists was split off to be another deployment.
+    These are replicas of themselves, and masters that continue the replication history of one of ``roots``, the masters
+    that the Sentinels report. A master with replicas that our Sentinels do not list is left out: it has become another
+    deployment.
     """
     links = {snapshot.identity(node.address): node.replication for node in snapshot.nodes if node.replication}
     family = [
@@ -150,7 +161,10 @@ def _is_foreign(snapshot: Snapshot, node: NodeView, ours: set[Address], live: se
 
 
 def _follows_a_stranger(snapshot: Snapshot, node: NodeView, ours: set[Address]) -> bool:
-    """Whether a node that cannot be asked follows a master of another deployment. Every Sentinel that lists the node must say so, and see it up."""
+    """Return whether a node that we cannot query replicates from a master of another deployment.
+
+    Every Sentinel that lists the node must report that, and see the node up.
+    """
     rows = [entry for _view, entry in snapshot.rows(node.address)]
     if any(is_unresolved(snapshot, row.master) for row in rows) and _count_unreachable(snapshot) > 1:
         # The name may belong to one of our nodes that cannot be queried either.
@@ -163,9 +177,9 @@ def _follows_a_stranger(snapshot: Snapshot, node: NodeView, ours: set[Address]) 
 
 
 def may_follow_our_node(snapshot: Snapshot, node: NodeView) -> bool:
-    """Whether a replica follows a name that does not resolve here, and nothing rules out that it is one of our nodes.
+    """Return whether a replica's master has a host name that does not resolve here, but could be one of our nodes.
 
-    If its link is up and all our nodes answer, the one that it follows would list it.
+    That is ruled out if the replica's link is up and all our nodes answer, because one of them would then list it.
     """
     link = node.replication
     if link is None or not is_unresolved(snapshot, link.master):
@@ -180,18 +194,18 @@ def _count_unreachable(snapshot: Snapshot) -> int:
 
 @once_per_snapshot
 def _replicas_share_one_master(snapshot: Snapshot) -> bool:
-    """Whether there are several replicas, and all follow one address. It may be a proxy in front of the master."""
+    """Return whether there are several replicas, and all use the same master address, which may be a proxy's."""
     rows = [row for view in snapshot.sentinels for row in view.replicas]
     return len({row.address for row in rows}) > 1 and len({row.master for row in rows}) == 1
 
 
 def holds_data(node: NodeView) -> bool:
-    """Whether a node says that it has keys."""
+    """Return whether a node says that it has keys."""
     return any(re.fullmatch(r"db\d+", name) for name in node.info)
 
 
 def is_foreign(snapshot: Snapshot, address: Address) -> bool:
-    """Whether the node at an address belongs to another deployment."""
+    """Return whether the node at an address belongs to another deployment."""
     return snapshot.identity(address) in _foreign_identities(snapshot)
 
 
@@ -202,26 +216,31 @@ def _foreign_identities(snapshot: Snapshot) -> frozenset[Address]:
 
 @once_per_snapshot
 def own_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
-    """The nodes of this deployment: those that may be told anything."""
+    """Return the nodes that belong to this deployment. The collection must not change any others."""
     foreign = {node.address for node in foreign_nodes(snapshot)}
     return tuple(node for node in snapshot.nodes if node.address not in foreign)
 
 
 def written_apart(master: Replication | None, other: Replication) -> int | None:
-    """How many bytes ``other``, a second master, has written since ``master`` took over its replid; ``None`` if that is not known."""
+    """Return how many bytes a former master, ``other``, has written since its replica ``master`` was promoted.
+
+    These are the split-brain writes that ``master`` lacks. Return ``None`` if the offsets cannot be compared.
+    """
     if master is None or other.replid != master.replid2 or master.second_offset < 0:
         return None
     return max(0, other.offset - (master.second_offset - 1))
 
 
 def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
-    """Whether a demoted master has had a full synchronization. Then its offset no longer shows where it had ended.
+    """Return whether a demoted master has done a full resync, so that its offset no longer shows its own last write.
 
-    A full synchronization makes a node forget its earlier replid, and begins its backlog anew. Otherwise the beginning moves only in a full backlog.
+    A full resync clears the node's previous replication id and restarts its backlog. Without one, the start of the
+    backlog only advances when the backlog is full.
 
     Args:
-        old_master: What it says now.
-        backlog_first_offset: Where its backlog began before. If that is not known, a backlog that was enlarged lately looks like a copy, too.
+        old_master: The node's current ``INFO replication``.
+        backlog_first_offset: Where its backlog began before. If that is not known, a backlog that was enlarged lately
+            is mistaken for a full resync.
     """
     begins_later = old_master.backlog_first_offset > backlog_first_offset
     # If the replica was promoted after the copy, there is an earlier replid again. The backlog holds nothing of it.
@@ -229,12 +248,15 @@ def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
     return has_forgotten and begins_later and old_master.backlog_bytes < old_master.backlog_size
 
 
-# ---- replicas that Sentinel does not show -----------------------------------------------------------------------------
+# ---- replicas that Sentinel does not show
+# -----------------------------------------------------------------------------
 
 
 @once_per_snapshot
 def unlisted_replicas(snapshot: Snapshot) -> tuple[NodeView, ...]:
-    """Replicas that are attached to the master and that no Sentinel lists. They are new, or have ``replica-announced no``.
+    """Return the replicas that are attached to the master and that no Sentinel lists.
+
+    They are new, or have ``replica-announced no``.
 
     Sentinel knows replicas with ``replica-announced no``, and may promote them.
     """
@@ -259,17 +281,20 @@ def unlisted_replicas(snapshot: Snapshot) -> tuple[NodeView, ...]:
 
 
 def is_name(address: Address) -> bool:
-    """Whether a host is given by its name, not by an IP address."""
+    """Return whether a host is given by its name, not by an IP address."""
     return ":" not in address.host and not re.fullmatch(r"[\d.]+", address.host)
 
 
 def is_unresolved(snapshot: Snapshot, address: Address | None) -> bool:
-    """Whether an address has a host name that this host cannot resolve, and that was matched to no node."""
+    """Return whether an address has a host name that this host cannot resolve, and that was matched to no node."""
     return address is not None and is_name(snapshot.identity(address)) and snapshot.node(address) is None
 
 
 def _follows(snapshot: Snapshot, node: NodeView, master: Address) -> bool:
-    """Whether a node is attached to the master. A host name that the node follows is taken for the master's: it may not resolve here."""
+    """Return whether a node has a working replication link to the master.
+
+    If the node gives its master by host name, that is assumed to be the master's, since it may not resolve here.
+    """
     replication = node.replication
     if replication is None or replication.is_master or not replication.link_up or replication.master is None:
         return False
@@ -277,7 +302,10 @@ def _follows(snapshot: Snapshot, node: NodeView, master: Address) -> bool:
 
 
 def known_replicas(snapshot: Snapshot, without: Sequence[Address]) -> tuple[Address, ...]:
-    """Every replica of this deployment that a Sentinel lists or that only the master shows, except ``without`` and those that are held."""
+    """Return the addresses of this deployment's replicas, whether a Sentinel lists them or only the master does.
+
+    Those in ``without``, and those whose replication ``recover`` has blocked, are left out.
+    """
     known: dict[Address, Address] = {}
     for view in snapshot.monitoring_sentinels:
         for entry in view.replicas:
@@ -290,7 +318,8 @@ def known_replicas(snapshot: Snapshot, without: Sequence[Address]) -> tuple[Addr
     return tuple(sorted(address for identity, address in known.items() if identity not in left_out))
 
 
-# ---- other names, and unknown Sentinels -------------------------------------------------------------------------------
+# ---- other names, and unknown Sentinels
+# -------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True, order=True)
@@ -298,7 +327,8 @@ class OtherName:
     """A name other than the requested one, under which a Sentinel watches a server of this deployment.
 
     Attributes:
-        name: The other name; empty if it could not be read. The requested name stands here if no other Sentinel knows this one.
+        name: The other name; empty if it could not be read. The requested name stands here if no other Sentinel knows
+            this one.
         sentinel: The address of the Sentinel, or the beginning of its run id.
         server: The address of the server.
     """
@@ -309,7 +339,10 @@ class OtherName:
 
 
 def other_names(snapshot: Snapshot) -> list[OtherName]:
-    """Every other name of a server of this deployment, from the tables of the Sentinels and from the hellos on the nodes."""
+    """Return the other master names under which Sentinels monitor this deployment's nodes.
+
+    They come from ``SENTINEL MASTERS``, and from the hello messages that were received on the nodes.
+    """
     found = {
         OtherName(entry.name, str(view.address), server.address)
         for view in snapshot.reachable_sentinels
@@ -326,7 +359,7 @@ def _server_of(snapshot: Snapshot, entry: MasterEntry) -> NodeView | None:
 
 @once_per_snapshot
 def _own_servers(snapshot: Snapshot) -> dict[Address | str, NodeView]:
-    """The nodes of this deployment, by their run ids and by their identities."""
+    """Return this deployment's nodes, indexed both by run id and by resolved address."""
     nodes = reversed(own_nodes(snapshot))
     return {key: node for node in nodes for key in (node.run_id, snapshot.identity(node.address)) if key}
 
@@ -351,7 +384,7 @@ def _is_asked(snapshot: Snapshot, address: Address) -> bool:
 
 
 def _known_ids(snapshot: Snapshot) -> set[str]:
-    """The beginnings of the run ids of all Sentinels that we know."""
+    """Return the run id prefixes (the first eight digits) of all Sentinels that were queried or that a peer lists."""
     ids = {view.run_id for view in snapshot.sentinels} | {
         entry.run_id for view in snapshot.sentinels for entry in view.peers
     }
@@ -359,10 +392,12 @@ def _known_ids(snapshot: Snapshot) -> set[str]:
 
 
 def unexplained_watchers(snapshot: Snapshot) -> dict[Address, set[str]]:
-    """Sentinels that watch a node of this deployment and are unknown, or watch it under more names than they tell.
+    """Find Sentinels that are subscribed to our nodes, but are unknown or have more subscriptions than expected.
+
+    Either suggests that the node is also monitored under another master name, or by another group of Sentinels.
 
     Returns:
-        For each such node: the beginnings of the run ids of these Sentinels.
+        The run id prefixes of these Sentinels, by the address of the node.
     """
     known = _known_ids(snapshot)
     # A Sentinel of Redis 6.0 does not tell its run id. If it is the only Sentinel, no other one tells it either.
@@ -385,16 +420,21 @@ def unexplained_watchers(snapshot: Snapshot) -> dict[Address, set[str]]:
 
 
 def _subscriptions(snapshot: Snapshot, node: NodeView) -> dict[str, int]:
-    """How many subscriptions each Sentinel should have on a node: one for each other name, and one for each address at which it lists the node.
+    """Return how many pub/sub connections each Sentinel should have to a node, by the Sentinel's run id prefix.
 
-    The keys are the beginnings of their run ids. The key of a Sentinel without a known run id is empty.
+    A Sentinel has one for each address at which it lists the node, and one for each additional master name. The key is
+    an empty string for a Sentinel whose run id is unknown.
     """
     return {beginning: names + max(1, rows[node.run_id]) for beginning, names, rows in _watching(snapshot)}
 
 
 @once_per_snapshot
 def _watching(snapshot: Snapshot) -> list[tuple[str, int, Counter[str]]]:
-    """For each Sentinel: the beginning of its run id, how many other names it has for these servers, and how often it lists each run id."""
+    """Summarize how each reachable Sentinel monitors this deployment's nodes.
+
+    Each tuple has the Sentinel's run id prefix, the number of other master names that it uses for these nodes, and how
+    often it lists each node's run id.
+    """
     found = []
     for view in snapshot.reachable_sentinels:
         names = {
@@ -408,7 +448,7 @@ def _watching(snapshot: Snapshot) -> list[tuple[str, int, Counter[str]]]:
 
 
 def _id_of(snapshot: Snapshot, view: SentinelView) -> str:
-    """The run id of a Sentinel, as it tells it itself or as another Sentinel lists it; empty if neither does."""
+    """Return a Sentinel's run id as reported by itself or by a peer, or an empty string if neither reports it."""
     if view.run_id:
         return view.run_id
     rows = (entry for other in snapshot.sentinels for entry in other.peers)
@@ -416,7 +456,7 @@ def _id_of(snapshot: Snapshot, view: SentinelView) -> str:
 
 
 def equal_ids(snapshot: Snapshot) -> dict[str, tuple[Address, ...]]:
-    """Run ids that several Sentinels share because a configuration file was copied, each with the addresses of these Sentinels."""
+    """Map each run id that several Sentinels share to their addresses. The cause is a copied ``sentinel.conf``."""
     asked: dict[str, set[Address]] = {}
     heard: dict[str, set[Address]] = {}
     for view in snapshot.reachable_sentinels:
@@ -425,6 +465,7 @@ def equal_ids(snapshot: Snapshot) -> dict[str, tuple[Address, ...]]:
     for said in snapshot.hellos.values():
         for hello in said:
             heard.setdefault(hello.run_id, set()).add(snapshot.identity(hello.sentinel))
-    # A Sentinel may be asked at another address than the one that it announces, so the two kinds of addresses are not mixed.
+    # A Sentinel may be asked at another address than the one that it announces, so the two kinds of addresses are not
+    # mixed.
     found = [*asked.items(), *heard.items()]
     return {run_id: tuple(sorted(addresses)) for run_id, addresses in found if len(addresses) > 1}

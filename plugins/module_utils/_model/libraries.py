@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is known of client libraries, and which library a connection has. docs/reference/clients.md has the measurements.
+"""How each client library behaves in a switchover, and which library a connection uses.
+
+docs/reference/clients.md has the measurements.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -46,13 +48,17 @@ class Library:
 
     Attributes:
         sees: What the application sees if its connections are closed last, once the Sentinels report the new master.
-        closed: A library that resends what was not answered, and that keeps a connection after ``-READONLY``, sees no error if it is closed earlier.
-            ``IF_WAITING`` is for one that resends a transaction without its ``MULTI``: a connection whose command waits cannot begin one.
-        may_wait: Whether its writes may wait until the Sentinels report the new master. A library that closes busy connections itself on that
-            news would resend a pipeline of which a part has run.
-        reconnects_if_refused: Whether it asks Sentinel again after ``-READONLY``. A quick move is over by then, so a held pause would only delay it.
-        stays_if: With which setting it reconnects to the old master without asking Sentinel, and what it sees then. No server shows the setting.
-        remembers_role: Whether it stays connected to every node, and takes a promoted one for a replica until that connection is closed.
+        closed: When its connections are closed. A library that resends unanswered commands, and that keeps a connection
+            after ``-READONLY``, sees no error if it is closed earlier. ``IF_WAITING`` is for one that resends a
+            transaction without its ``MULTI``: a connection whose command waits cannot begin one.
+        may_wait: Whether its writes may wait until the Sentinels report the new master. A library that closes busy
+            connections itself on that news would resend a pipeline of which a part has run.
+        reconnects_if_refused: Whether it asks Sentinel again after ``-READONLY``. A quick move is over by then, so a
+            held pause would only delay it.
+        stays_if: With which setting it reconnects to the old master without asking Sentinel, and what it sees then. No
+            server shows the setting.
+        remembers_role: Whether it stays connected to every node, and takes a promoted one for a replica until that
+            connection is closed.
     """
 
     sees: str
@@ -93,7 +99,7 @@ LIBRARIES = {
 
 
 def library_name(row: ClientRow) -> str:
-    """The name of a connection's library, without what a framework adds in brackets."""
+    """Return the name of a connection's client library, without the suffix that a framework adds in parentheses."""
     return row.library.partition("(")[0]
 
 
@@ -152,7 +158,8 @@ def _parse_library_rule(entry: str, position: int) -> LibraryRule:
         with contextlib.suppress(ValueError):
             return LibraryRule(library, network=ip_network(value.strip("[]"), strict=False))
     raise ValueError(
-        f"entry {position} is malformed. Write LIBRARY, {_LIBRARY_RULE_SYNTAX_TEXT}; ADDRESS is an IP address or a network"
+        f"entry {position} is malformed. Write LIBRARY, {_LIBRARY_RULE_SYNTAX_TEXT}; ADDRESS is an IP address or a "
+        "network"
     )
 
 

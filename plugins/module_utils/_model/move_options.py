@@ -47,7 +47,7 @@ class MoveOption:
     version_added: str = ""
 
     def spec(self) -> dict[str, Any]:
-        """The option's entry in an Ansible argument spec."""
+        """Return the option's entry in an Ansible argument spec."""
         return {
             "type": self.type,
             **({"elements": "str"} if self.type == "list" else {}),

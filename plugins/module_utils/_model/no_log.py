@@ -3,15 +3,16 @@
 
 """Recognises what Ansible has masked in a result because it looks like a password.
 
-Pure, and kept small, because each process that a role starts reads it. This module is private to the collection redis_ha.sentinel.
+Pure, and kept small, because each process that a role starts reads it. This module is private to the collection
+redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
 MASKS = ("********", "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER")
-"""What Ansible puts in the place of a password. It does so wherever the letters of the password stand, even in a host name (``remove_values``)."""
+"""The strings with which Ansible replaces a password, even in the middle of a host name (``remove_values``)."""
 
 
 def is_masked(value: object) -> bool:
-    """Whether Ansible has masked a value, or a part of it."""
+    """Return whether Ansible has masked a value, or a part of it."""
     return isinstance(value, str) and any(mask in value for mask in MASKS)

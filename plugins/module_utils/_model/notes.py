@@ -20,7 +20,10 @@ DIFFERS = "differs from the master in"
 """Marks a note that compares a replica with the old master. The maintenance of that master's host may outdate it."""
 
 KEPT = "Held with their own data:"
-"""Begins the last part of the message of a recovery that has kept nodes. That part has the commands which make the deployment whole."""
+"""The start of the last part of ``recover``'s message, if it left nodes on hold to preserve their diverged data.
+
+That part has the commands that bring those nodes back into the deployment.
+"""
 
 UNWRITABLE_REMEDY = (
     "Let the server's user write to the configuration file and to its folder (in a container, mount the folder instead"
@@ -30,7 +33,7 @@ UNWRITABLE_REMEDY = (
 
 
 def roles_not_saved(errors: Mapping[Address, str]) -> str:
-    """Say on which nodes CONFIG REWRITE has failed. An error that several nodes share is quoted once."""
+    """Return a message that names the nodes on which CONFIG REWRITE failed. An error that they share is quoted once."""
     nodes_by_error: dict[str, list[str]] = {}
     for address, error in sorted(errors.items()):
         nodes_by_error.setdefault(error, []).append(str(address))
@@ -40,18 +43,18 @@ def roles_not_saved(errors: Mapping[Address, str]) -> str:
 
 
 def no_config_file(nodes: Collection[Address]) -> str:
-    """Say that these nodes were started without a configuration file."""
+    """Return a message that these nodes cannot save their roles, because they have no configuration file."""
     verb, roles = ("has", "its role") if len(nodes) == 1 else ("have", "their roles")
     return f"{', '.join(map(str, sorted(nodes)))} {verb} no configuration file, so {roles} cannot be saved"
 
 
 def warning(text: str, remedy: str = "") -> str:
-    """The note that makes a module warn of this."""
+    """Return an entry for the result's ``notes``, prefixed so that the module also shows it as an Ansible warning."""
     return Remedy(_WARNING + text, remedy)
 
 
 def warnings_of(result: Mapping[str, Any]) -> list[str]:
-    """The warnings among the notes of a result, and among those of each master of a drain."""
+    """Return the warnings among the notes of a result, and among those of each master of a drain."""
     masters = result.get("masters")
     notes = [note for it in (result, *(masters if isinstance(masters, list) else ())) for note in _notes(it)]
     return list(dict.fromkeys(note.removeprefix(_WARNING) for note in notes if note.startswith(_WARNING)))

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a node offers to applications, and what they use of it: settings, users, modules, clients and commands.
+"""A node's profile: its settings, ACL users, modules, clients and used commands, to compare master and replica.
 
-A profile holds no secret, only fingerprints that can be compared within one process. Pure. This module is private to the collection
-redis_ha.sentinel.
+A profile holds no secret, only fingerprints that can be compared within one process. Pure. This module is private to
+the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -45,10 +45,13 @@ class User(NamedTuple):
 
 
 class Clients(NamedTuple):
-    """The connections of applications: how many each user has, which users subscribe, and the highest database that is selected.
+    """A summary of a node's ``CLIENT LIST``.
 
-    ``of_sentinels`` has the users as which Sentinels are logged in, and ``rows`` the applications' connections themselves.
-    ``replica_hosts`` has the addresses from which replicas connect.
+    ``by_user`` counts the application connections of each ACL user, ``subscribers`` has the users that use pub/sub, and
+    ``highest_database`` is the highest database that an application has selected.
+
+    ``of_sentinels`` has the users as which Sentinels are logged in, and ``rows`` the applications' connections
+    themselves. ``replica_hosts`` has the addresses from which replicas connect.
     """
 
     by_user: Mapping[str, int]
@@ -61,10 +64,11 @@ class Clients(NamedTuple):
 
 @dataclass(frozen=True)
 class Profile:
-    """What is compared between a master and a replica. ``None`` means that the node does not tell.
+    """The properties that are compared between a master and a replica. ``None`` means that one could not be read.
 
     Attributes:
-        settings: Every setting of ``CONFIG GET *``, by its one name. A value that may be a secret is replaced by its fingerprint.
+        settings: Every setting of ``CONFIG GET *``, by its canonical name. A value that may be a secret is replaced by
+            its fingerprint.
         users: The users, by name.
         modules: The version of each module, by its name in lower case.
         clients: The connections of applications. Only a master is asked.
@@ -116,11 +120,14 @@ def parse_clients(text: str, own_id: object) -> Clients:
 
 
 def parse_commands(text: str) -> frozenset[str]:
-    """The commands that have run, from ``INFO commandstats``. One that was only refused is listed with no calls."""
+    """Return the names of the commands that a node has executed, from ``INFO commandstats``.
+
+    A command that was only ever rejected is listed there with zero calls, and is left out.
+    """
     return frozenset(name.lower() for name in re.findall(r"^cmdstat_([^:\s]+):calls=[1-9]", text, re.M))
 
 
 def keys_by_database(info: Mapping[str, str]) -> dict[int, int]:
-    """How many keys each database holds, from a parsed ``INFO``. Empty databases are not listed."""
+    """Return how many keys each database holds, from a parsed ``INFO``. Empty databases are not listed."""
     found = ((name[2:], re.match(r"keys=(\d+)", value)) for name, value in info.items() if name.startswith("db"))
     return {int(number): int(keys[1]) for number, keys in found if keys and number.isdecimal()}

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which connections of a replica belong to clients whose writes it refuses.
+"""Finds the clients that are still trying to write to a replica.
 
-A server counts the commands that it refuses, and lists the last command of each connection. It does not say whom it has refused. Pure. This module
-is private to the collection redis_ha.sentinel.
+A server counts the commands that it refuses, and lists the last command of each connection. It does not say whom it has
+refused. Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -17,9 +17,12 @@ from dataclasses import dataclass, field
 from .replies import ClientRow
 
 _WRITES = re.compile(
-    r"set(nx|ex|bit|range)?|[mp]set(nx|ex)?|get(set|del|ex)|append|(incr|decr)(by|byfloat)?|del|unlink|rename(nx)?|copy|p?expire(at)?|persist"
-    r"|h(m?set(nx|ex)?|del|incrby(float)?|p?expire(at)?)|[lr]pushx?|b?[lr]pop(lpush)?|b?l(move|mpop)|l(set|rem|trim|insert)|s(add|rem|pop|move)"
-    r"|z(add|incrby|rem(rangeby\w+)?)|b?z(popmin|popmax|mpop)|x(add|del|trim|ack|readgroup|claim|autoclaim)|pf(add|merge)|geoadd|\w+store"
+    r"set(nx|ex|bit|range)?|[mp]set(nx|ex)?|get(set|del|ex)|append|(incr|decr)(by|byfloat)?"
+    r"|del|unlink|rename(nx)?|copy|p?expire(at)?|persist"
+    r"|h(m?set(nx|ex)?|del|incrby(float)?|p?expire(at)?)|[lr]pushx?|b?[lr]pop(lpush)?"
+    r"|b?l(move|mpop)|l(set|rem|trim|insert)|s(add|rem|pop|move)"
+    r"|z(add|incrby|rem(rangeby\w+)?)|b?z(popmin|popmax|mpop)"
+    r"|x(add|del|trim|ack|readgroup|claim|autoclaim)|pf(add|merge)|geoadd|\w+store"
 )
 """The common commands that write. The server's counts show the others, from Redis 6.2 on."""
 MAY_WRITE = frozenset({"exec", "eval", "evalsha", "fcall"})
@@ -28,13 +31,15 @@ MAY_WRITE = frozenset({"exec", "eval", "evalsha", "fcall"})
 
 @dataclass(frozen=True)
 class Refusals:
-    """What a node has refused since its start, or in some span of time.
+    """A node's counts of rejected commands and of connections, since its start or between two readings.
 
     Attributes:
-        writes: How many commands it has answered with ``-READONLY``. ``None`` before Redis 6.2, which does not count them.
+        writes: How many commands it has answered with ``-READONLY``. ``None`` before Redis 6.2, which does not count
+            them.
         commands: How often it has refused each command, for whatever reason.
         connections: How many connections it has accepted.
-        quits: How many connections were ended with ``QUIT``, as the health checks of proxies do. Counted from Redis 7.0 on.
+        quits: How many connections were ended with ``QUIT``, as the health checks of proxies do. Counted from Redis 7.0
+            on.
     """
 
     writes: int | None = None
@@ -43,7 +48,7 @@ class Refusals:
     quits: int = 0
 
     def since(self, earlier: Refusals) -> Refusals:
-        """What was refused between an earlier reading and this one."""
+        """Return how much each counter has grown since an earlier reading."""
         return Refusals(
             None if self.writes is None else max(0, self.writes - (earlier.writes or 0)),
             Counter(self.commands) - Counter(earlier.commands),
@@ -77,17 +82,20 @@ def _count(value: str, name: str) -> int:
 
 
 def may_write(row: ClientRow) -> bool:
-    """Whether a connection is an application's, and not a subscriber."""
+    """Return whether a connection is an application's, and not a subscriber."""
     return row.is_application and not row.is_subscriber
 
 
 def writers(rows: Iterable[ClientRow], refused: Collection[str] = ()) -> list[ClientRow]:
-    """The connections of applications whose last command writes, or is one of the ``refused`` commands."""
+    """Return the application connections whose last command was a write, or one of the commands in ``refused``."""
     return [row for row in rows if may_write(row) and (row.command in refused or _WRITES.fullmatch(row.command))]
 
 
 def clients_in_words(rows: Collection[ClientRow]) -> str:
-    """Name clients by their hosts, for example ``2 connections from 192.0.2.5 (shop)``. Behind a proxy the host is that of the proxy."""
+    """Name clients by their hosts, for example ``2 connections from 192.0.2.5 (shop)``.
+
+    Behind a proxy the host is that of the proxy.
+    """
     places = Counter(row.host + (f" ({row.name[:60]})" if row.name else "") for row in rows)
     named = [f"{count} connection{'s' * (count > 1)} from {place}" for place, count in places.most_common(5)]
     return ", ".join(named) + (f" and from {len(places) - 5} more" if len(places) > 5 else "")

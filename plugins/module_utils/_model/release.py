@@ -3,7 +3,8 @@
 
 """Decides when a switchover disconnects each client of the old master, and how long their writes stay paused.
 
-``_move/commands/disconnect_clients.py`` carries it out. Pure. This module is private to the collection redis_ha.sentinel.
+``_move/commands/disconnect_clients.py`` carries it out. Pure. This module is private to the collection
+redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -18,10 +19,14 @@ from .replies import BLOCKING_READS, ClientRow
 READ_TIME_MS = 50
 """How long writes stay paused before active connections are closed, so that clients can read pending replies.
 
-A busy client may not have read the replies to its last writes. If it sends to a closed connection first, it loses them, and resends these writes.
+A busy client may not have read the replies to its last writes. If it sends to a closed connection first, it loses them,
+and resends these writes.
 """
 READ_POLL_MS = 5
-"""How often the connections are listed in that time, if it may end early. A client that does not await its replies shows it by then."""
+"""How often the connections are listed in that time, if it may end early.
+
+A client that does not await its replies shows it by then.
+"""
 SLOW_CATCH_UP_MS = 3
 """A catch-up this long predicts a slow switchover, so writes stay paused until the Sentinels report the new master.
 
@@ -85,8 +90,8 @@ class Release:
         workers_left: How many blocked connections exceed that limit, when the plan is made.
         resenders_left: How many connections in use of resending libraries exceed it.
         cost: What closing costs on this master.
-        holds_after_ms: If the fence has stood this long by the demotion, waiting writes wait on until the Sentinels report the new master.
-            ``None`` if they never do.
+        holds_after_ms: If writes have been paused this long by the time of the demotion, they stay paused until the
+            Sentinels report the new master. ``None`` if they never do.
     """
 
     closes_blocked: bool = False
@@ -100,16 +105,20 @@ class Release:
 
     @property
     def wait_ms(self) -> int:
-        """How long the demotion waits at most, so that clients read their pending replies."""
+        """Return the longest time that the master's demotion is delayed so that clients can read pending replies."""
         return READ_TIME_MS if self.closes_resenders else 0
 
     @property
     def poll_ms(self) -> int:
-        """How long to wait before each listing of the connections under the fence."""
+        """Return how long to sleep before each ``CLIENT LIST`` during the write pause."""
         return min(self.wait_ms, READ_POLL_MS) if self.may_end_wait else self.wait_ms
 
     def has_waited_enough(self, rows: Iterable[ClientRow]) -> bool:
-        """Whether the wait may end early: every connection in use has read its replies, because it has sent one more write, and nothing after it."""
+        """Return whether the clients to be disconnected have read their pending replies, so that the wait can end.
+
+        A client shows this by sending one more write, which the write pause blocks, and nothing after it. Closing
+        earlier could discard the reply to an ``INCR``, which the library would then send a second time.
+        """
         in_use = [row for row in rows if may_close_early(row) and row.idle_s <= ACTIVE_S and not row.is_blocked]
         return (
             bool(in_use)
@@ -120,11 +129,11 @@ class Release:
         )
 
     def holds_pause(self, fenced_for_ms: float) -> bool:
-        """Whether writes stay paused after the demotion, until the Sentinels report the new master."""
+        """Return whether writes stay paused after the demotion, until the Sentinels report the new master."""
         return self.holds_after_ms is not None and fenced_for_ms >= self.holds_after_ms
 
     def for_next_attempt(self) -> Release:
-        """A plan that closes fewer connections, for the retry after the write pause has expired too early.
+        """Return a plan that closes fewer connections, for the retry after the write pause has expired too early.
 
         On a busy host, closing them may be what took too long.
         """
@@ -150,13 +159,15 @@ def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pa
     Args:
         rows: The connections of applications.
         cost: What it costs to close some of them.
-        lease_ms: The lease of the pause. It also bounds the work behind a fence by settings.
-        pause_ms: How long writes can be paused without a renewal. 0 if the fence refuses them.
+        lease_ms: The timeout of ``CLIENT PAUSE``. It also limits the closing if ``min-replicas-to-write`` stops the
+            writes instead.
+        pause_ms: How long writes can be paused without a renewal. 0 if writes are rejected instead of paused.
         is_quick: Whether the module promotes. If Sentinel does, writes would wait for over a second.
     """
     in_use = [row for row in rows if may_close_early(row) and row.idle_s <= ACTIVE_S and not _uses_blocking_reads(row)]
     resenders = len(in_use)
-    # Spring's stream listener connects anew for each poll. The wait for resenders lets it arrive, so that it is closed and not refused.
+    # Spring's stream listener connects anew for each poll. The wait for resenders lets it arrive, so that it is closed
+    # and not refused.
     listens = any(row.command == "xreadgroup" and library_of(row).closed == Closed.IF_WAITING for row in rows)
     workers = sum(map(_uses_blocking_reads, rows))
     most_closed = cost.most_within(LEASE_SHARE_FOR_ALL * lease_ms)
@@ -178,7 +189,7 @@ def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pa
 
 
 def _min_catch_up_to_extend_pause_ms(rows: Sequence[ClientRow]) -> int | None:
-    """If the replica takes this long to catch up, writes stay paused until the Sentinels report the new master.
+    """Return the replica catch-up time from which writes stay paused until the Sentinels report the new master.
 
     ``None`` if the pause is never extended, because a connected client library would not tolerate it.
     """
@@ -190,10 +201,16 @@ def _min_catch_up_to_extend_pause_ms(rows: Sequence[ClientRow]) -> int | None:
 
 
 def release_warnings(release: Release) -> list[str]:
-    """A warning for the plan if the demotion cannot close all connections that need it."""
-    limit = f"the write pause leaves time to close only {release.most_closed} of the master's {release.cost.connections} connections"
+    """Return a warning if the write pause is too short to disconnect all clients that need it, or an empty list."""
+    limit = (
+        f"the write pause leaves time to close only {release.most_closed} of the master's {release.cost.connections} "
+        "connections"
+    )
     if release.workers_left:
-        effect = f"about {release.workers_left} blocking reads will fail with UNBLOCKED, on which workers of Celery and RQ exit"
+        effect = (
+            f"about {release.workers_left} blocking reads will fail with UNBLOCKED, on which workers of Celery and RQ "
+            "exit"
+        )
         return [warning(f"{limit}: {effect}. Stop the workers for the move, or let a supervisor restart them")]
     if release.resenders_left:
         return [warning(f"{limit}: about {release.resenders_left} that would resend their writes will get READONLY")]
@@ -205,7 +222,11 @@ def _uses_blocking_reads(row: ClientRow) -> bool:
 
 
 def _closable_connections(rows: Sequence[ClientRow], with_resenders: bool) -> list[ClientRow]:
-    """The connections that a demotion may close, the most urgent first: blocked workers, other workers, and the most recently used."""
+    """Return the connections that may be closed when the master is demoted, the most urgent first.
+
+    Job workers in a blocking read come first, then other workers, then the most recently used connections.
+    ``with_resenders`` adds clients whose library resends unanswered writes.
+    """
     found = [
         row for row in rows if row.is_waiting or _uses_blocking_reads(row) or (with_resenders and may_close_early(row))
     ]
@@ -213,22 +234,25 @@ def _closable_connections(rows: Sequence[ClientRow], with_resenders: bool) -> li
 
 
 def blocked_workers(rows: Iterable[ClientRow]) -> list[ClientRow]:
-    """The connections to close before a master is demoted.
+    """Return the application connections in a blocking read such as ``BLPOP``, to close before demoting a master.
 
-    ``REPLICAOF`` answers them with ``-UNBLOCKED``, on which workers of Celery and RQ exit. After a closed connection they reconnect.
-    Unsent output may be a job that was popped, so such a connection is left open.
+    ``REPLICAOF`` answers them with ``-UNBLOCKED``, on which workers of Celery and RQ exit. After a closed connection
+    they reconnect. Unsent output may be a job that was popped, so such a connection is left open.
     """
     return [row for row in rows if row.is_blocked and row.is_application and not row.has_output]
 
 
 def may_split_transaction(row: ClientRow) -> bool:
-    """Whether a connection is inside ``MULTI``, and its library may resend the rest of the transaction as single commands."""
+    """Return whether closing a connection could break up a transaction.
+
+    That can happen if it is inside ``MULTI``, and its library may resend the rest as single commands.
+    """
     library = library_of(row)
     return row.is_in_transaction and row.is_application and (library is UNKNOWN or library.closed == Closed.IF_WAITING)
 
 
 def may_close_early(row: ClientRow) -> bool:
-    """Whether a connection's library resends unanswered writes, so that it may be closed with the demotion.
+    """Return whether a connection's library resends unanswered writes, so that it may be closed with the demotion.
 
     Subscribers and connections that are not an application's are excluded.
     """
@@ -236,7 +260,7 @@ def may_close_early(row: ClientRow) -> bool:
 
 
 def _can_close_without_duplicate_write(row: ClientRow) -> bool:
-    """Whether closing this connection during the write pause cannot make its client apply a write twice."""
+    """Return whether closing this connection during the write pause cannot make its client apply a write twice."""
     return (
         may_close_early(row)
         and not (row.is_blocked or row.is_in_transaction or row.has_output or row.command in ("wait", "waitaof"))

@@ -3,8 +3,9 @@
 
 """Decides which connections of a replica are closed when it is promoted, or pointed to another master.
 
-Sentinel closes all of them, and libraries rely on that: StackExchange.Redis asks a node for its role when it connects, and then only once a minute.
-``_client/promotion.py`` carries it out. Pure. This module is private to the collection redis_ha.sentinel.
+Sentinel closes all of them, and libraries rely on that: StackExchange.Redis asks a node for its role when it connects,
+and then only once a minute. ``_client/promotion.py`` carries it out. Pure. This module is private to the collection
+redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -23,14 +24,15 @@ LARGEST_BATCH = 100
 
 
 def batch_size(cost: ClosingCost) -> int:
-    """How many connections are closed at a time."""
+    """Return how many connections are closed at a time."""
     return max(1, min(LARGEST_BATCH, cost.most_within(BATCH_MS)))
 
 
 def closed_with_promotion(rows: Sequence[ClientRow], most: int) -> list[ClientRow]:
-    """Select the connections that the promotion's transaction closes, from those of applications.
+    """Select up to ``most`` application connections to close in the same transaction that promotes a replica.
 
-    If there are more than ``most``, writes do not wait for idle ones, unless their library remembers the role.
+    If there are more, idle ones are left for later, to keep the write pause short. Clients whose library caches the
+    node's role come first, idle or not.
     """
     closable = [row for row in rows if _is_safe_to_close(row)]
     if len(closable) <= most:
@@ -40,16 +42,20 @@ def closed_with_promotion(rows: Sequence[ClientRow], most: int) -> list[ClientRo
 
 
 def closed_after_promotion(rows: Iterable[ClientRow], ids: Collection[int]) -> list[ClientRow]:
-    """Select from a listing of the new master those of these connections that are still to be closed, the most urgent first.
+    """Select the connections in ``ids`` that still need closing on the new master, the most urgent first.
 
-    One that writes has found out by itself that the node is a master. Closing it could discard the reply to a write, which it would resend.
+    ``rows`` is its current ``CLIENT LIST``. A client that writes is skipped, since it already knows that the node is a
+    master. Closing it could discard the reply to a write, which it would then send a second time.
     """
     left = [row for row in rows if row.id in ids and _is_safe_to_close(row) and not _may_have_written(row)]
     return sorted(left, key=lambda row: (not library_of(row).remembers_role, row.idle_s))
 
 
 def _is_safe_to_close(row: ClientRow) -> bool:
-    """Whether a close neither leaves a write in doubt nor splits a transaction. After a rollback, writes still wait for the end of the pause."""
+    """Return whether a connection can be closed without leaving a write unanswered or breaking up a transaction.
+
+    Even a replica can have pending writes: during a rollback, they still wait for the write pause to end.
+    """
     has_write_pending = (row.is_waiting and not row.is_blocked) or (row.has_output and _may_have_written(row))
     return not has_write_pending and not may_split_transaction(row)
 
@@ -59,9 +65,10 @@ def _may_have_written(row: ClientRow) -> bool:
 
 
 def blocking_readers(rows: Iterable[ClientRow]) -> list[ClientRow]:
-    """The connections to close before a replica is pointed to another master, because ``REPLICAOF`` would answer them with ``-UNBLOCKED``.
+    """Return the clients that use blocking reads, to close before a replica is pointed to another master.
 
-    A reader of a busy stream may be between two reads. A replica hands nothing out, so no reply is lost that cannot be read again.
+    ``REPLICAOF`` would fail their reads with ``-UNBLOCKED``. Clients between two reads are included, as happens on a
+    busy stream. Reads on a replica consume nothing, so a lost reply can be read again.
     """
     readers = [row for row in rows if row.command in BLOCKING_READS and row.is_application]
     return sorted(readers, key=lambda row: not row.is_waiting)

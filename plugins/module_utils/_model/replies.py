@@ -28,8 +28,11 @@ _CERTAINLY_LATER_MS = 100
 
 HELLO_CHANNEL = "__sentinel__:hello"
 HELLO_PROBE = ("PUBLISH", HELLO_CHANNEL, "x")
-"""Shows, harmlessly, whether a Sentinel lets us publish hellos. It answers 1 and throws the message away, because a hello has eight fields
-(seen on Redis 6.0, 7.0, Valkey 9.1)."""
+"""A harmless command that tests whether a Sentinel lets us publish hello messages.
+
+The Sentinel answers 1 and discards the message, because a real hello has eight fields (seen on Redis 6.0, 7.0 and
+Valkey 9.1).
+"""
 
 
 def _map(reply: Sequence[Any]) -> dict[str, str]:
@@ -44,21 +47,24 @@ def _number(fields: Mapping[str, str], name: str, default: int = 0) -> int:
 
 
 def _port(fields: Mapping[str, str], name: str) -> int:
-    """A port, or 0 if it is none. A replica may announce any number."""
+    """Return a field as a TCP port, or 0 if it is not a valid one. A replica may announce any number."""
     return int(fields[name]) if is_port(fields.get(name)) else 0
 
 
 def _is_ping_refused(fields: Mapping[str, str]) -> bool:
-    """Whether a node answers a Sentinel's pings with errors: it has replied since the oldest ping that still lacks a valid answer."""
+    """Return whether a node answers a Sentinel's pings with errors.
+
+    The sign is a reply that is newer than the oldest ping which still lacks a valid answer.
+    """
     sent_ms = _number(fields, "last-ping-sent")
     return _number(fields, "last-ping-reply", sent_ms) + _SAME_MOMENT_MS < sent_ms
 
 
 def _info_age_ms(fields: Mapping[str, str]) -> int:
-    """The age of the last INFO that a Sentinel received from a node.
+    """Return the age of the last INFO that a Sentinel received from a node.
 
-    Since Redis 6.2, 0 means never, or that the INFO arrived in this very millisecond. In the second case the run id is known.
-    Redis 6.0 prints the whole Unix time for never.
+    Since Redis 6.2, 0 means never, or that the INFO arrived in this very millisecond. In the second case the run id is
+    known. Redis 6.0 prints the whole Unix time for never.
     """
     age_ms = _number(fields, "info-refresh")
     never = age_ms > 10**12 or (age_ms == 0 and not fields.get("runid"))
@@ -96,9 +102,10 @@ class MasterEntry:
 
     @property
     def has_answered(self) -> bool:
-        """Whether the master has given this Sentinel a valid answer since it took it up: at its start, or in the last failover.
+        """Return whether this Sentinel has had a valid reply from the master since it began monitoring that node.
 
-        At that moment it forgets the run id, and lets both ages of its pings begin. The flag ``disconnected`` alone flickers if its login fails.
+        Monitoring begins when the Sentinel starts, and after each failover. It then clears the run id and resets both
+        ping timers. The flag ``disconnected`` is not enough, because it flickers when the login fails.
         """
         is_answered_now = self.last_ping_sent_ms == 0 and "disconnected" not in self.flags
         was_answered = self.last_ok_ping_ms - self.last_ping_sent_ms > _CERTAINLY_LATER_MS
@@ -110,12 +117,12 @@ class MasterEntry:
 
     @property
     def link_down_limit_ms(self) -> int:
-        """For how long the link of a replica may have been down if this Sentinel is to choose the replica (``sentinelSelectSlave``)."""
+        """Return how long a replica's link may be down before Sentinel won't promote it (``sentinelSelectSlave``)."""
         return 10 * self.down_after_ms + self.down_for_ms
 
     @property
     def coordinated(self) -> bool:
-        """Whether the failover in progress is ``COORDINATED``: the servers hand over to each other (Valkey 9)."""
+        """Return whether the failover in progress is ``COORDINATED``, in which the nodes swap roles (Valkey 9)."""
         return "coordinated_failover" in self.flags
 
     @property
@@ -174,7 +181,7 @@ class ReplicaEntry:
 
     @property
     def is_linked(self) -> bool:
-        """Whether the Sentinel reaches it, and last read that its link was up."""
+        """Return whether the Sentinel can reach the replica, and last saw its replication link up."""
         return self.link_up and not self.down
 
 
@@ -184,7 +191,8 @@ def parse_replica_entries(reply: Sequence[Sequence[Any]]) -> tuple[ReplicaEntry,
     for row in reply:
         fields = _map(row)
         if _port(fields, "port") == 0:
-            # Somebody copied the data of the master, for example with redis-cli --rdb. Sentinel lists such a client until SENTINEL RESET.
+            # Somebody copied the data of the master, for example with redis-cli --rdb. Sentinel lists such a client
+            # until SENTINEL RESET.
             continue
         entries.append(
             ReplicaEntry(
@@ -306,50 +314,59 @@ class Replication:
         return Position(self.replid, self.offset)
 
     def has_applied(self, wanted: Position) -> bool:
-        """Whether this replica has applied everything up to a position of its master."""
+        """Return whether this replica has applied everything up to a position of its master."""
         return self.replid == wanted.replid and self.applied_offset >= wanted.offset
 
     def continues(self, wanted: Position) -> bool:
-        """Whether the present replid of this node began at this position of the earlier replid, or later."""
+        """Return whether the node had reached the position ``wanted`` under its previous replication id."""
         return self.replid2 == wanted.replid and self.second_offset > wanted.offset
 
     def holds(self, wanted: Position) -> bool:
-        """Whether this node has everything up to a position, in its present replid or in the one before."""
+        """Return whether the node has all writes up to ``wanted``, under its current or previous replication id."""
         return self.has_applied(wanted) or self.continues(wanted)
 
     @property
     def began_at_offset(self) -> int:
-        """The offset at which the present replid of this node began. If it does not show that, its present offset, which is not lower."""
+        """Return the offset at which the node got its current replication id, for example by being promoted.
+
+        If the node does not report that, return its current offset as an upper bound.
+        """
         return self.second_offset - 1 if self.second_offset > 0 else self.offset
 
     def began_behind(self, other: Replication) -> bool:
-        """Whether this node has another replid than the other one, and began it before the offset that the other one has reached."""
+        """Return whether this node started a different replication history before reaching the offset of ``other``."""
         return self.replid != other.replid and self.began_at_offset < other.offset
 
     def has_broken_with(self, old_master: Replication) -> bool:
-        """Whether this master does not continue what the old master had, because it has restarted, or has copied a node that has.
+        """Return whether this master may have lost the old master's data by a restart.
 
-        A server remembers two replids only. But offsets go on over every promotion, and fall back only in a restart.
+        For example, a replica is promoted, crashes, and comes back empty or with an old dump file. A full resync from a
+        node that restarted counts too.
+
+        A server remembers only two replication ids. Offsets, however, continue across all promotions, and only drop in
+        a restart.
 
         Args:
             old_master: What the old master said earlier. It may have been a replica by then.
         """
         if self.second_offset > 0 and self.replid2 in (old_master.replid, old_master.replid2):
-            # From Redis 7.0 on, a master that loads a dump file goes on with the replid of that file. A replica that only lags keeps its backlog.
+            # From Redis 7.0 on, a master that loads a dump file goes on with the replid of that file. A replica that
+            # only lags keeps its backlog.
             ended_at = old_master.offset if self.replid2 == old_master.replid else old_master.began_at_offset
             has_new_backlog = not self.backlog_active or self.backlog_first_offset == self.second_offset
             return not old_master.is_master and has_new_backlog and self.began_at_offset < ended_at
         if self.second_offset <= 1 and (not old_master.is_master or self.replid != old_master.replid):
-            # It has taken over nothing from another node. Its offset shows nothing: its own writes count there, and the old master may have copied it.
-            # Two promotions at offset 0 look the same, and a master can hold data at offset 0. So that case is in doubt, too.
+            # It has taken over nothing from another node. Its offset shows nothing: its own writes count there, and the
+            # old master may have copied it. Two promotions at offset 0 look the same, and a master can hold data at
+            # offset 0. So that case is in doubt, too.
             return True
         return self.began_behind(old_master)
 
     def why_link_is_stale(self, master: Replication) -> str:
-        """Why the link to a master is dead, though this replica calls it up. Empty if nothing shows that.
+        """Return why this replica's link is dead although it is reported as up, or an empty string if it looks fine.
 
-        A node closes the links of its replicas when it is promoted. If the network is cut just then, a replica does not notice that. One that has
-        connected anew has the replication id of the master.
+        A node closes the links of its replicas when it is promoted. If the network is cut just then, a replica does not
+        notice that. One that has connected anew has the replication id of the master.
         """
         if master.is_master and self.replid != master.replid:
             return "it has not connected to the master since the promotion"
@@ -361,7 +378,10 @@ class Replication:
 
 
 def _link_down_s(fields: Mapping[str, str]) -> int:
-    """-1 for a link that was never up. Up to 6.0, servers count that time from 1970."""
+    """Return how many seconds a replica's link has been down, or -1 if it is up or has never been up.
+
+    Up to Redis 6.0, a link that has never been up is reported as down since 1970.
+    """
     seconds = _number(fields, "master_link_down_since_seconds", -1)
     return seconds if seconds < 10**9 else -1
 
@@ -409,7 +429,10 @@ def parse_replication(fields: Mapping[str, str]) -> Replication:
 
 @dataclass(frozen=True)
 class Role:
-    """``ROLE`` of a data node. ``link`` is the state of a replica's link to its master; ``connected`` means that it works."""
+    """``ROLE`` of a data node.
+
+    ``link`` is the state of a replica's link to its master; ``connected`` means that it works.
+    """
 
     role: str
     offset: int
@@ -431,7 +454,10 @@ def parse_role(reply: Sequence[Any]) -> Role:
 BLOCKING_READS = frozenset(
     {"blpop", "brpop", "brpoplpush", "blmove", "blmpop", "bzpopmin", "bzpopmax", "bzmpop", "xread", "xreadgroup"}
 )
-"""The commands in which workers wait for a job. ``WAIT`` blocks too, but follows a write that a library may resend with it."""
+"""The commands in which workers wait for a job.
+
+``WAIT`` blocks too, but follows a write that a library may resend with it.
+"""
 OWN_NAME_PREFIX = "redis_ha.sentinel:"
 """How the names of this collection's connections begin."""
 _SENTINEL_NAME = re.compile(r"sentinel-[0-9a-f]{8}-(cmd|pubsub)")
@@ -442,7 +468,8 @@ class ClientRow(NamedTuple):
     """One line of ``CLIENT LIST``.
 
     Attributes:
-        flags: ``b`` marks a connection whose command waits, ``x`` one inside ``MULTI``, and ``M`` the link to the master.
+        flags: ``b`` marks a connection whose command waits, ``x`` one inside ``MULTI``, and ``M`` the link to the
+            master.
         command: The command that waits, or else the last one.
         library: What the client calls its library. Before Redis 7.2 it is seldom known.
         has_input: Whether it has sent more than the server has run.
@@ -465,22 +492,25 @@ class ClientRow(NamedTuple):
 
     @property
     def host(self) -> str:
-        """Where the connection comes from. Behind a proxy that is the proxy."""
+        """Return the client's IP address without the port. Behind a proxy, that is the proxy's address."""
         return self.address.rpartition(":")[0].strip("[]")
 
     @property
     def is_ordinary(self) -> bool:
-        """Whether the client is neither a replica, nor a master, nor a subscriber."""
+        """Return whether the client is neither a replica, nor a master, nor a subscriber."""
         return self.flags == "N"
 
     @property
     def is_sentinel(self) -> bool:
-        """Whether the connection has a name that Sentinel gives. Each Sentinel reconnects to an old master once it hears that it is a replica."""
+        """Return whether the connection is a Sentinel's, judging by its client name.
+
+        Each Sentinel reconnects to an old master once it learns that the node is a replica.
+        """
         return _SENTINEL_NAME.fullmatch(self.name) is not None
 
     @property
     def is_application(self) -> bool:
-        """Whether the connection is not that of a replica, a master, a monitor, a Sentinel or this collection."""
+        """Return whether the client is an application: no replica, master, monitor, Sentinel or this collection."""
         return set(self.flags).isdisjoint("SMO") and not self.is_sentinel and not self.name.startswith(OWN_NAME_PREFIX)
 
     @property
@@ -489,7 +519,7 @@ class ClientRow(NamedTuple):
 
     @property
     def is_waiting(self) -> bool:
-        """Whether its command waits: in a blocking command, or for the end of a pause."""
+        """Return whether the client is blocked, either in a blocking command or by ``CLIENT PAUSE``."""
         return "b" in self.flags
 
     @property
@@ -498,7 +528,7 @@ class ClientRow(NamedTuple):
 
     @property
     def is_blocked(self) -> bool:
-        """Whether it waits in a blocking read. Inside ``MULTI`` no command blocks."""
+        """Return whether the client is waiting in a blocking read such as ``BLPOP``. Nothing blocks in ``MULTI``."""
         return self.is_waiting and self.command in BLOCKING_READS and not self.is_in_transaction
 
 
@@ -508,7 +538,7 @@ def parse_client_list(text: str) -> tuple[ClientRow, ...]:
 
 
 _LIBRARY_IN_NAME = re.compile(r"\((SE\.Redis)-v([0-9.]+)\)$")
-"""By default StackExchange.Redis ends the name of a connection like this, which servers before Redis 7.2 show, too."""
+"""Matches StackExchange.Redis' default client name, which reveals the library even before Redis 7.2."""
 
 
 # While writes wait, most lines are the same as in the listing before the fence.
@@ -536,11 +566,14 @@ def _client_row(line: str) -> ClientRow:
 
 
 SENTINEL_SUBSCRIBER = re.compile(r"sentinel-([0-9a-f]{8})-pubsub")
-"""The name of the connection on which a Sentinel hears the others (``sentinelSetClientName``). It contains the beginning of the run id."""
+"""The name of the connection on which a Sentinel hears the others (``sentinelSetClientName``).
+
+It contains the beginning of the run id.
+"""
 
 
 def parse_watchers(text: str) -> dict[str, int]:
-    """Count the subscriptions of each Sentinel in a reply of ``CLIENT LIST``, by the first eight digits of its run id."""
+    """Count each Sentinel's pub/sub connections in a ``CLIENT LIST`` reply, by the first eight digits of its run id."""
     found = (SENTINEL_SUBSCRIBER.fullmatch(row.name) for row in parse_client_list(text))
     return dict(Counter(match[1] for match in found if match))
 
@@ -556,7 +589,10 @@ class Hello:
 
 
 def parse_hello(text: str) -> Hello | None:
-    """Read a hello: ``ip,port,runid,current_epoch,name,master_ip,master_port,master_config_epoch``; ``None`` if the text is no hello."""
+    """Parse a Sentinel hello message, or return ``None`` if the text is not one.
+
+    The format is ``ip,port,runid,current_epoch,name,master_ip,master_port,master_config_epoch``.
+    """
     words = text.split(",")
     if len(words) != 8 or not (is_port(words[1]) and is_port(words[6])):
         return None
@@ -574,7 +610,7 @@ class Event:
 
 
 def parse_event(channel: str, payload: str) -> Event:
-    """Read one event. The forms of the text are those of ``sentinelEvent`` in Sentinel's source."""
+    """Parse a pub/sub event of a Sentinel. The payload formats are those of ``sentinelEvent`` in Sentinel's source."""
     words = payload.split()
     name = ""
     instance = None

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The form that the reply to a command must have before anybody reads it. Another program may listen at an address, or a proxy may garble a reply.
+"""Validates the shape of replies before they are parsed.
+
+Another program may be listening at an address, or a proxy may garble a reply.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -14,19 +16,23 @@ from typing import Any, Callable
 
 _HIGHEST_PORT = 65535
 _NO_NUMBER_IN_INFO = re.compile(
-    r"\n(master_port|master_last_io_seconds_ago|sync_full|sync_partial_ok|sentinel_total_tilt):(?!-?[0-9]{1,20}(?:\r?\n|$))"
+    r"\n(master_port|master_last_io_seconds_ago|sync_full|sync_partial_ok|sentinel_total_tilt):"
+    r"(?!-?[0-9]{1,20}(?:\r?\n|$))"
 )
 _OTHER_FORM = "has an unexpected format"
 
 
 def is_port(value: object) -> bool:
-    """Whether a value of a server is a TCP port. It is 0 where the server does not know the port."""
+    """Return whether a value in a reply is a valid TCP port. 0 is accepted: servers report it for an unknown port."""
     text = str(value)
     return text.isascii() and text.isdigit() and len(text) <= 5 and int(text) <= _HIGHEST_PORT
 
 
 def why_garbled(command: Sequence[object], reply: Any) -> str:
-    """Why a reply cannot be the one to this command. Empty if it can be, and for errors and commands that wait in a transaction."""
+    """Return why a reply has the wrong shape for its command, or an empty string if it looks valid.
+
+    Error replies, and ``QUEUED`` inside a transaction, always count as valid.
+    """
     name = str(command[0]).upper()
     if name not in _FORMS and len(command) > 1:
         name = f"{name} {str(command[1]).upper()}"

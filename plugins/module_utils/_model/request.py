@@ -19,11 +19,13 @@ from .strategy import Strategy
 
 @dataclass(frozen=True)
 class Request:
-    """What the caller asks for: the options of ``redis_ha.sentinel.failover``.
+    """The options of one switchover, as given to ``redis_ha.sentinel.failover``.
 
-    ``in_drain`` says that the move is one of many. Then the preferred hosts may carry servers of the other masters only.
-    ``is_proposal`` says that a drain has set ``target`` to spread the masters. Then another replica will do, too.
-    ``is_late`` says that ``not_after`` was over when the run began.
+    Attributes:
+        in_drain: Whether this is one of a drain's switchovers. The hosts in ``prefer`` then need not have a server of
+            this particular master.
+        is_proposal: Whether a drain chose ``target`` only to spread the masters, so that another replica will do.
+        is_late: Whether ``not_after`` had already passed when the run began.
     """
 
     master_name: str
@@ -51,7 +53,7 @@ class Request:
 
 
 def understood(request: Request) -> str:
-    """Say in one line how the module has understood the request."""
+    """Return a one-line summary of the options, so that the operator can see how they were interpreted."""
     words = [
         f"master {request.master_name}",
         f"target {request.target or 'any'}",
@@ -80,7 +82,10 @@ def understood(request: Request) -> str:
 
 
 def failback(request: Request, old_master: Address, new_master: Address, connection: Mapping[str, object]) -> str:
-    """The command that moves the master back. ``connection`` has the Sentinels and the other options that reach them."""
+    """Return the command that moves the master back.
+
+    ``connection`` has the Sentinels and the other options that reach them.
+    """
     move = {"master_name": request.master_name, "target": old_master, "expected_master": new_master}
     inherited = inherited_options({name: getattr(request, field) for name, field in REQUEST_FIELDS.items()})
     options = {"sentinels": connection["sentinels"], **move, **inherited, **connection}
@@ -88,7 +93,7 @@ def failback(request: Request, old_master: Address, new_master: Address, connect
 
 
 def inherited_options(options: Mapping[str, object]) -> dict[str, object]:
-    """The options of a switchover that its failback inherits.
+    """Return the options of a switchover that its failback inherits.
 
     Defaults and options that accept data loss are left out.
     """
@@ -102,5 +107,5 @@ def inherited_options(options: Mapping[str, object]) -> dict[str, object]:
 
 
 def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> Remedy:
-    """A remedy that consists of one ad-hoc call of ``module`` for this master."""
+    """Return a remedy that consists of one ad-hoc call of ``module`` for this master."""
     return Remedy(Command(module, {"sentinels": list(sentinels), "master_name": master_name, **options}))

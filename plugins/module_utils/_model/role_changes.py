@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the statistics of a node show of its changes of role, and of the rewrites of its file. No server shows what its file says.
+"""Infers from a node's command statistics whether it has saved its role. No command shows the file's contents.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -34,17 +34,20 @@ class RoleChanges(NamedTuple):
 
     @property
     def is_unsaved(self) -> bool:
-        """Whether it is shown that no change of role was saved. After one rewrite nothing is shown: the counts have no order."""
+        """Return whether the node has changed its role and has certainly never run ``CONFIG REWRITE``.
+
+        False after any rewrite, because the counters do not show whether it came before or after the change.
+        """
         return self.has_changed and self.rewrites == 0
 
 
 def would_save(nodes: Iterable[Address]) -> str:
-    """The note of check mode on nodes whose roles a real run would save."""
+    """Return the check-mode note that a real run would send ``CONFIG REWRITE`` to these nodes."""
     return f"{', '.join(map(str, nodes))} would be told to save its role with CONFIG REWRITE"
 
 
 def parse_role_changes(text: str) -> RoleChanges:
-    """Read the reply of ``INFO commandstats``."""
+    """Count a node's successful role changes and configuration rewrites in its ``INFO commandstats``."""
     rows = parse_info(text)
 
     def succeeded(command: str) -> int:

@@ -125,7 +125,8 @@ _STORAGE = re.compile(
     r"aof-.*|auto-aof-.*|no-appendfsync-on-rewrite|rdb.*|key-load-delay|sanitize-dump-payload|shutdown-.*"
 )
 _REPLICATION = re.compile(
-    r"repl-.*|replica-(lazy-flush|full-sync-buffer-limit|ignore-disk-write-errors)|dual-channel-.*|propagation-error-behavior"
+    r"repl-.*|replica-(lazy-flush|full-sync-buffer-limit|ignore-disk-write-errors)"
+    r"|dual-channel-.*|propagation-error-behavior"
     r"|lua-replicate-commands"
 )
 _ACCESS = re.compile(r"enable-.*|acl-pubsub-default|gopher-enabled")

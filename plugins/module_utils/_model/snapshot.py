@@ -23,7 +23,7 @@ Found = TypeVar("Found")
 
 
 class Expiry(NamedTuple):
-    """When a certificate ends, in words that sort by time, and how many seconds that was ahead when the server was asked."""
+    """A certificate's expiry: the date as sortable text, and the seconds that were left when the server was queried."""
 
     at: str
     left_s: float
@@ -31,14 +31,20 @@ class Expiry(NamedTuple):
 
 @dataclass(frozen=True)
 class SentinelView:
-    """What one Sentinel says about one master; ``error`` says why if it could not be asked.
+    """One Sentinel's replies about one master.
 
-    ``run_id`` stays the same after a restart; Redis 6.0 does not report it. ``process_id`` changes at each start; every version reports it.
-    ``masters`` holds all masters that the Sentinel monitors, this one included, if it monitors several. A snapshot keeps
-    only those on its own servers. ``refused_voter`` is the user of the Sentinels if this one is shown to refuse its requests for votes, empty if
-    it is shown to permit them, and ``None`` otherwise. ``sentinel_user`` is the user as which it is to log in to the others; empty if that is not
-    known. ``certificate`` is the one that it serves. ``known_names`` are the masters that it monitors, if it knows none of those that it was asked about.
-    ``answered_ms`` is when it answered, by this process's monotonic clock.
+    Attributes:
+        error: Why the Sentinel could not be queried; empty if it could.
+        run_id: Its Sentinel id, which survives a restart. Redis 6.0 does not report it.
+        process_id: An id that changes at each start. Every version reports it.
+        masters: All masters that it monitors, including this one, if there are several. A snapshot keeps only those on
+            its own servers.
+        known_names: The master names that it monitors, if it knows none of the requested ones.
+        refused_voter: The ACL user of its peers, if it denies that user's vote requests. Empty if it permits them, and
+            ``None`` if that is unknown.
+        sentinel_user: The user with which it logs in to its peers; empty if unknown.
+        answered_ms: When it replied, by this process's monotonic clock.
+        certificate: The expiry of its TLS certificate.
     """
 
     address: Address
@@ -72,25 +78,34 @@ class SentinelView:
 
     @property
     def replaced(self) -> bool:
-        """Whether another run id has taken its address. Before 7.0 the other Sentinels then list it with port 0 (``+sentinel-invalid-addr``)."""
+        """Return whether a Sentinel with another run id has taken over this one's address.
+
+        Before Redis 7.0, its peers then list it with port 0 (``+sentinel-invalid-addr``).
+        """
         return self.address.port == 0
 
     def replica(self, same: Iterable[Address]) -> ReplicaEntry | None:
-        """The row of the replica that has one of these addresses."""
+        """Return this Sentinel's entry for the replica with one of the addresses in ``same``, or ``None``."""
         wanted = set(same)
         return next((entry for entry in self.replicas if entry.address in wanted), None)
 
 
 @dataclass(frozen=True)
 class NodeView:
-    """What one data node says of itself; ``error`` says why if it could not be asked.
+    """One data node's replies about itself.
 
-    ``watchers`` counts the subscriptions of each Sentinel on this node, by the first eight digits of its run id. A Sentinel has one for each
-    name under which it monitors the node. ``None`` means that the node does not report it. A node of another deployment is asked only for INFO and
-    ROLE; its other fields keep their defaults. ``profile`` is asked for only before a move. ``clock_offset_ms`` has the least and the
-    greatest amount by which its clock can be ahead of this process's monotonic one; ``None`` before Redis 6.2, whose INFO lacks the time.
-    ``certificate`` is the one that it serves. ``included`` has, for ``user`` and ``loadmodule``, the included files with such lines, as far as they
-    can be read. ``answered_ms`` is when it answered INFO, by this process's monotonic clock.
+    A node of another deployment is only sent INFO and ROLE, so its other fields keep their defaults.
+
+    Attributes:
+        error: Why the node could not be queried; empty if it could.
+        watchers: The number of subscriptions of each Sentinel, by the first eight digits of its run id. A Sentinel has
+            one for each master name under which it monitors the node. ``None`` if the node does not report them.
+        profile: Its settings, users and clients. They are read only before a switchover.
+        answered_ms: When it replied to INFO, by this process's monotonic clock.
+        clock_offset_ms: The lower and upper bound of how far its clock is ahead of that monotonic clock. ``None``
+            before Redis 6.2, whose INFO lacks the time.
+        certificate: The expiry of its TLS certificate.
+        included: For ``user`` and ``loadmodule``, the readable included files that contain the directive.
     """
 
     address: Address
@@ -127,42 +142,48 @@ class NodeView:
 
     @property
     def pause_may_crash(self) -> bool:
-        """Whether it has run ``VADD``. With ``CAS`` that command writes when a thread has ended, and Redis 8 aborts if writes are paused by then."""
+        """Return whether pausing writes could crash the node, because it has run ``VADD``.
+
+        With ``CAS``, that command writes after a background thread ends. Redis 8 aborts if writes are paused by then.
+        """
         return self.profile is not None and "vadd" in self.profile.commands
 
     @property
     def may_be_paused(self) -> bool:
-        """Whether a pause of writes is the fence for this node."""
+        """Return whether ``CLIENT PAUSE WRITE`` is supported and safe for stopping writes on this node."""
         return self.write_pause and not self.pause_may_crash
 
     def setting(self, name: str) -> str:
-        """A setting of its profile; empty if it is not known."""
+        """Return a value from the node's ``CONFIG GET *``, or an empty string if it was not read."""
         return (self.profile.settings or {}).get(name, "") if self.profile else ""
 
     @property
     def uptime_s(self) -> int | None:
-        """For how many seconds its process has run; ``None`` if it does not report it."""
+        """Return the node's uptime in seconds, or ``None`` if it does not report it."""
         value = self.info.get("uptime_in_seconds", "")
         return int(value) if value.isdigit() else None
 
     @property
     def availability_zone(self) -> str:
-        """The setting ``availability-zone``, which only Valkey has; empty if there is none."""
+        """Return the setting ``availability-zone``, which only Valkey has, or an empty string if there is none."""
         return self.info.get("availability_zone", "")
 
     @property
     def sync_counters(self) -> tuple[int, int]:
-        """Full and partial resynchronizations that this node has served since it started."""
+        """Return how many full and partial resyncs the node has served since it started."""
         return int(self.info.get("sync_full", 0)), int(self.info.get("sync_partial_ok", 0))
 
     @property
     def was_never_followed(self) -> bool:
-        """Whether it has served no replica since it started. Then no run has demoted this process: it has restarted, perhaps without its last writes."""
+        """Return whether no replica has synced from this node since it started.
+
+        A former master in this state was not demoted by a switchover: it restarted, and may have lost its last writes.
+        """
         return self.sync_counters == (0, 0)
 
     @property
     def kills_many_ids(self) -> bool:
-        """Whether one ``CLIENT KILL ID`` takes many ids."""
+        """Return whether one ``CLIENT KILL ID`` takes many ids."""
         return self.product == "valkey" and self.version >= (8, 1, 0)
 
     @property
@@ -171,19 +192,19 @@ class NodeView:
 
     @property
     def program(self) -> str:
-        """Product and version, for example ``Redis 7.0.15``."""
+        """Return the product and version, for example ``Redis 7.0.15``."""
         return f"{self.product.capitalize()} {self.dotted_version}"
 
     def same_series(self, other: NodeView) -> bool:
-        """Whether both run the same version, apart from the patch level. The patch level does not change what nodes send each other."""
+        """Return whether both nodes run the same major.minor version. The patch level does not affect replication."""
         return not (is_older(self, other) or is_older(other, self))
 
     def older_than(self, other: NodeView) -> bool:
-        """Whether ``other`` runs a newer version, and so may send what this node does not understand."""
+        """Return whether ``other`` runs a newer version, and so may send what this node does not understand."""
         return is_older(self, other)
 
     def number(self, name: str) -> int | None:
-        """A setting as a number; ``None`` if it could not be read."""
+        """Return a setting as a number, or ``None`` if it could not be read."""
         value = self.config.get(name, "")
         return int(value) if value.lstrip("-").isdigit() else None
 
@@ -198,15 +219,19 @@ class Host:
 
 @dataclass(frozen=True)
 class Snapshot:
-    """What all Sentinels and nodes say about one master, at about one moment.
+    """The replies of all Sentinels and nodes about one master, taken at about the same time.
 
-    ``identities`` maps every address and name that was seen to the one resolved address of that server. ``hellos`` holds what Sentinels were
-    heard to say on a node. The module listens only on nodes whose connections do not fit what the Sentinels tell. ``master_hosts`` maps
-    the name of every master that the Sentinels monitor to its host. It is filled if the Sentinels were asked for their other masters. ``stuck`` has
-    the replicas that did not keep up while the module waited for them, each with what was seen. ``unlisted_sentinels`` has the addresses in the option
-    ``sentinels`` that do not answer and that no Sentinel lists. They count for nothing. ``connection`` has the options with which the
-    servers were reached, for the commands that remedies print. The value of a secret is empty. ``hosts`` has every IP address of each
-    host that the caller has named, and ``ip_addresses`` those of each server whose name has several.
+    Attributes:
+        identities: Maps every address and name that was seen to that server's one resolved address.
+        hosts: All IP addresses of each host that the caller named.
+        hellos: The Sentinel hello messages received on each node. The module listens only on nodes that have unexpected
+            Sentinel connections.
+        master_hosts: The host of every monitored master, by name, if the Sentinels were asked for all their masters.
+        stuck: The replicas that did not keep up while the module waited for them, each with a description.
+        unlisted_sentinels: The addresses in the option ``sentinels`` that are unreachable and that no Sentinel lists.
+            They are not counted as Sentinels.
+        connection: The connection options, for the commands that remedies print. Secrets have empty values.
+        ip_addresses: All IP addresses of each server whose name resolves to several.
     """
 
     master_name: str
@@ -228,7 +253,7 @@ class Snapshot:
         return one is not None and other is not None and self.identity(one) == self.identity(other)
 
     def aliases(self, address: Address) -> set[Address]:
-        """Every address at which this server was seen."""
+        """Return every address at which this server was seen."""
         identity = self.identity(address)
         return {address, identity, *self._aliases.get(identity, ())}
 
@@ -240,7 +265,7 @@ class Snapshot:
         return found
 
     def rows(self, address: Address) -> list[tuple[SentinelView, ReplicaEntry]]:
-        """The rows of a replica in the tables of the Sentinels that know this master, each with its Sentinel."""
+        """Return a (Sentinel, ``SENTINEL REPLICAS`` entry) pair for each Sentinel that lists this replica."""
         return self._rows.get(self.identity(address), [])
 
     @cached_property
@@ -252,7 +277,7 @@ class Snapshot:
         return found
 
     def on_host(self, address: Address, hosts: Iterable[str]) -> bool:
-        """Whether a server is on one of these hosts, each given by name or by IP address.
+        """Return whether a server is on one of these hosts, each given by name or by IP address.
 
         A host may have two networks. Then the address at which its Sentinel was asked stands for the host, too.
         """
@@ -262,7 +287,7 @@ class Snapshot:
 
     @cached_property
     def _networks(self) -> frozenset[tuple[str, str]]:
-        """For each Sentinel the host at which it was asked, and the host at which the other Sentinels know it."""
+        """Return a pair for each Sentinel: the IP address at which we queried it, and the one that its peers list."""
         return frozenset(
             (self.identity(view.address).host, self.identity(listed).host)
             for view in self.sentinels
@@ -270,7 +295,7 @@ class Snapshot:
         )
 
     def listed(self, view: SentinelView) -> Address | None:
-        """The address at which other Sentinels know this one; ``None`` if none of them does."""
+        """Return the address at which other Sentinels know this one, or ``None`` if none of them does."""
         rows = [entry for other in self.sentinels for entry in other.peers]
         by_run_id = (entry.address for entry in rows if view.run_id and entry.run_id == view.run_id)
         same = (entry.address for entry in rows if self.same(entry.address, view.address))
@@ -278,10 +303,10 @@ class Snapshot:
 
     @property
     def servers(self) -> tuple[Address, ...]:
-        """The nodes and Sentinels of this master whose hosts are known.
+        """Return the addresses of this master's nodes and Sentinels, except for Sentinels whose host is unknown.
 
-        The address at which a Sentinel was asked does not show its host if it is on the loopback interface and the nodes are elsewhere, or if the
-        other Sentinels know it at another one that cannot be matched. Then the Sentinel is left out.
+        A Sentinel's host is unknown if we reached it over loopback while the nodes are elsewhere, or if it cannot be
+        matched to an address that its peers list.
         """
         nodes = [node.address for node in self.nodes]
         nodes += [entry.address for view in self.monitoring_sentinels for entry in view.replicas]
@@ -296,7 +321,10 @@ class Snapshot:
 
     @property
     def present_sentinels(self) -> tuple[SentinelView, ...]:
-        """The Sentinels that may be running. One that was replaced still counts for the majority, but can do nothing and will not come back."""
+        """Return all Sentinels except stale entries whose address a new Sentinel has taken over.
+
+        Such an entry still counts towards the majority, but cannot vote and will not come back.
+        """
         return tuple(view for view in self.sentinels if not view.replaced)
 
     @property
@@ -305,25 +333,25 @@ class Snapshot:
 
     @property
     def monitoring_sentinels(self) -> tuple[SentinelView, ...]:
-        """The Sentinels that answer and know this master."""
+        """Return the Sentinels that answer and know this master."""
         return tuple(view for view in self.sentinels if view.master is not None)
 
     @cached_property
     def master_address(self) -> Address | None:
-        """The address that every Sentinel reports, spelled as the first of them spells it; ``None`` if they disagree."""
+        """Return the master's address as the first Sentinel reports it, or ``None`` if the Sentinels do not agree."""
         named = [view.current for view in self.monitoring_sentinels if view.current is not None]
         return named[0] if named and all(self.same(named[0], other) for other in named[1:]) else None
 
     @property
     def server_versions(self) -> dict[str, str]:
-        """Product and version of each node that answers, by its address."""
+        """Return the product and version of each reachable node, by address."""
         return {
             str(node.address): version_text(node.product, node.dotted_version) for node in self.nodes if node.reachable
         }
 
     @property
     def master_is_down(self) -> bool:
-        """Whether every Sentinel says that the master is down by quorum (``o_down``)."""
+        """Return whether every Sentinel says that the master is down by quorum (``o_down``)."""
         return all(view.master is not None and view.master.objectively_down for view in self.monitoring_sentinels)
 
     def node(self, address: Address | None) -> NodeView | None:
@@ -335,17 +363,20 @@ class Snapshot:
 
     @property
     def down_after_ms(self) -> int:
-        """The smallest ``down-after-milliseconds`` of all Sentinels. A write pause must stay well below it."""
+        """Return the smallest ``down-after-milliseconds`` of all Sentinels. A write pause must stay well below it."""
         return min(view.master.down_after_ms for view in self.monitoring_sentinels if view.master)
 
     @property
     def link_down_limit_ms(self) -> int:
-        """For how long the link of a replica may have been down if any of the Sentinels is to choose the replica."""
+        """Return how long a replica's link may be down before no Sentinel is willing to promote it."""
         return max(view.master.link_down_limit_ms for view in self.monitoring_sentinels if view.master)
 
 
 def once_per_snapshot(find: Callable[[Snapshot], Found]) -> Callable[[Snapshot], Found]:
-    """Keep what a function finds with its snapshot, which never changes. Asked anew for each replica, it would take quadratic time."""
+    """Decorate a function so that its result is cached on the snapshot, which is immutable.
+
+    Recomputing the result for each replica would take quadratic time.
+    """
     key = f"{find.__module__}.{find.__name__}"
 
     @wraps(find)
@@ -359,18 +390,25 @@ def once_per_snapshot(find: Callable[[Snapshot], Found]) -> Callable[[Snapshot],
 
 
 def runs_older_version(snapshot: Snapshot, node: Address | None, other: Address | None) -> bool:
-    """Whether a node runs an older version than another one. Redis 6.0 does not know ``SET ... PXAT``, which 7.0 sends to its replicas for ``SET ... EX``."""
+    """Return whether ``node`` runs an older version than ``other``. False if either is unknown or unreachable.
+
+    An older replica may miss writes. For example, Redis 7.0 replicates ``SET ... EX`` as ``SET ... PXAT``, which Redis
+    6.0 does not know.
+    """
     one, two = snapshot.node(node), snapshot.node(other)
     return one is not None and two is not None and one.reachable and two.reachable and one.older_than(two)
 
 
 def is_loopback(host: str) -> bool:
-    """Whether a host is the one that asks, by its name or by an address of the loopback interface."""
+    """Return whether a host is ``localhost`` or a loopback IP address."""
     return host.startswith("127.") or host in ("::1", "localhost")
 
 
 def lag_bytes(snapshot: Snapshot, replication: Replication) -> int | None:
-    """How many bytes a replica was behind the master; ``None`` for a master, or if the two offsets cannot be compared."""
+    """Return how many bytes a replica is behind the master.
+
+    Return ``None`` for a master, or if the two offsets cannot be compared.
+    """
     master = snapshot.node(snapshot.master_address)
     if replication.is_master or master is None or master.replication is None:
         return None

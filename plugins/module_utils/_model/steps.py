@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The steps of a run, in one table. The plan, the documentation, the report and the surveys take their words for a step from it.
+"""The steps of a run, in one table.
+
+The plan, the documentation, the report and the surveys take their words for a step from it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -18,7 +20,7 @@ class Step:
     Attributes:
         name: Its name in results, messages and pages.
         purpose: What the step is for.
-        effect: What clients feel of it.
+        effect: How the step affects clients.
         if_killed: What happens if the module is killed during this step.
     """
 
@@ -58,7 +60,8 @@ STEER = Step(
 )
 RECHECK = Step(
     "recheck",
-    "Verify once more: the master is a master, the candidates and the Sentinels answer, no TILT, no failover, no other run.",
+    "Verify once more: the master is a master, the candidates and the Sentinels answer, no TILT, no failover, no "
+    "other run.",
     _NONE,
     "the next run restores priorities",
 )
@@ -118,7 +121,8 @@ FOLLOW = Step(
 )
 DISCONNECT = Step(
     "disconnect",
-    "Close the connections of clients that still read or subscribe at the old master, and those that the promotion left open.",
+    "Close the connections of clients that still read or subscribe at the old master, and those that the promotion "
+    "left open.",
     "these clients look for the master again",
     "these clients stay where they are until they reconnect",
 )

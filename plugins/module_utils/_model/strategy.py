@@ -31,7 +31,7 @@ class PromotedBy(TextEnum):
 
 @dataclass(frozen=True)
 class Promoter:
-    """Who promotes, why, and which Sentinels may lead, the best first."""
+    """Whether the module or Sentinel promotes the replica, why, and the Sentinels that may lead, best first."""
 
     by: PromotedBy
     reason: str

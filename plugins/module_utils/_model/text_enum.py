@@ -12,9 +12,12 @@ from enum import Enum
 
 
 class TextEnum(str, Enum):
-    """An enum whose members equal their values, and print as them on every Python version. ``enum.StrEnum`` needs Python 3.11.
+    """An enum whose members equal their values, and print as them on every Python version.
 
-    Results, argument specs and variables take ``str(member)``: ansible-core 2.19 and later refuses types that it does not know.
+    ``enum.StrEnum`` needs Python 3.11.
+
+    Results, argument specs and variables take ``str(member)``: ansible-core 2.19 and later refuses types that it does
+    not know.
     """
 
     def __str__(self) -> str:
@@ -22,5 +25,5 @@ class TextEnum(str, Enum):
 
 
 def text_or_none(member: TextEnum | None) -> str | None:
-    """The value of an optional member, as a result carries it."""
+    """Convert an enum member to a plain string for a module result. ``None`` stays ``None``."""
     return None if member is None else str(member)

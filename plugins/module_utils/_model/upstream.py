@@ -22,7 +22,7 @@ from .snapshot import NodeView, Snapshot, once_per_snapshot
 
 
 def with_upstreams(snapshot: Snapshot) -> Snapshot:
-    """Return the snapshot with each replica's master address matched to a node, where the servers show which."""
+    """Return the snapshot with each replica's ``replicaof`` address matched to a known node, where possible."""
     for find in (_find_by_listing, _find_by_announced_names, _find_by_sentinels):
         if upstreams := find(snapshot):
             snapshot = _apply(snapshot, upstreams)
@@ -59,7 +59,10 @@ def _replica_lines(snapshot: Snapshot) -> dict[Address, list[tuple[NodeView, Att
 
 
 def _may_feed(upstream: NodeView, line: AttachedReplica, replica: NodeView) -> bool:
-    """Whether a ``slaveN:`` line agrees with the replica's own report. A line can outlive its connection."""
+    """Return whether ``replica`` can really be replicating from ``upstream``, whose INFO lists it in ``line``.
+
+    A ``slaveN:`` line can outlive its connection, so it is compared with the replica's own INFO.
+    """
     if upstream is replica or upstream.replication is None:
         return False
     link = replica.replication
@@ -136,7 +139,10 @@ def _find_by_sentinels(snapshot: Snapshot) -> dict[Address, Address]:
 
 
 def _may_mean_a_former_master(snapshot: Snapshot, master: NodeView) -> bool:
-    """Whether there was a failover, and another node is down. A restarted replica may still use that node's name."""
+    """Return whether a replica's unresolvable master name could refer to a former master.
+
+    That is possible if there was a failover and another node is down: a restarted replica may still use its name.
+    """
     return any(
         row.down and row.address.port == master.address.port
         for view in snapshot.monitoring_sentinels
@@ -146,7 +152,7 @@ def _may_mean_a_former_master(snapshot: Snapshot, master: NodeView) -> bool:
 
 
 def _have_one_history(nodes: list[NodeView]) -> bool:
-    """Whether these nodes share a replication id. An empty replica without a link has no history to compare."""
+    """Return whether these nodes share a replication id. An empty replica without a link has no history to compare."""
     histories = [
         {link.replid, link.replid2} - {NO_REPLID, ""}
         for node in nodes

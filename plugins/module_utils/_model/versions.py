@@ -22,14 +22,14 @@ _SHARED_RDB_VERSION = 11
 
 _VALKEY_WITH_OWN_FORMAT = (9, 0)
 _VALKEY_THAT_ADAPTS = (9, 1)
-"""From this version on, Valkey sends the shared format to a replica that cannot read its own, unless a hash field has a TTL."""
+"""The first Valkey that falls back to the shared RDB format for older replicas, unless a hash field has a TTL."""
 
 _NEW_IN_6_2 = ("blmove", "copy", "geosearchstore", "lmove", "zdiffstore", "zrangestore")
 """Writes that Redis 6.0 does not know, and that a master does not translate for its replicas."""
 
 
 class Server(Protocol):
-    """What a node says of its program."""
+    """The fields of a node that are needed to compare versions."""
 
     @property
     def product(self) -> str:
@@ -41,7 +41,7 @@ class Server(Protocol):
 
     @property
     def info(self) -> Mapping[str, str]:
-        """Its parsed ``INFO``."""
+        """Return the node's parsed ``INFO``."""
 
 
 def version_text(product: str, dotted_version: str) -> str:
@@ -50,7 +50,7 @@ def version_text(product: str, dotted_version: str) -> str:
 
 
 def can_copy(replica: Server, master: Server) -> bool:
-    """Whether a replica can load the master's full synchronization. True if a version is not known."""
+    """Return whether a replica can load the RDB file of a full resync from the master. True if a version is unknown."""
     if not (any(replica.version) and any(master.version)):
         return True
     if _has_own_format(master) and (master.version[:2] < _VALKEY_THAT_ADAPTS or has_expiring_fields(master)):
@@ -59,17 +59,21 @@ def can_copy(replica: Server, master: Server) -> bool:
 
 
 def has_expiring_fields(server: Server) -> bool:
-    """Whether a Valkey holds a hash field with a TTL, which only its own format can express."""
+    """Return whether a Valkey holds a hash field with a TTL, which only its own format can express."""
     return any(re.search("keys_with_volatile_items=[1-9]", value) for value in server.info.values())
 
 
 def skipped_commands(replica: Server, master: Server, in_use: Collection[str]) -> list[str]:
-    """The ordinary writes that the master replicates in a form that the replica does not know. The replica's offset advances all the same.
+    """Return the common write commands that an older replica would silently drop, because it cannot parse them.
+
+    Its offset advances all the same. For example, a 6.0 replica of a 7.0 master looks in sync, but lacks every key that
+    was written with ``SET ... EX``.
 
     Args:
         replica: The replica.
         master: The master.
-        in_use: The commands that the master has run, in lower case. They do not show whether a ``SET`` had an expiry, so that always counts.
+        in_use: The commands that the master has run, in lower case. They do not show whether a ``SET`` had an expiry,
+            so that always counts.
     """
     if not (any(replica.version) and is_older(replica, master)):
         return []
@@ -85,7 +89,9 @@ def skipped_commands(replica: Server, master: Server, in_use: Collection[str]) -
 
 
 def is_older(node: Server, other: Server) -> bool:
-    """Whether ``other`` may send data or commands that ``node`` does not know. The patch level does not count.
+    """Return whether ``other`` may send data or commands that ``node`` does not know.
+
+    The patch level does not count.
 
     Redis from 7.4 on and Valkey from 9 on have each gone their own way, so each is older than the other.
     """
