@@ -3,8 +3,9 @@
 
 """Reads replies within a deadline and a size limit.
 
-The parsers of redis-py have neither: their timeout begins anew with each byte, and they keep all that comes. So redis-py connects, logs in and
-sends, and this module reads RESP2 from its socket, with or without hiredis. This module is private to the collection redis_ha.sentinel.
+The parsers of redis-py have neither: their timeout begins anew with each byte, and they keep all that comes. So
+redis-py connects, logs in and sends, and this module reads RESP2 from its socket, with or without hiredis. This module
+is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -36,7 +37,10 @@ _CHUNK_BYTES = 64 * 2**10
 _SHORT_TEXT = re.compile(rb"\$([0-9]{1,3})\r\n")
 
 _large_replies = threading.BoundedSemaphore(2)
-"""Servers are asked in parallel. Only two large replies are read at a time, so the memory does not grow with the number of servers."""
+"""Servers are asked in parallel.
+
+Only two large replies are read at a time, so the memory does not grow with the number of servers.
+"""
 
 
 class Reader:
@@ -56,7 +60,7 @@ class Reader:
         self._is_large = False
 
     def can_read(self, timeout_s: float | None) -> bool:
-        """Whether a reply has begun, or begins within the time.
+        """Return whether reply data is available, waiting up to ``timeout_s`` for it.
 
         Raises:
             redis.ConnectionError: The connection has ended.
@@ -64,7 +68,7 @@ class Reader:
         return bool(self._received) or self._receive(timeout_s)
 
     def read(self, timeout_s: float) -> Any:
-        """Read one whole reply within the time. An error of the server is returned, not raised.
+        """Read one complete reply within ``timeout_s``. An error reply is returned, not raised.
 
         Raises:
             redis.TimeoutError: The reply is not complete in time.
@@ -142,7 +146,10 @@ class Reader:
         return values
 
     def _short_texts(self, most: int) -> list[str]:
-        """Read in one go the short texts that have arrived whole. Each poll of a Sentinel has about forty, and writes wait for it."""
+        """Parse up to ``most`` short bulk strings that are already complete in the buffer.
+
+        This is a fast path: each poll of a Sentinel returns about forty of them, while writes are paused.
+        """
         received, start = self._received, 0
         texts: list[str] = []
         while len(texts) < most and (header := _SHORT_TEXT.match(received, start)):
@@ -156,7 +163,10 @@ class Reader:
         return texts
 
     def _count(self, size_bytes: int = 0, elements: int = 0) -> None:
-        """Count what the server announces, before it is received."""
+        """Add an announced size to the reply's total, and enforce the limits before the data is received.
+
+        A large reply also waits here for its turn, since only two are read at a time.
+        """
         self._bytes += size_bytes
         self._elements += elements
         if self._bytes <= LARGE_REPLY_BYTES and self._elements <= LARGE_REPLY_ELEMENTS:
@@ -198,7 +208,10 @@ class Reader:
 
 
 def _is_silence(error: OSError) -> bool:
-    """Whether an error only says that nothing has come. A timeout with a number is the kernel's: the connection is dead."""
+    """Return whether a socket error only means that no data has arrived yet.
+
+    A timeout with an ``errno`` does not: it comes from the kernel, and the connection is dead.
+    """
     timed_out = isinstance(error, socket.timeout) and error.errno is None
     return timed_out or isinstance(error, (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError))
 
@@ -224,7 +237,10 @@ def _not_resp(received: bytearray) -> Exception:
 
 
 class _BoundedReads:
-    """Takes the place of the reading methods of a redis-py connection. The timeout of the socket is the time for one whole reply."""
+    """Takes the place of the reading methods of a redis-py connection.
+
+    The timeout of the socket is the time for one whole reply.
+    """
 
     _sock: Any
     _parser: Any
@@ -257,5 +273,5 @@ class _BoundedReads:
 
 @functools.cache
 def with_bounded_reads(kind: Any) -> Any:
-    """A connection class of redis-py whose replies have a deadline and a size limit."""
+    """Return a subclass of the redis-py connection class ``kind`` that limits the time and size of each reply."""
     return type(kind.__name__, (_BoundedReads, kind), {})

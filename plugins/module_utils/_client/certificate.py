@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The end of a certificate's validity. Python's ``ssl`` decodes only certificates that it has verified, so it is read here.
+"""Parses a certificate's expiry date. Python's ``ssl`` only decodes certificates that it has verified.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -16,7 +16,10 @@ _VERSION_TAG, _UTC_TIME_TAG = 0xA0, 0x17
 
 
 def parse_expiry(der: bytes, now_s: float) -> Expiry | None:
-    """Read ``notAfter`` of a certificate (RFC 5280, 4.1); ``None`` if it has another form. ``now_s`` counts from 1970."""
+    """Return the expiry (``notAfter``, RFC 5280, 4.1) of a DER certificate, or ``None`` if it cannot be parsed.
+
+    ``now_s`` is the current Unix time.
+    """
     try:
         certificate = _elements(der)[0][1]
         signed = _elements(certificate)[0][1]
@@ -32,7 +35,7 @@ def parse_expiry(der: bytes, now_s: float) -> Expiry | None:
 
 
 def _elements(der: bytes) -> list[tuple[int, bytes]]:
-    """The tag and the body of each element of a sequence."""
+    """Split the contents of a DER sequence into (tag, body) pairs."""
     found = []
     while der:
         tag, length, start = der[0], der[1], 2

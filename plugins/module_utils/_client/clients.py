@@ -26,7 +26,7 @@ CLIENT_LIST_TIMEOUT_S = 3.0
 
 
 def other_connections(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:
-    """The id of this connection, and all other connections of the node.
+    """Return the id of this connection, and all other connections of the node.
 
     Raises:
         ServerError: The node cannot be asked.
@@ -36,7 +36,10 @@ def other_connections(client: Client, timeout_s: float) -> tuple[int, list[Clien
 
 
 def kill_commands(rows: Iterable[ClientRow], in_one_command: bool = False) -> list[tuple[object, ...]]:
-    """The ``CLIENT KILL`` commands for these connections. They succeed even if a connection has closed already."""
+    """Return the ``CLIENT KILL`` commands for these connections.
+
+    They succeed even if a connection has closed already.
+    """
     ids = sorted(row.id for row in rows)
     if in_one_command and ids:
         return [("CLIENT", "KILL", "ID", *ids)]
@@ -44,7 +47,7 @@ def kill_commands(rows: Iterable[ClientRow], in_one_command: bool = False) -> li
 
 
 def kill_blocked_commands(client: Client, is_master: bool) -> list[tuple[object, ...]]:
-    """The ``CLIENT KILL`` commands for clients in a blocking read, to send right before ``REPLICAOF``.
+    """Return the ``CLIENT KILL`` commands for clients in a blocking read, to send right before ``REPLICAOF``.
 
     Empty if the node would deny them, so that they cannot abort a transaction.
 
@@ -63,11 +66,12 @@ def kill_blocked_commands(client: Client, is_master: bool) -> list[tuple[object,
 
 
 def point_to(client: Client, master: Address, is_master: bool) -> None:
-    """Make a node follow a master, and close its blocking reads in the same write. ``REPLICAOF`` is sent once.
+    """Disconnect a node's clients in blocking reads and send ``REPLICAOF``, in one pipeline that is never retried.
 
-    A node that ``is_master`` needs no fence: a job that it hands out meanwhile is still on the master that it is about to copy.
+    Writes need not be paused first, even if the node ``is_master``: a job that a worker pops in between still exists on
+    the master from which the node is about to resync.
 
     Raises:
-        ServerError: The order has failed, or is in doubt.
+        ServerError: The command failed, or it is unknown whether it ran.
     """
     client.execute_many_once([*kill_blocked_commands(client, is_master), ("REPLICAOF", master.host, master.port)])

@@ -17,11 +17,11 @@ class Clock:
     """The clock of a run. Tests pass their own."""
 
     def now_s(self) -> float:
-        """Monotonic seconds."""
+        """Return the monotonic time in seconds."""
         return time.monotonic()
 
     def wall_s(self) -> float:
-        """Seconds since 1970."""
+        """Return the Unix time in seconds."""
         return time.time()
 
     def sleep(self, seconds: float) -> None:
@@ -33,6 +33,6 @@ class Clock:
 
 
 def utc(wall_s: float) -> str:
-    """Seconds since 1970 as text: UTC with milliseconds, for example ``2026-01-31T02:00:00.000Z``."""
+    """Format a Unix time as UTC with milliseconds, for example ``2026-01-31T02:00:00.000Z``."""
     moment = datetime.datetime.fromtimestamp(wall_s, datetime.timezone.utc)
     return moment.strftime("%Y-%m-%dT%H:%M:%S.") + f"{moment.microsecond // 1000:03d}Z"

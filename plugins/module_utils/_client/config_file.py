@@ -3,8 +3,9 @@
 
 """Lets a node write its configuration file.
 
-``CONFIG REWRITE`` replaces every setting in the file with the running value, and so undoes an edit that waits for a restart.
-Whoever sends it must have a reason, and must report a change. This module is private to the collection redis_ha.sentinel.
+``CONFIG REWRITE`` replaces every setting in the file with the running value, and so undoes an edit that waits for a
+restart. Whoever sends it must have a reason, and must report a change. This module is private to the collection
+redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -19,7 +20,8 @@ def rewrite_config(client: Client, *first: tuple[object, ...]) -> ReplyError | N
 
     Args:
         client: The node's client.
-        first: Commands whose effect is to be saved. All go out in one write, so that a killed run cannot leave them unsaved.
+        first: Commands whose effect is to be saved. All go out in one write, so that a killed run cannot leave them
+            unsaved.
 
     Raises:
         LinkError: The node cannot be asked.
@@ -31,12 +33,12 @@ def rewrite_config(client: Client, *first: tuple[object, ...]) -> ReplyError | N
 
 
 def has_no_file(refusal: ServerError) -> bool:
-    """Whether a node refuses ``CONFIG REWRITE`` because it was started without a configuration file."""
+    """Return whether a node refuses ``CONFIG REWRITE`` because it was started without a configuration file."""
     return NO_FILE in refusal.message
 
 
 def read_role_changes(client: Client) -> RoleChanges:
-    """How often a node was told to change its role, and has written its file.
+    """Query how often a node has changed its role, and how often it has run ``CONFIG REWRITE``.
 
     Raises:
         ServerError: The node cannot be asked.

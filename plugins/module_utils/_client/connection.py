@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One connection to a Sentinel or a node. ``query`` sends commands that may be repeated, and ``execute_once`` sends commands that may not.
+"""One connection to a Sentinel or a node.
+
+``query`` sends commands that may be repeated, and ``execute_once`` sends commands that may not.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -31,13 +33,16 @@ with contextlib.suppress(ImportError):
     from redis import exceptions as redis_errors
 
 SHORTEST_WAIT_S = 0.001
-"""How long a read waits at least, in seconds. So an answer that has arrived is read even if this host stalled until the time was up."""
+"""The minimum timeout of a read, so that a reply that has arrived is read even if this host stalled too long."""
 
 KILL_CLIENTS = (("CLIENT", "KILL", "TYPE", "normal"), ("CLIENT", "KILL", "TYPE", "pubsub"))
-"""The commands by which Sentinel disconnects the clients of a node. They spare the sender and the links of replication."""
+"""The commands by which Sentinel disconnects the clients of a node.
+
+They spare the sender and the links of replication.
+"""
 
 NO_FILE = "without a config file"
-"""In the answer to ``CONFIG REWRITE`` of a server that has no configuration file."""
+"""Part of the error that ``CONFIG REWRITE`` returns on a server without a configuration file."""
 
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
@@ -46,7 +51,7 @@ Receive = Callable[[], list[Reply]]
 
 
 def as_pattern(master_name: str) -> str:
-    """The pattern that matches this name alone. ``SENTINEL RESET`` takes a glob."""
+    """Escape the glob characters in a master name, so that ``SENTINEL RESET`` matches only that master."""
     return re.sub(r"([*?\[\]\\])", r"\\\1", master_name)
 
 
@@ -58,7 +63,10 @@ def raise_first_error(replies: Iterable[Reply]) -> None:
 
 
 def _executed(replies: list[Reply]) -> list[Reply]:
-    """The results of a transaction, from the replies to its commands and to EXEC."""
+    """Return the reply to EXEC, the last of ``replies``.
+
+    Raise ``ReplyError`` if it or a queued command was rejected.
+    """
     raise_first_error(replies)
     results: list[Reply] = replies[-1]
     return results
@@ -70,7 +78,8 @@ class Client:
     Args:
         address: The name of the server in messages and results.
         open_connection: Makes a redis-py connection that is not connected yet.
-        timeout_s: How long a connection, and then an answer, may take, in seconds. If a call gives a limit of its own, that holds for both together.
+        timeout_s: How long a connection, and then an answer, may take, in seconds. If a call gives a limit of its own,
+            that holds for both together.
         access: How the connection logs in. Here it only serves the texts of errors.
         renamed: The server's name of each renamed command, by the usual name in capitals.
         now_s: The clock that measures how long a command takes, in seconds.
@@ -101,19 +110,19 @@ class Client:
 
     @property
     def is_connected(self) -> bool:
-        """Whether a command can be sent without waiting for a connection."""
+        """Return whether a command can be sent without waiting for a connection."""
         return self._connection is not None and not self._unread
 
     @property
     def certificate(self) -> Expiry | None:
-        """The end of the certificate that the server has shown on the open connection; ``None`` without TLS."""
+        """Return the expiry of the server's TLS certificate, or ``None`` if there is no open TLS connection."""
         opened = getattr(self._connection, "_sock", None)
         der = opened.getpeercert(binary_form=True) if isinstance(opened, ssl.SSLSocket) else None
         return parse_expiry(der, time.time()) if der else None
 
     @property
     def is_local(self) -> bool:
-        """Whether the open connection ends on this host."""
+        """Return whether the connected server is on the host that runs this module."""
         opened = getattr(self._connection, "_sock", None)
         with contextlib.suppress(OSError):
             if isinstance(opened, socket.socket):
@@ -122,9 +131,10 @@ class Client:
         return False
 
     def query(self, *command: object, timeout_s: float | None = None) -> Reply:
-        """Send a command that may arrive twice: a question, or a setting.
+        """Send an idempotent command, such as ``INFO`` or ``CONFIG SET``, and return its reply.
 
-        If the server had closed the connection, the command is sent once more. Sentinel closes every connection of a node whose role it changes.
+        If the server had closed the connection, the command is sent once more. Sentinel closes every connection of a
+        node whose role it changes.
 
         Raises:
             LinkError: The server cannot be reached or does not answer in time.
@@ -135,19 +145,24 @@ class Client:
     def query_many(
         self, commands: list[tuple[object, ...]], timeout_s: float | None = None, keep_errors: bool = False
     ) -> list[Reply]:
-        """Send several commands at once, as ``query`` does. With ``keep_errors`` the replies contain the errors, and none is raised."""
+        """Send idempotent commands in one pipeline, and return their replies. Retry once on a closed connection.
+
+        With ``keep_errors``, error replies are returned in the list instead of being raised.
+        """
         replies = self.send(commands, timeout_s, once=False)()
         if not keep_errors:
             raise_first_error(replies)
         return replies
 
     def send(self, commands: list[tuple[object, ...]], timeout_s: float | None, once: bool) -> Receive:
-        """Send commands without waiting. Return the function that reads their replies, which may be errors of the server.
+        """Send commands without waiting.
+
+        Return the function that reads their replies, which may be errors of the server.
 
         Args:
             commands: The commands. They go out in one write.
             timeout_s: How long it may take from now until the last reply.
-            once: Whether they are sent as by ``execute_once``, and not as by ``query``.
+            once: Never send them again, even if the server has closed the connection.
 
         Raises:
             LinkError: The server cannot be reached. The function raises it, too.
@@ -170,16 +185,22 @@ class Client:
         return receive_or_repeat if may_repeat else receive
 
     def execute_once(self, *command: object, timeout_s: float | None = None) -> Reply:
-        """Send a command that changes something. It is sent once and never repeated. It is not sent if connecting takes longer than ``timeout_s``.
+        """Send a command that must not run twice, and return its reply.
+
+        It is never retried, and is not sent at all if connecting takes longer than ``timeout_s``.
 
         Raises:
-            LinkError: The server cannot be reached or does not answer in time. ``sent`` tells whether it may have received the command.
+            LinkError: The server cannot be reached or does not answer in time. ``sent`` tells whether it may have
+                received the command.
             ReplyError: The server refused the command.
         """
         return self.execute_many_once([command], timeout_s)[0]
 
     def execute_many_once(self, commands: list[tuple[object, ...]], timeout_s: float | None = None) -> list[Reply]:
-        """Send several commands at once, as ``execute_once`` does: for example a change, and questions about its effect."""
+        """Send commands in one pipeline that is never retried, and return their replies. Raise the first error.
+
+        A typical use is a change followed by queries about its effect.
+        """
         replies = self._exchange(commands, self._deadline_s(timeout_s))
         raise_first_error(replies)
         return replies
@@ -188,7 +209,8 @@ class Client:
         """Run commands in one MULTI/EXEC, and return their replies. The transaction is sent once and never repeated.
 
         Raises:
-            LinkError: The server cannot be reached or does not answer in time. ``sent`` tells whether it may have received the command.
+            LinkError: The server cannot be reached or does not answer in time. ``sent`` tells whether it may have
+                received the command.
             ReplyError: The first error of the server. If it refused a command inside MULTI, no command ran.
         """
         deadline_s = self._deadline_s(timeout_s)
@@ -198,10 +220,13 @@ class Client:
         return results
 
     def open_transaction(self) -> int:
-        """Send MULTI ahead of time, so that ``commit`` takes one round trip. Nothing else may be sent in between; ``close`` ends the transaction.
+        """Send MULTI ahead of time, so that ``commit`` takes one round trip.
+
+        Nothing else may be sent in between; ``close`` ends the transaction.
 
         Returns:
-            The id of the connection. Once the server has closed the connection of this id, a transaction that is held up can no longer run.
+            The id of the connection. Once the server has closed the connection of this id, a transaction that is held
+            up can no longer run.
 
         Raises:
             ServerError: No transaction is open.
@@ -214,10 +239,13 @@ class Client:
         return int(connection_id)
 
     def commit(self, *commands: tuple[object, ...], timeout_s: float | None = None) -> Receive:
-        """Send the commands of the open transaction, and EXEC. Return the function that reads their results, which may be errors of the server.
+        """Send the commands of the open transaction, and EXEC.
+
+        Return the function that reads their results, which may be errors of the server.
 
         Raises:
-            LinkError: The server cannot be reached. The function raises it, too. It raises ``ReplyError`` if no command ran.
+            LinkError: The server cannot be reached. The function raises it, too. It raises ``ReplyError`` if no command
+                ran.
         """
         if not self.is_connected:
             # On a new connection the commands would run one by one.
@@ -226,9 +254,12 @@ class Client:
         return lambda: _executed(receive())
 
     def refusals(self, commands: Mapping[str, tuple[object, ...]]) -> dict[str, ReplyError]:
-        """The commands that this server would refuse, by name: they are renamed, disabled, or not permitted to the collection's user.
+        """Test which commands the server would reject, and return their errors under the keys of ``commands``.
 
-        The commands are sent inside MULTI, where every version checks a command and does not run it. DISCARD then drops them.
+        A command is rejected if it is renamed, disabled, or not permitted to the collection's user.
+
+        The commands are sent inside MULTI, where every version checks a command and does not run it. DISCARD then drops
+        them.
 
         Raises:
             LinkError: The server cannot be asked.
@@ -250,11 +281,17 @@ class Client:
         return found
 
     def _begin(self, deadline_s: float | None) -> None:
-        """Send MULTI alone, and wait for the reply. If it went out with the commands and were refused, they would run one by one."""
+        """Send MULTI alone, and wait for the reply.
+
+        If it went out with the commands and were refused, they would run one by one.
+        """
         raise_first_error(self._exchange([("MULTI",)], deadline_s))
 
     def set_name(self, name: str) -> None:
-        """Name this connection in ``CLIENT LIST``. If this client has to reconnect, the new connection gets the same name."""
+        """Name this connection in ``CLIENT LIST``.
+
+        If this client has to reconnect, the new connection gets the same name.
+        """
         self.query("CLIENT", "SETNAME", name)
         self._name = name
 
@@ -266,10 +303,10 @@ class Client:
             connection.disconnect()
 
     def _take_back(self) -> None:
-        """Let the operating system drop everything that it has not delivered yet, when this connection is closed.
+        """Set ``SO_LINGER`` to 0, so that closing the socket discards data that has not been delivered yet.
 
-        Otherwise the system would deliver the command once the network works again: a failover that was given up minutes ago.
-        The price is that the server may not learn that this connection has ended.
+        Otherwise the kernel would deliver the command once the network recovers, and could start a failover that we
+        gave up minutes ago. The price is that the server may not learn that this connection has ended.
         """
         opened = getattr(self._connection, "_sock", None)
         if opened is not None:
@@ -280,7 +317,7 @@ class Client:
         return None if timeout_s is None else self._now_s() + timeout_s
 
     def _left_s(self, deadline_s: float | None) -> float:
-        """How long to wait until the deadline, in seconds. Without a deadline, as long as any connection or answer may take."""
+        """Return the seconds left until the deadline, or the client's default timeout if there is no deadline."""
         return self._timeout_s if deadline_s is None else max(SHORTEST_WAIT_S, deadline_s - self._now_s())
 
     def _connect(self, deadline_s: float | None) -> Any:
@@ -350,7 +387,7 @@ class Client:
         return self._link_error(error, sent=True)
 
     def _as_called(self, command: tuple[object, ...]) -> tuple[object, ...]:
-        """The command with the name that this server uses for it."""
+        """Return the command with its name replaced as the option ``renamed_commands`` says."""
         return (self._renamed.get(str(command[0]).upper(), command[0]), *command[1:])
 
     def _read(self, connection: Any) -> Reply:

@@ -47,15 +47,18 @@ class _FullError(LinkError):
 
 
 def is_refused(error: LinkError) -> bool:
-    """Whether nobody listens at the address: the server has crashed or was stopped. A host that is gone, or stalls, does not answer at all."""
+    """Return whether the error is "connection refused", which means that the server has crashed or was stopped.
+
+    A host that is gone or stalled does not answer at all.
+    """
     return any(isinstance(cause, ConnectionRefusedError) for cause in _causes(error))
 
 
 def reply_error(address: Address, user: str, error: BaseException) -> ReplyError:
-    """The error of a server as a ``ReplyError``.
+    """Convert redis-py's exception for an error reply to a ``ReplyError``.
 
-    redis-py removes the first word of the errors that it knows; it is restored here. Servers before 7.2 do not name the user,
-    so the name is filled in.
+    redis-py removes the first word of the errors that it knows; it is restored here. Servers before 7.2 do not name the
+    user, so the name is filled in.
     """
     text = str(error).replace("this user has no permissions", f"user {user} has no permissions")
     first, _space, rest = text.partition(" ")
@@ -66,7 +69,7 @@ def reply_error(address: Address, user: str, error: BaseException) -> ReplyError
 
 
 def link_error(address: Address, access: Access, error: BaseException, sent: bool, answered: bool) -> LinkError:
-    """An error of redis-py or of the socket as a ``LinkError``.
+    """Convert a redis-py or socket exception to a ``LinkError`` that explains the cause.
 
     Args:
         address: The server.
@@ -104,7 +107,7 @@ def _causes(error: BaseException | None) -> Iterable[BaseException]:
 
 
 def _is_closed(causes: Iterable[BaseException]) -> bool:
-    """Whether the server closed a connection that was open."""
+    """Return whether the server closed a connection that was open."""
     return any(
         isinstance(cause, (ConnectionResetError, BrokenPipeError)) or "closed by server" in str(cause)
         for cause in causes
@@ -112,7 +115,7 @@ def _is_closed(causes: Iterable[BaseException]) -> bool:
 
 
 def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> LinkError | None:
-    """The error for a server that refuses the login or takes no more connections. ``None`` if the cause is another one."""
+    """Return the error for a rejected login or a reached ``maxclients``, or ``None`` for any other cause."""
     if any("max number of clients" in str(cause) for cause in causes):
         return _FullError(name, "it has as many connections as its maxclients allows", sent=False)
     for cause in causes:
@@ -125,7 +128,10 @@ def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> 
 
 
 def _stray_blanks(access: Access) -> str:
-    """What to add to a refused login if a file or a paste has left blanks around the user or the password. They may belong to it, so they are sent."""
+    """Return a hint for a login error if the user name or password has whitespace around it, or an empty string.
+
+    Whitespace often comes from a file or a paste. It is not stripped before the login, because it may be intended.
+    """
     for what, text in (("password", access.password), ("user name", access.username)):
         if text and text != text.strip():
             blank = "a line break" if text != text.strip("\r\n") else "a blank"

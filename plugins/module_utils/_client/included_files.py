@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads the configuration files of a node on this host. No command shows which files a node includes. Only their names leave here.
+"""Finds the files that a local node's ``redis.conf`` includes, which no Redis command shows.
+
+Only file names are returned, never their contents.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -21,7 +23,11 @@ _NOT_REPEATABLE = {
 
 
 def included_directives(info: Mapping[str, str]) -> dict[str, tuple[str, ...]]:
-    """For each directive that must not be repeated, the included files that have it, as far as they may be read. ``info`` is the node's ``INFO``."""
+    """Return the included configuration files that have ``user`` or ``loadmodule`` lines, by directive.
+
+    ``CONFIG REWRITE`` would duplicate those lines, and the node would not restart. ``info`` is the ``INFO`` of a node
+    on this host. Unreadable files are skipped.
+    """
     main, process = info.get("config_file", ""), f"/proc/{info.get('process_id')}"
     title = _read(f"{process}/cmdline")
     # A node in a container has its own process ids and its own files.
@@ -44,7 +50,7 @@ def included_directives(info: Mapping[str, str]) -> dict[str, tuple[str, ...]]:
 
 
 def _read(path: str) -> str:
-    """The text of a regular file; empty if it cannot be read."""
+    """Return the text of a regular file, or an empty string if it cannot be read."""
     try:
         if not os.path.isfile(path):
             return ""

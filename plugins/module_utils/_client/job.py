@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 
-"""One change of membership, or one recovery: its connections, what it has changed so far, and its result.
+"""Tracks the connections, changes and result of a module run that adds, removes or recovers servers.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -42,7 +42,7 @@ class ProgressLine(NamedTuple):
 
 
 def nothing_changed() -> dict[str, Any]:
-    """The result of a module that has changed nothing: the common keys with empty values."""
+    """Return the result of a module that has changed nothing: the common keys with empty values."""
     return {"changed": False, "forgotten": [], "notes": [], "progress": [], "error": None, "remedy": None}
 
 
@@ -92,7 +92,7 @@ class Job:
             self.notes.append(text)
 
     def note_state(self, snapshots: Sequence[Snapshot]) -> None:
-        """Warn of each deployment without exactly one working master, and of stale addresses in the option ``sentinels``."""
+        """Warn of each deployment without exactly one working master, and of stale addresses in ``sentinels``."""
         for snapshot in snapshots:
             if found := diagnose(snapshot):
                 self.note(warning(f"{snapshot.master_name}: {found.headline}.", found.remedy))
@@ -104,12 +104,19 @@ class Job:
             self.note(warning(f"{text}. If it is gone for good, remove it from sentinels"))
 
     def note_faults(self, snapshot: Snapshot) -> None:
-        """Warn of the faults that a move would name, too, and that no recovery cures. A recovery may have given the Sentinels another master."""
+        """Add the warnings that a switchover would give, about problems that a recovery does not fix.
+
+        Sentinels that do not monitor the master are reported only if nothing was changed, because a recovery may have
+        reconfigured them since the snapshot.
+        """
         for check in (*(() if self.has_changed else why_not_monitored(snapshot)), *warnings_for_move(snapshot, ())):
             self.note(warning(f"{check.detail}.", check.remedy))
 
     def record(self, subject: str, before: object, after: object) -> None:
-        """Record a change for ``changed`` and ``diff``. Call it before sending the command, which may run even if its reply is lost."""
+        """Record a change for ``changed`` and ``diff``.
+
+        Call it before sending the command, which may run even if its reply is lost.
+        """
         self._before_after_by_subject[subject] = (
             self._before_after_by_subject.get(subject, (str(before), ""))[0],
             str(after),
@@ -130,8 +137,8 @@ class Job:
         for node in nodes if self.rewrite_config else ():
             if self.check_mode:
                 self.note(
-                    "check mode cannot tell whether the configuration files are writable. The run fails before any change if"
-                    " one is not; for read-only files, set rewrite_config: false"
+                    "check mode cannot tell whether the configuration files are writable. The run fails before any "
+                    "change if one is not; for read-only files, set rewrite_config: false"
                 )
             elif not is_loading(node):
                 try:
@@ -163,7 +170,10 @@ class Job:
                 raise refusal
 
     def result_of(self, work: Callable[[], str]) -> dict[str, Any]:
-        """Call ``work``, which returns ``msg``, and build the module's result. A failed result also lists the changes made."""
+        """Call ``work``, which returns ``msg``, and build the module's result.
+
+        A failed result also lists the changes made.
+        """
         try:
             ended: dict[str, Any] = {"msg": work()}
         except ServerError as error:

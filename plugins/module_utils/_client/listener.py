@@ -25,17 +25,20 @@ with contextlib.suppress(ImportError):
 
 
 LONGEST_HOLD_S = 0.5
-"""How long the thread of a listener sleeps at most. A write pause that lasts longer has gone wrong, and then the events matter more."""
+"""The longest time that a listener thread stays suspended during a write pause.
+
+A longer pause has gone wrong, and then the events matter more than speed.
+"""
 
 
 def is_message(reply: Any, kind: str, length: int) -> bool:
-    """Whether a reply is a well-formed message of a subscription."""
+    """Return whether a reply is a well-formed message of a subscription."""
     is_text = isinstance(reply, list) and all(isinstance(word, str) for word in reply)
     return is_text and len(reply) == length and reply[0] == kind
 
 
 class Listener:
-    """A thread that passes every event of one Sentinel to ``on_event``, with the time at which it was read, in monotonic seconds."""
+    """A thread that passes each event of one Sentinel to ``on_event``, with the monotonic time at which it was read."""
 
     def __init__(self, address: Address, connection: Any, on_event: Callable[[Address, float, Event], None]) -> None:
         self.address = address
@@ -51,7 +54,8 @@ class Listener:
         """Subscribe, wait for the confirmation, and start the thread that listens.
 
         Raises:
-            LinkError: The Sentinel cannot be reached, or does not permit the subscription. A failover also works without events.
+            LinkError: The Sentinel cannot be reached, or does not permit the subscription. A failover also works
+                without events.
         """
         try:
             self._connection.connect()
@@ -78,7 +82,7 @@ class Listener:
         self._connection.disconnect()
 
     def hold(self) -> None:
-        """Let the thread sleep until ``release``, whatever arrives. Meanwhile the caller can ``read``."""
+        """Suspend the listener thread until ``release``. Meanwhile the caller can fetch events itself with ``read``."""
         self._released.clear()
         self._ring()
 
@@ -86,7 +90,10 @@ class Listener:
         self._released.set()
 
     def read(self, timeout_s: float) -> bool:
-        """While the thread sleeps, wait for an event and pass on all that have arrived. Return ``False`` if it does not sleep, or no event can come."""
+        """Wait up to ``timeout_s`` for Sentinel events in the calling thread, and pass them to ``on_event``.
+
+        Return ``False`` without waiting if the listener thread is not suspended, or the subscription has ended.
+        """
         with self._reading:
             if self._released.is_set() or self._ended:
                 return False

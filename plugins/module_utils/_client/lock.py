@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The lock that keeps two runs from changing the nodes of one master at the same time: a named connection to that master.
+"""The lock against concurrent runs on one master: a connection to that master with a well-known client name.
 
 It ends with the connection, so a killed run leaves none. This module is private to the collection redis_ha.sentinel.
 """
@@ -17,7 +17,9 @@ LOCK_NAME = f"{OWN_NAME_PREFIX}failover"
 
 
 def take_lock(client: Client) -> ClientRow | None:
-    """Take the lock with this connection. Return the connection of a run that has it already, if there is one.
+    """Claim the lock against concurrent runs, by giving this connection to the master the lock's client name.
+
+    Return ``None`` on success, or the connection of the run that already holds the lock.
 
     Raises:
         ServerError: The master cannot be asked.
@@ -28,5 +30,8 @@ def take_lock(client: Client) -> ClientRow | None:
 
 
 def earlier_holder(rows: Iterable[ClientRow], own_id: int) -> ClientRow | None:
-    """The oldest connection with the name of the lock, if it is older than ours."""
+    """Return the connection of another run that holds the lock, or ``None``.
+
+    The holder is the oldest connection named ``LOCK_NAME``. It must be older than ours, ``own_id``.
+    """
     return min((row for row in rows if row.name == LOCK_NAME and row.id < own_id), key=lambda row: row.id, default=None)

@@ -36,10 +36,10 @@ COORDINATED_COMMANDS: dict[str, tuple[object, ...]] = {
 
 
 def possible_links(snapshot: Snapshot, promoted: Address | None) -> tuple[list[Address], list[Address]]:
-    """The nodes that may have to follow a new master, and the nodes that may become that master.
+    """Return the nodes that may have to follow a new master, and the nodes that may become that master.
 
     Args:
-        snapshot: What everybody said.
+        snapshot: The state of the deployment.
         promoted: The replica that a move would promote. It counts as a possible master, even if it cannot be asked.
     """
     reachable = [node for node in own_nodes(snapshot) if node.reachable and not is_held(node)]
@@ -56,12 +56,14 @@ def possible_links(snapshot: Snapshot, promoted: Address | None) -> tuple[list[A
 def try_logins(
     pool: ConnectionPool, nodes: Iterable[Address], leaders: Sequence[Address]
 ) -> dict[tuple[Address, Address], str | None]:
-    """Whether each of these nodes could log in, as a replica, to each other node in ``leaders``.
+    """Test whether each of ``nodes`` could log in as a replica to each possible new master in ``leaders``.
 
-    Each node's ``masteruser`` and ``masterauth`` are read from it, and the login is tried from this host. They are not stored.
+    Each node's ``masteruser`` and ``masterauth`` are read from it, and the login is tried from this host. They are not
+    stored.
 
     Returns:
-        For each pair of a node and a leader: empty if the node could log in, else the reason. ``None`` if this cannot be found out from here.
+        For each pair of a node and a leader: empty if the node could log in, else the reason. ``None`` if this cannot
+        be found out from here.
     """
     questions: list[tuple[object, ...]] = [("CONFIG", "GET", "masteruser"), ("CONFIG", "GET", "masterauth")]
     settings = pool.gather(nodes, lambda address: pool.node(address).query_many(questions))
@@ -116,7 +118,10 @@ def _may_replicate(pool: ConnectionPool, leader: Address, access: Access) -> str
 def coordination_refused(
     pool: ConnectionPool, snapshot: Snapshot, nodes: Iterable[Address]
 ) -> dict[tuple[Address, str], tuple[str, ...]]:
-    """For each node and each user of the Sentinels: the commands of a ``COORDINATED`` failover that it may not send, as far as the node tells."""
+    """Return the commands of a ``COORDINATED`` failover that ACLs deny to Sentinel, by node and Sentinel's user.
+
+    Nodes that deny nothing, or whose ACLs cannot be tested, are left out.
+    """
     master = snapshot.node(snapshot.master_address)
     clients = master.profile.clients if master is not None and master.profile is not None else None
     asked = [address for address in nodes if is_reachable(snapshot, address)]
@@ -130,7 +135,10 @@ def coordination_refused(
 def full_sync_refused(
     pool: ConnectionPool, snapshot: Snapshot, leaders: Iterable[Address]
 ) -> dict[Address, tuple[str, ...]]:
-    """For each of these nodes: the users of replicas that may not send SYNC. Valkey's second channel needs it for a full synchronization."""
+    """Return, for each possible master in ``leaders``, the replication users to whom its ACLs deny ``SYNC``.
+
+    Valkey's dual-channel replication needs that command for a full resync. Only nodes that use it are tested.
+    """
     dual = [node for node in own_nodes(snapshot) if node.setting("dual-channel-replication-enabled") == "yes"]
     users = sorted({node.setting("masteruser") or "default" for node in dual})
     answers = pool.gather(
@@ -143,7 +151,10 @@ def full_sync_refused(
 def dry_run(
     pool: ConnectionPool, address: Address, user: str, commands: Mapping[str, tuple[object, ...]]
 ) -> tuple[str, ...] | None:
-    """The commands, by name, that a user may not send. ``None`` if the server does not tell: before 7.0, or without the permission to ask."""
+    """Test commands with ``ACL DRYRUN``, and return the names of those that ``user`` may not run.
+
+    Return ``None`` if the test is not possible: before Redis 7.0, or without permission for ``ACL DRYRUN``.
+    """
     questions: list[tuple[object, ...]] = [("ACL", "DRYRUN", user, *command) for command in commands.values()]
     answers = pool.node(address).query_many(questions, keep_errors=True)
     if any(isinstance(answer, ReplyError) and not _is_unknown_command(answer) for answer in answers):
@@ -154,5 +165,5 @@ def dry_run(
 
 
 def _is_unknown_command(error: ReplyError) -> bool:
-    """Whether the node does not know the command, because it is renamed there. Sentinel may have been told the new name."""
+    """Return whether ``ACL DRYRUN`` failed because the tested command is renamed. Sentinel may know the new name."""
     return error.message.startswith("Command ")

@@ -28,10 +28,11 @@ class Access:
 class ConnectionOptions:
     """Everything that is needed to reach a deployment.
 
-    ``address_map`` maps a ``host:port`` or a ``host``, as Sentinel announces it, to the ``host:port`` or ``host`` that this host can reach.
-    An IPv6 address has brackets, except for an announced one without a port.
-    ``renamed_commands`` maps a command, in capitals, to its name on the nodes (``rename-command``).
-    ``is_default`` says that nobody has named ``sentinels``.
+    Attributes:
+        address_map: Maps a ``host:port`` or ``host`` that Sentinel announces to one that this host can reach. IPv6
+            addresses have brackets, except for an announced one without a port.
+        renamed_commands: Maps a command, in upper case, to its name on the nodes (``rename-command``).
+        is_default: Whether ``sentinels`` was not set, and has its default value.
     """
 
     sentinels: tuple[Address, ...]
@@ -43,7 +44,10 @@ class ConnectionOptions:
     is_default: bool = False
 
     def as_options(self) -> dict[str, str]:
-        """The options, beside ``sentinels``, that another command needs to reach the same servers. The value of a secret is empty."""
+        """Return the module options, other than ``sentinels``, that a suggested command needs to reach these servers.
+
+        Secret options are included with an empty value.
+        """
         nodes, sentinels = self.node_access, self.sentinel_access
         tls = nodes.tls or sentinels.tls
         plain = {
@@ -67,11 +71,11 @@ class ConnectionOptions:
         }
 
     def reachable(self, address: Address) -> Address:
-        """The address at which this host reaches the server that Sentinel announces as ``address``."""
+        """Translate an address that Sentinel announces to the one to connect to, using ``address_map``."""
         reached = self.address_map.get(str(address), self.address_map.get(address.host))
         return address if reached is None else parse_address(reached, address.port)
 
     def reachable_host(self, host: str) -> str:
-        """The host at which this host reaches the servers that Sentinel announces on ``host``."""
+        """Translate a host that Sentinel announces to the one to connect to, using ``address_map``."""
         reached = self.address_map.get(host)
         return host if reached is None else parse_address(reached, 1).host

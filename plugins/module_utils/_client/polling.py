@@ -24,16 +24,20 @@ def polling_loop(
     strict: bool = False,
     before_sleep: Callable[[], None] = lambda: None,
 ) -> Iterator[float]:
-    """Yield once for each attempt, and sleep between two. The caller leaves the loop on success; if the loop ends by itself, the time is up.
+    """Yield once for each attempt, and sleep between two.
 
-    The first attempt is always made, and the last one ends after the time is up. So a host that stalls never gives up without a recent answer.
+    The caller leaves the loop on success; if the loop ends by itself, the time is up.
+
+    The first attempt is always made, and the last one ends after the time is up. So a host that stalls never gives up
+    without a recent answer.
 
     Args:
         clock: The clock.
         interval_s: How long to sleep. A function gets the seconds since the loop began, and returns that time.
         timeout_s: When to give up, in seconds from the first attempt.
         deadline_s: When to give up, in monotonic seconds. The earlier of the two limits counts.
-        strict: Begin no attempt once the time is up, not even the first. This is for attempts that change something or take long.
+        strict: Begin no attempt once the time is up, not even the first. This is for attempts that change something or
+            take long.
         before_sleep: Called after each attempt that is followed by a sleep.
 
     Yields:

@@ -74,33 +74,42 @@ class ConnectionPool:
         self._pool = ThreadPoolExecutor(max_workers=16, thread_name_prefix="asks")
 
     def with_node_access(self, access: Access) -> ConnectionPool:
-        """A second pool for the same deployment that logs in to the nodes with another ``Access``. It needs its own ``close``."""
+        """Return a second pool for the same deployment that logs in to the nodes with another ``Access``.
+
+        It needs its own ``close``.
+        """
         return ConnectionPool(replace(self.options, node_access=access))
 
     def another(self) -> ConnectionPool:
-        """A second pool with its own connections, for another thread. It shares the resolved names, and needs its own ``close``."""
+        """Return a second pool with its own connections, for another thread.
+
+        It shares the resolved names, and needs its own ``close``.
+        """
         pool = ConnectionPool(self.options)
         pool._resolved = self._resolved
         return pool
 
     def sentinel(self, address: Address) -> Client:
-        """The client of the Sentinel that is announced as ``address``."""
+        """Return the client of the Sentinel that is announced as ``address``."""
         return self._client("sentinel", address, self.options.sentinel_access)
 
     def node(self, address: Address) -> Client:
-        """The client of the data node that is announced as ``address``."""
+        """Return the client of the data node that is announced as ``address``."""
         return self._client("node", address, self.options.node_access)
 
     def lock(self, address: Address) -> Client:
-        """A separate connection to a data node that only holds the lock.
+        """Return a separate connection to a node, used only to hold the lock against concurrent runs.
 
-        It carries no orders, so it is always closed normally (see ``Client._take_back``). The server therefore learns of its end,
-        even after a network failure: the lock is gone as soon as the network works again.
+        It sends no commands that change the node, so it is always closed normally (see ``Client._take_back``). Even
+        after a network failure the server learns of the close, which frees the lock as soon as the network recovers.
         """
         return self._client("lock", address, self.options.node_access)
 
     def spare(self, address: Address) -> Client:
-        """A second connection to a data node. A transaction can stay open on it while other commands go over the first."""
+        """Return a second connection to a data node.
+
+        A transaction can stay open on it while other commands go over the first.
+        """
         return self._client("spare", address, self.options.node_access)
 
     def _client(self, kind: str, address: Address, access: Access) -> Client:
@@ -126,7 +135,7 @@ class ConnectionPool:
         self._listeners.append(listener)
 
     def hold_events(self) -> None:
-        """Let the threads that listen sleep until ``release_events``, so that none takes the processor from the caller while writes wait."""
+        """Suspend the Sentinel event threads until ``release_events``, so that they use no CPU in the write pause."""
         for listener in self._listeners:
             listener.hold()
 
@@ -135,11 +144,14 @@ class ConnectionPool:
             listener.release()
 
     def read_events(self, address: Address, timeout_s: float) -> bool:
-        """Wait in this thread for events of a Sentinel, and pass them on. Return ``False`` at once if they are not held."""
+        """Wait in the calling thread for a Sentinel's events, and pass them to the callback given to ``listen``.
+
+        Return ``False`` at once unless ``hold_events`` has suspended that Sentinel's listener thread.
+        """
         return any(listener.read(timeout_s) for listener in self._listeners if listener.address == address)
 
     def hear(self, address: Address, channel: str, seconds: float, is_enough: Callable[[str], bool]) -> None:
-        """Pass every message on a channel of a node to ``is_enough``, until that returns true or the time is up.
+        """Subscribe to a node's channel, and pass each message to ``is_enough`` until it returns true or time is up.
 
         Raises:
             LinkError: The node cannot be reached, or does not permit the subscription.
@@ -162,32 +174,36 @@ class ConnectionPool:
             connection.disconnect()
 
     def endpoint(self, address: Address) -> Address:
-        """The IP address and port at which this host reaches a server. Two names of one server give the same result."""
+        """Return the IP address and port at which this host reaches a server.
+
+        Two names of one server give the same result.
+        """
         reached = self.options.reachable(address)
         return Address(self.resolve(reached.host), reached.port)
 
     def endpoints(self, address: Address) -> list[Address]:
-        """``endpoint``, and the same port at each further IP address of the server's name."""
+        """Return all IP addresses of a server, each with its port, after applying ``address_map``."""
         reached = self.options.reachable(address)
         return [Address(ip, reached.port) for ip in self.ip_addresses(reached.host)]
 
     def resolve(self, host: str) -> str:
-        """The first of ``ip_addresses``."""
+        """Return a host's first IP address, or its name in lower case if it cannot be resolved."""
         return self.ip_addresses(host)[0]
 
     def ip_addresses(self, host: str) -> tuple[str, ...]:
-        """Every IP address of a host, as this host resolves it. If it cannot be resolved, the name itself in lower case."""
+        """Return all IP addresses of a host, or just its name in lower case if it cannot be resolved."""
         if host not in self._resolved:
             try:
                 found = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
                 self._resolved[host] = tuple(dict.fromkeys(str(row[4][0]) for row in found))
-            # An impossible host name, for example one with two dots in a row, raises UnicodeError (module encodings.idna).
+            # An impossible host name, for example one with two dots in a row, raises UnicodeError (module
+            # encodings.idna).
             except (OSError, UnicodeError):
                 self._resolved[host] = (host.lower(),)
         return self._resolved[host]
 
     def gather(self, keys: Iterable[Key], ask: Callable[[Key], Value]) -> dict[Key, Value | ServerError]:
-        """Ask several servers in parallel. Return the answer or the error of each."""
+        """Call ``ask`` for all keys in parallel. Map each key to the return value, or to the ``ServerError`` raised."""
         asked = list(keys)
         if len(asked) == 1:
             return {asked[0]: _attempt(ask, asked[0])}
@@ -195,9 +211,12 @@ class ConnectionPool:
         return {key: future.result() for key, future in futures.items()}
 
     def exchange(self, messages: Mapping[Key, Message[Value]]) -> dict[Key, Value | ServerError]:
-        """Write each message to its socket, in the given order, and then read from each. Return the answer or the error of each.
+        """Write each message to its socket, in the given order, and then read from each.
 
-        That takes one round trip and no thread. Only servers without an open connection are left to ``gather``, because connecting blocks.
+        Return the answer or the error of each.
+
+        That takes one round trip and no thread. Only servers without an open connection are left to ``gather``, because
+        connecting blocks.
         """
         sent = {key: _attempt(Message.send, it) for key, it in messages.items() if it.client.is_connected}
         others = [key for key in messages if key not in sent]
@@ -208,7 +227,10 @@ class ConnectionPool:
         return {key: answers[key] for key in messages}
 
     def _read_each(self, keys: Iterable[Key], read: Callable[[Key], Value]) -> dict[Key, Value | ServerError]:
-        """Read one after the other. The deadlines run from the sending, so two silent servers take no longer than one."""
+        """Call ``read`` for each key in turn. Map each key to the return value, or to the ``ServerError`` raised.
+
+        Timeouts count from when the commands were sent, so two unresponsive servers take no longer than one.
+        """
         return {key: _attempt(read, key) for key in keys}
 
     def close_nodes(self) -> None:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The questions for the profile of a node, and the profile from their replies. Secrets end here: only their fingerprints go on.
+"""Reads a node's profile: its settings, ACL users, modules and clients. Secrets are replaced by salted hashes.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -17,17 +17,17 @@ from .._model.profile import Profile, parse_clients, parse_commands, parse_users
 from .._model.settings_table import HIDDEN, canonical_name, may_be_secret
 
 _SALT = os.urandom(32)
-"""With it a fingerprint is of no use outside this process, even if it should ever be printed."""
+"""Makes the hash of a secret useless outside this process, even if it is ever printed."""
 
 
 def profile_questions(is_master: bool) -> list[tuple[object, ...]]:
-    """What to ask a node. Only the master shows what applications use."""
+    """Return the commands that read a node's settings and ACL users, and a master's clients and command statistics."""
     in_use: list[tuple[object, ...]] = [("CLIENT", "ID"), ("CLIENT", "LIST"), ("INFO", "commandstats")]
     return [("CONFIG", "GET", "*"), ("ACL", "LIST"), *(in_use if is_master else [])]
 
 
 def profile_of(replies: Sequence[Any], modules: Any) -> Profile:
-    """The profile from the replies to ``profile_questions`` and to MODULE LIST. Any of them may be an error."""
+    """Build a ``Profile`` from the replies to ``profile_questions`` and ``MODULE LIST``. Any reply may be an error."""
     settings, users, own_id, clients, commands = (*replies, None, None, None)[:5]
     return Profile(
         settings=_settings(settings) if isinstance(settings, list) else None,

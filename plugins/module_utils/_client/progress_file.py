@@ -24,13 +24,14 @@ class Reportable(Protocol):
     """Something that can be written to the file: an entry of a timeline, or a finished move of a drain."""
 
     def as_result(self) -> dict[str, Any]:
-        """The entry as plain data."""
+        """Return the entry as plain data."""
 
 
 class EntriesFile:
     """Appends entries to a file, one JSON object per line.
 
-    A separate thread writes five times a second. So a slow disk does not delay the run, least of all while writes are stopped.
+    A separate thread writes five times a second. So a slow disk does not delay the run, least of all while writes are
+    stopped.
 
     Args:
         path: The file, which must exist. ``None`` if nobody reads the entries.
@@ -62,7 +63,8 @@ class EntriesFile:
 
     def _write_until_closed(self) -> None:
         try:
-            # The file is not created here: the module may run as another user, and the reader could not read that user's file.
+            # The file is not created here: the module may run as another user, and the reader could not read that
+            # user's file.
             file = os.open(str(self._path), os.O_WRONLY | os.O_APPEND | os.O_NOFOLLOW)
             try:
                 closed = False

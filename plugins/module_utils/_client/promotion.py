@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes a replica a master, and closes the connections that it had as a replica, as Sentinel does. Nothing else promotes.
+"""Makes a replica a master, and closes the connections that it had as a replica, as Sentinel does.
 
-They are closed by id. Closing by type would also hit the Sentinels' links, this run's lock, and clients that have just followed the hello.
-This module is private to the collection redis_ha.sentinel.
+Nothing else promotes.
+
+They are closed by id. Closing by type would also hit the Sentinels' links, this run's lock, and clients that have just
+followed the hello. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -24,7 +26,7 @@ from .connection import Client, Reply, raise_first_error
 
 @dataclass(frozen=True)
 class PromotionOrder:
-    """The order that promotes one node.
+    """A prepared promotion of one replica, with the client connections to close during and after it.
 
     Attributes:
         client: The connection to the node.
@@ -42,19 +44,26 @@ class PromotionOrder:
 
     @property
     def commands(self) -> list[tuple[object, ...]]:
-        """What to send, in one write. Without the transaction, a client could reconnect to a replica, or lose the reply to a write."""
+        """Return ``REPLICAOF NO ONE``, in a transaction with ``CLIENT KILL`` if there are clients to disconnect.
+
+        Send them in one write. Without the transaction, a client could reconnect while the node is still a replica, or
+        lose the reply to a write.
+        """
         promotion: tuple[object, ...] = ("REPLICAOF", "NO", "ONE")
         if not self.with_it:
             return [promotion]
         return [("MULTI",), promotion, *kill_commands(self.with_it, self.cost.in_one_command), ("EXEC",)]
 
     def confirm(self, replies: Sequence[Reply]) -> None:
-        """Raise the ``ReplyError`` of a promotion that has failed inside its transaction. ``replies`` are those to ``commands``."""
+        """Raise ``ReplyError`` if the replies to ``commands`` show that ``REPLICAOF NO ONE`` failed inside EXEC."""
         if self.with_it:
             raise_first_error(replies[len(self.commands) - 1][:1])
 
     def send(self, timeout_s: float | None = None) -> PromotionOrder:
-        """Promote the node, once. Return the order that it has carried out.
+        """Promote the node, and return the ``PromotionOrder`` that was actually executed.
+
+        If the transaction is rejected, promote without it and leave all clients to ``close_the_rest``. Nothing is
+        resent after a lost connection.
 
         Raises:
             ServerError: The promotion has failed, or is in doubt.
@@ -64,14 +73,15 @@ class PromotionOrder:
         except ReplyError:
             if not self.with_it:
                 raise
-            # A permission may have been withdrawn since the run began. That must not leave the deployment without a master.
+            # A permission may have been withdrawn since the run began. That must not leave the deployment without a
+            # master.
             return replace(self, with_it=(), afterwards=self.afterwards | {it.id for it in self.with_it}).send(
                 timeout_s
             )
         return self
 
     def close_the_rest(self) -> str:
-        """Close the connections that the transaction has left, in batches between which the node serves its clients.
+        """Close the old client connections that the promotion left open, in batches so that the node keeps serving.
 
         Returns:
             A warning if connections may have stayed open, or else an empty text.
@@ -90,12 +100,13 @@ class PromotionOrder:
 def prepare_promotion(
     client: Client, node: NodeView | None, is_late: bool = False, rows: Sequence[ClientRow] | None = None
 ) -> PromotionOrder:
-    """List the connections of a replica, and return the order that promotes it.
+    """Prepare a replica's promotion: list its clients, and decide which to disconnect with it and which afterwards.
 
     Args:
-        client: The connection to the node. If it is lost, it is not opened again: the order must reach the process that the caller has checked.
+        client: The connection to the node. If it is lost, it is not opened again: the order must reach the process that
+            the caller has checked.
         node: What the node said when the run began, if it did.
-        is_late: Whether the transaction closes nothing.
+        is_late: Whether all clients are disconnected only after the promotion.
         rows: The node's connections, if there is no time to list them.
 
     Raises:

@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Imports redis-py, and builds its connections in the same way with every version of it. No other file builds connections.
+"""Imports redis-py, and builds its connections in the same way with every version of it.
 
-By default redis-py repeats a command after a lost connection (ten times in 8.x). A lost reply would then send ``SENTINEL FAILOVER`` twice. So its
-retries are off. The protocol is always RESP2.
+No other file builds connections.
+
+By default redis-py repeats a command after a lost connection (ten times in 8.x). A lost reply would then send
+``SENTINEL FAILOVER`` twice. So its retries are off. The protocol is always RESP2.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -37,17 +39,17 @@ MINIMUM_SINCE_PYTHON_3_12 = (4, 3, 4)
 
 
 def redis_py_to_install(python: tuple[int, ...] = sys.version_info[:2]) -> str:
-    """The oldest version of redis-py that works with this version of Python, for example ``3.5``."""
+    """Return the oldest version of redis-py that works with this version of Python, for example ``3.5``."""
     return ".".join(map(str, MINIMUM_REDIS_PY if python < (3, 12) else MINIMUM_SINCE_PYTHON_3_12))
 
 
 def redis_py_version() -> tuple[int, ...]:
-    """The version of redis-py. Parts that are not numbers are left out."""
+    """Return the version of redis-py. Parts that are not numbers are left out."""
     return tuple(int(part) for part in redis.__version__.split(".")[:3] if part.isdigit())
 
 
 def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
-    """A redis-py connection that is not connected yet."""
+    """Return a redis-py connection that is not connected yet."""
     options: dict[str, Any] = {
         "host": address.host,
         "port": address.port,
@@ -84,7 +86,8 @@ def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
         options.update(lib_name=None, lib_version=None)
     connection = with_bounded_reads(kind)(**options)
     if "driver_info" in accepted:
-        # redis-py 7.2.0 to 7.4.0 take None for their default, and would send CLIENT SETINFO: one more round trip, and an entry in ACL LOG.
+        # redis-py 7.2.0 to 7.4.0 take None for their default, and would send CLIENT SETINFO: one more round trip, and
+        # an entry in ACL LOG.
         connection.driver_info = None
     return connection
 
@@ -111,7 +114,10 @@ def _ca_only_connection() -> Any:
 
 @functools.cache
 def _accepted_options(kind: Any) -> set[str]:
-    """The options that a connection class of redis-py accepts. The answer is cached, because finding it takes longer than connecting."""
+    """Return the options that a connection class of redis-py accepts.
+
+    The answer is cached, because finding it takes longer than connecting.
+    """
     accepted: set[str] = set()
     for ancestor in kind.__mro__[:-1]:
         accepted.update(inspect.signature(ancestor.__init__).parameters)

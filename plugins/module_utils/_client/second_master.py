@@ -20,12 +20,15 @@ from .connection import KILL_CLIENTS, Client
 
 
 def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewrite: bool) -> bool:
-    """Demote a node, and send its clients away. Return whether it follows now. If not, Sentinel demotes it later.
+    """Make a second master a replica of ``master``, and disconnect its clients.
+
+    Return whether the node was demoted. If not, Sentinel demotes it later.
 
     Args:
         client: The node's client.
         master: The master to follow, as Sentinel reports it.
-        unless_it_ran: Commands, in lower case, that show that somebody has given the node its role.
+        unless_it_ran: Leave the node alone if it has run one of these commands (in lower case). They show that somebody
+            made it a master on purpose.
         rewrite: Whether the node saves its role.
     """
     try:

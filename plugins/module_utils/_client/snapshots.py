@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Asks every Sentinel and every node, and returns a snapshot for each master. Each server is asked once, however many masters it serves.
+"""Asks every Sentinel and every node, and returns a snapshot for each master.
 
-The Sentinels may list a node of another deployment. Such a node is only asked what it is, and whether it is held. This module is private to the collection
-redis_ha.sentinel.
+Each server is asked once, however many masters it serves.
+
+The Sentinels may list a node of another deployment. Such a node is only asked what it is, and whether it is held. This
+module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -29,7 +31,10 @@ from .pool import ConnectionPool
 from .views import ask_node_and_hold, ask_sentinel, ask_settings, error_fields, master_count, not_a_sentinel
 
 HELLO_WAIT_S = 2.5
-"""Every Sentinel publishes a hello on each node every 2 s, one for each master name (``sentinel_publish_period``, plus its ticks)."""
+"""Long enough to get a hello from every Sentinel.
+
+Each publishes one per master name on each node every 2 s (``sentinel_publish_period``, plus its timer ticks).
+"""
 
 Probe = Mapping[str, tuple[object, ...]]
 """Commands to try on a node without running them, by name."""
@@ -43,15 +48,17 @@ def take_snapshot(
     hosts: Iterable[str] = (),
     listen: bool | None = None,
 ) -> Snapshot:
-    """Take the snapshot of one master. The connections stay open, because a move goes on with them.
+    """Query all Sentinels and nodes of one master. The connections stay open, for a switchover to reuse.
 
     Args:
         pool: The clients.
         master_name: The name of the master.
-        probe: Commands to try on each node without running them, by name. If given, even empty, the Sentinels are probed, too.
+        probe: Commands to try on each node without running them, by name. If given, even empty, the Sentinels are
+            probed, too.
         also: Further addresses to resolve: those that the user named. Their host may be the run id of a server.
         hosts: Host names to resolve.
-        listen: Whether to listen for hellos, up to 2.5 s, on nodes with ``unexplained_watchers``. ``None`` means: if ``probe`` is given.
+        listen: Whether to listen for hellos, up to 2.5 s, on nodes with ``unexplained_watchers``. ``None`` means: if
+            ``probe`` is given.
 
     Raises:
         RefusedError: More servers are listed than the limits allow.
@@ -70,7 +77,9 @@ def take_snapshots(
     hosts: Iterable[str] = (),
     targets: Mapping[str, Address] | None = None,
 ) -> dict[str, Snapshot]:
-    """Take a snapshot of each master. No connection to a node stays open.
+    """Query the Sentinels and nodes of several masters, and return a snapshot per master.
+
+    Close the node connections.
 
     Args:
         pool: The clients.
@@ -89,11 +98,12 @@ def take_snapshots(
     return with_settings(pool, snapshots) if settings else snapshots
 
 
-# ---- the Sentinels ----------------------------------------------------------------------------------------------------
+# ---- the Sentinels
+# ----------------------------------------------------------------------------------------------------
 
 
 def watched_masters(pool: ConnectionPool) -> list[str]:
-    """The names of all masters that the named Sentinels watch.
+    """Return the names of all masters that the named Sentinels watch.
 
     Raises:
         RefusedError: None of these Sentinels can be asked, or one has too many masters to list.
@@ -121,10 +131,10 @@ def _master_names(client: Client) -> list[str]:
 def ask_sentinels(
     pool: ConnectionPool, master_names: Iterable[str], probe: bool = False, other_masters: bool = False
 ) -> dict[str, tuple[SentinelView, ...]]:
-    """What every Sentinel says about each of these masters.
+    """Discover and query all Sentinels of these masters, and return their replies by master name.
 
-    The given Sentinels are asked about all masters, and every other Sentinel about the masters for which it is listed. A Sentinel that answers
-    at several addresses appears once, by the first of them.
+    The given Sentinels are asked about all masters, and every other Sentinel about the masters for which it is listed.
+    A Sentinel that answers at several addresses appears once, by the first of them.
 
     Args:
         pool: The clients.
@@ -166,7 +176,7 @@ def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[A
 
 
 def _unreachable_sentinel_view(pool: ConnectionPool, address: Address, error: ServerError) -> SentinelView:
-    """The view of a Sentinel that could not be queried.
+    """Return the view of a Sentinel that could not be queried.
 
     An error at the default address gets its own kind, so that the remedy is to set ``sentinels``, not to start a
     Sentinel there.
@@ -197,7 +207,9 @@ def _unasked_peers(pool: ConnectionPool, views: Sequence[SentinelView], asked: s
 
 
 class Watched:
-    """An index of the masters that the Sentinels watch. It finds the names under which they watch the servers of one deployment.
+    """An index of the masters that the Sentinels watch.
+
+    It finds the names under which they watch the servers of one deployment.
 
     Comparing each deployment with every name would instead take four times as long for twice as many masters.
 
@@ -226,7 +238,7 @@ class Watched:
     def of_these_servers(
         self, views: Iterable[SentinelView], answered: Mapping[Address, NodeView]
     ) -> tuple[SentinelView, ...]:
-        """The views, each reduced to the masters that are one of these servers."""
+        """Return the Sentinel views with each ``masters`` list reduced to the entries for the nodes in ``answered``."""
         servers: list[Address | str] = [*answered, *(node.run_id for node in answered.values())]
         return tuple(replace(view, masters=self._of(view, servers)) if view.masters else view for view in views)
 
@@ -235,7 +247,8 @@ class Watched:
         return tuple({entry.name: entry for server in servers for entry in table.get(server, ())}.values())
 
 
-# ---- the nodes --------------------------------------------------------------------------------------------------------
+# ---- the nodes
+# --------------------------------------------------------------------------------------------------------
 
 
 def _with_nodes(
@@ -245,7 +258,7 @@ def _with_nodes(
     hosts: Iterable[str],
     keep_open: bool,
 ) -> dict[str, Snapshot]:
-    """Ask the nodes that the Sentinels list, then the replicas that only a master shows, and put the snapshots together."""
+    """Query the nodes that the Sentinels list, then replicas that only a master lists. Return a snapshot per master."""
     resolved = {host: pool.ip_addresses(pool.options.reachable_host(host)) for host in hosts}
     members = {name: _named_addresses(of_master) for name, of_master in views.items()}
     asked: dict[Address, NodeView] = {}
@@ -270,7 +283,7 @@ def _with_nodes(
 
 
 def _named_addresses(views: Iterable[SentinelView]) -> list[Address]:
-    """The nodes of one master that its Sentinels list. For each Sentinel, the master comes first."""
+    """Return the nodes of one master that its Sentinels list. For each Sentinel, the master comes first."""
     found: dict[Address, None] = {}
     for view in views:
         if view.current is not None:
@@ -281,7 +294,7 @@ def _named_addresses(views: Iterable[SentinelView]) -> list[Address]:
 
 
 def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mapping[Address, NodeView]) -> list[Address]:
-    """The replicas that are attached to the master. Sentinel may know some of them and not list them."""
+    """Return the replicas that are attached to the master. Sentinel may know some of them and not list them."""
     masters = {pool.endpoint(view.current) for view in views if view.current is not None}
     replications = (asked[endpoint].replication for endpoint in masters)
     return [
@@ -327,7 +340,7 @@ def _ask_those_not_asked(
     ask: Callable[[Client], NodeView],
     keep_open: bool,
 ) -> None:
-    """Ask the members that were not asked yet, and add their answers to ``asked``, by the address at which each node is reached."""
+    """Query the nodes in ``members`` that are not yet in ``asked``, and add their replies to it by resolved address."""
     for name, of_master in members.items():
         require_few_servers(name, replicas=len(set(of_master)) - 1)
     addresses = [address for of_master in members.values() for address in of_master]
@@ -340,7 +353,10 @@ def _ask_those_not_asked(
 def _ask_nodes(
     pool: ConnectionPool, addresses: Iterable[Address], ask: Callable[[Client], NodeView], keep_open: bool
 ) -> list[NodeView]:
-    """The view of each node. If all connections stayed open, a thousand nodes would need more than a process may have."""
+    """Call ``ask`` on each node in parallel, and return the views. A failed query gives a view with ``error`` set.
+
+    Without ``keep_open`` each connection is closed at once, since a thousand nodes would exceed the open file limit.
+    """
 
     def ask_one(address: Address) -> NodeView:
         client = pool.node(address)
@@ -359,7 +375,7 @@ def _ask_nodes(
 def with_settings(
     pool: ConnectionPool, snapshots: Mapping[str, Snapshot], probe: Probe | None = None, keep_open: bool = False
 ) -> dict[str, Snapshot]:
-    """The snapshots with the further answers of ``ask_settings``, for the nodes of each deployment. All nodes are asked in parallel.
+    """Read the settings of each deployment's reachable nodes in parallel, and return the snapshots with them added.
 
     Args:
         pool: The clients.
@@ -377,7 +393,10 @@ def with_settings(
 
 
 def with_hellos(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
-    """The snapshot with the hellos heard on nodes with ``unexplained_watchers``. Listening takes seconds, and is seldom needed."""
+    """Listen for hello messages on nodes with unexpected Sentinel connections, and return the snapshot with them.
+
+    They show who else monitors the node. Listening takes seconds, but is seldom needed.
+    """
     strange = unexplained_watchers(snapshot)
     if not strange:
         return snapshot
@@ -389,7 +408,10 @@ def with_hellos(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
 
 
 def _hear(pool: ConnectionPool, snapshot: Snapshot, address: Address, strangers: set[str]) -> tuple[Hello, ...]:
-    """The hellos heard on a node until every Sentinel in ``strangers`` has named another master, or the time is up."""
+    """Collect the Sentinel hello messages on a node for up to ``HELLO_WAIT_S``.
+
+    Stop early once every Sentinel in ``strangers``, a set of run id prefixes, has announced another master name.
+    """
     hellos: set[Hello] = set()
 
     def is_explained(text: str) -> bool:
@@ -404,7 +426,8 @@ def _hear(pool: ConnectionPool, snapshot: Snapshot, address: Address, strangers:
     return tuple(sorted(hellos))
 
 
-# ---- who is who -------------------------------------------------------------------------------------------------------
+# ---- who is who
+# -------------------------------------------------------------------------------------------------------
 
 
 def snapshot_of(
@@ -415,7 +438,7 @@ def snapshot_of(
     also: Iterable[Address],
     hosts: Mapping[str, tuple[str, ...]],
 ) -> Snapshot:
-    """What these Sentinels and nodes said, as one snapshot. Every address in it, and those in ``also``, are resolved."""
+    """Build a snapshot from the replies of Sentinels and nodes, resolving every address in them and in ``also``."""
     nodes, duplicate_addresses = one_server_once(answered)
     by_run_id = {node.run_id: node.address for node in nodes if node.run_id}
     merged = {pool.endpoint(second): pool.endpoint(first) for second, first in duplicate_addresses.items()}
@@ -439,7 +462,10 @@ def snapshot_of(
 
 
 def _without_unlisted_sentinels(snapshot: Snapshot) -> Snapshot:
-    """Set apart the given addresses that do not answer and that no Sentinel lists, such as that of a replaced host."""
+    """Return the snapshot with stale entries of the option ``sentinels`` moved to ``unlisted_sentinels``.
+
+    An entry is stale if it is unreachable and no Sentinel lists it, for example after its host was replaced.
+    """
     silent = [
         view
         for view in snapshot.sentinels
@@ -454,7 +480,7 @@ def _without_unlisted_sentinels(snapshot: Snapshot) -> Snapshot:
 
 
 def _addresses(sentinels: Iterable[SentinelView], nodes: Iterable[NodeView]) -> set[Address]:
-    """Every address that a Sentinel or a node mentions."""
+    """Return every address that a Sentinel or a node mentions."""
     found = {node.address for node in nodes}
     for view in sentinels:
         found |= {view.address, *(entry.address for entry in view.replicas), *(entry.address for entry in view.peers)}

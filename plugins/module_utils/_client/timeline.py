@@ -50,7 +50,9 @@ class TimelineEntry:
 
 
 class Timeline:
-    """The entries of one run, from the module and from the Sentinels. The threads that listen to the Sentinels add theirs.
+    """The entries of one run, from the module and from the Sentinels.
+
+    The threads that listen to the Sentinels add theirs.
 
     Args:
         clock: The clock of the run.
@@ -81,7 +83,7 @@ class Timeline:
         at_s: float | None = None,
         kept: bool = True,
     ) -> None:
-        """Add an entry of the module.
+        """Record one of the module's own actions or observations in the timeline.
 
         Args:
             kind: One of ``ENTRY_KINDS``.
@@ -98,7 +100,10 @@ class Timeline:
         self._put(WHO_MODULE, str(kind), str(subject) if subject else "", detail, at_s, kept)
 
     def add_event(self, sentinel: Address, at_s: float, event: Event) -> None:
-        """Add an event that a Sentinel published. A Sentinel may repeat an event at each of its ticks; the timeline shows it once."""
+        """Add an event that a Sentinel published.
+
+        A Sentinel may repeat an event at each of its ticks; the timeline shows it once.
+        """
         with self._lock:
             last = next((earlier for who, _at_s, earlier in reversed(self._events) if who == sentinel), None)
             self._events.append((sentinel, at_s, event))
@@ -117,15 +122,15 @@ class Timeline:
             self._on_entry(entry)
 
     def since_start_ms(self, at_s: float | None = None) -> float:
-        """Milliseconds from the start of the run to ``at_s`` (monotonic seconds), or to now if ``at_s`` is ``None``."""
+        """Return the milliseconds from the start of the run to the monotonic time ``at_s``, which defaults to now."""
         return round(((self._clock.now_s() if at_s is None else at_s) - self._started_s) * 1000, 1)
 
     def utc_at(self, at_s: float | None = None) -> str:
-        """The wall-clock time in UTC at ``at_s`` (monotonic seconds), or at the start of the run if ``at_s`` is ``None``."""
+        """Format the monotonic time ``at_s`` as a UTC timestamp. ``None`` means the start of the run."""
         return utc(self._started_wall_s + (0.0 if at_s is None else at_s - self._started_s))
 
     def events(self, since_s: float, prefix: str, master_name: str) -> list[tuple[Address, Event]]:
-        """The events about one master since ``since_s`` whose channel begins with ``prefix``, each with its Sentinel."""
+        """Return (Sentinel, event) pairs about one master since ``since_s``, on channels that begin with ``prefix``."""
         with self._lock:
             return [
                 (sentinel, event)
@@ -134,7 +139,7 @@ class Timeline:
             ]
 
     def events_of(self, sentinel: Address, since_s: float) -> list[Event]:
-        """All events that one Sentinel published since ``since_s``, in the order in which they arrived."""
+        """Return all events that one Sentinel published since ``since_s``, in the order in which they arrived."""
         with self._lock:
             return [event for who, at_s, event in self._events if who == sentinel and at_s >= since_s]
 
@@ -144,6 +149,6 @@ class Timeline:
         self._event_came.clear()
 
     def as_result(self) -> list[dict[str, Any]]:
-        """All entries as plain data, sorted by time."""
+        """Return all entries as plain data, sorted by time."""
         with self._lock:
             return [entry.as_result() for entry in sorted(self._entries, key=lambda entry: entry.at_ms)]

@@ -20,7 +20,10 @@ _WRONG_HOST = (62, 64)
 _UNKNOWN_CA = (2, 18, 19, 20, 21)
 """The issuer is missing, or the certificate is self-signed and not trusted."""
 _ONLY_IF_STRICT = (78, *range(80, 95))
-"""What OpenSSL checks only with ``VERIFY_X509_STRICT``, which Python sets from 3.13 on. 79 is not among them: the issuer is no CA."""
+"""What OpenSSL checks only with ``VERIFY_X509_STRICT``, which Python sets from 3.13 on.
+
+79 is not among them: the issuer is no CA.
+"""
 
 KINDS_BY_VERIFY_CODE = {
     _EXPIRED: ErrorKind.CERTIFICATE_EXPIRED,
@@ -45,10 +48,10 @@ class Tls:
 
 
 def refusal(error: BaseException) -> str:
-    """Why a TLS connection failed before the server had answered anything.
+    """Return why a TLS connection failed before the server had answered anything.
 
-    With TLS 1.3 a server judges the client certificate only after the client has finished its part of the handshake. The
-    server then closes the connection, and often the closed connection is the only sign of the refusal.
+    With TLS 1.3 a server judges the client certificate only after the client has finished its part of the handshake.
+    The server then closes the connection, and often the closed connection is the only sign of the refusal.
     """
     reason = getattr(error, "reason", None) or ""
     if isinstance(error, ssl.SSLCertVerificationError):
@@ -63,7 +66,7 @@ def refusal(error: BaseException) -> str:
 
 
 def _distrust(code: int, text: str) -> str:
-    """What is wrong with the server's certificate.
+    """Explain in plain words why the server's certificate failed verification.
 
     Args:
         code: OpenSSL's error code (``x509_vfy.h``).
@@ -83,7 +86,7 @@ def _distrust(code: int, text: str) -> str:
 
 
 def unusable_file(ca_certs: str | None, client_cert_file: str | None, client_key_file: str | None) -> str:
-    """What is wrong with the certificate files of the options. Empty if they can be used."""
+    """Return why one of the TLS certificate or key files cannot be used, or an empty string if all are fine."""
     named = {"ca_certs": ca_certs, "client_cert_file": client_cert_file, "client_key_file": client_key_file}
     for name, path in named.items():
         if path and (why := _unreadable(path)):
@@ -109,7 +112,7 @@ def unusable_file(ca_certs: str | None, client_cert_file: str | None, client_key
 
 
 def _unreadable(path: str) -> str:
-    """Why a file cannot be read. Empty if it can."""
+    """Return why a file cannot be read, or an empty string if it can."""
     try:
         with open(path, "rb"):
             return ""

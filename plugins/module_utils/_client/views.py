@@ -53,24 +53,36 @@ CONFIG_READ = (
 """The settings whose values are part of a snapshot. None of them is a secret."""
 
 NO_SUCH_MASTER = "redis_ha.sentinel:no-such-master"
-"""A master name that no deployment has. A failover of it does nothing, and its error shows what the Sentinel permits and knows."""
+"""A master name that no deployment has.
+
+A failover of it does nothing, and its error shows what the Sentinel permits and knows.
+"""
 
 PROBES: list[tuple[object, ...]] = [
     ("SENTINEL", "FAILOVER", NO_SUCH_MASTER),
     ("SENTINEL", "FAILOVER", NO_SUCH_MASTER, "COORDINATED"),
     HELLO_PROBE,
 ]
-"""Harmless commands. Their replies show whether a Sentinel permits a failover and a hello, and whether it knows COORDINATED."""
+"""Harmless commands.
+
+Their replies show whether a Sentinel permits a failover and a hello, and whether it knows COORDINATED.
+"""
 
 MASTERS_AT_ONCE = 50
-"""How many masters one exchange with a Sentinel covers. A Sentinel does nothing else during an exchange, so each is kept short."""
+"""How many masters one exchange with a Sentinel covers.
+
+A Sentinel does nothing else during an exchange, so each is kept short.
+"""
 
 MOST_MASTERS_LISTED = MOST_ELEMENTS // 50
-"""``SENTINEL MASTERS`` has up to 50 elements for each master. A longer list is not asked for: hellos show a second name, too."""
+"""``SENTINEL MASTERS`` has up to 50 elements for each master.
+
+A longer list is not asked for: hellos show a second name, too.
+"""
 
 
 def error_fields(error: ServerError) -> tuple[str, str, ErrorKind]:
-    """The fields ``error``, ``error_code`` and ``error_kind`` for the view of a server whose query has failed."""
+    """Return ``error``, ``error_code`` and ``error_kind`` for the view of a server whose query has failed."""
     if isinstance(error, ReplyError):
         return (
             f"{error.prefix} {error.message}",
@@ -81,14 +93,14 @@ def error_fields(error: ServerError) -> tuple[str, str, ErrorKind]:
 
 
 def not_a_sentinel(address: Address) -> LinkError:
-    """The error for a data node that was named as a Sentinel."""
+    """Return the error for a data node that was named as a Sentinel."""
     return LinkError(str(address), "this is a data node, not a Sentinel", kind=ErrorKind.NOT_A_SENTINEL)
 
 
 def ask_sentinel(
     client: Client, master_names: Sequence[str], probe: bool = False, other_masters: bool = False
 ) -> dict[str, SentinelView]:
-    """Everything that one Sentinel says about these masters. For a Sentinel with one master that takes one round trip.
+    """Query one Sentinel, and return its view of each master by name. With one master this takes one round trip.
 
     Args:
         client: The Sentinel's client.
@@ -128,7 +140,7 @@ def ask_sentinel(
 
 
 def master_count(info: Mapping[str, str]) -> int:
-    """How many masters a Sentinel monitors, from its INFO; 0 if it does not say."""
+    """Return how many masters a Sentinel monitors, from its INFO; 0 if it does not say."""
     count = info.get("sentinel_masters", "")
     return int(count) if count.isdecimal() else 0
 
@@ -147,7 +159,10 @@ def _masters(client: Client) -> tuple[MasterEntry, ...]:
 
 
 def _permitted(client: Client, probes: Sequence[Any]) -> dict[str, Any]:
-    """The fields of a ``SentinelView`` that say what the Sentinel permits and knows, from its replies to the probes. Empty without replies."""
+    """Return the ``SentinelView`` fields that say which commands the Sentinel permits and supports.
+
+    ``probes`` are its replies to ``PROBES`` and ``VOTE_QUESTIONS``. If these were not sent, the result is empty.
+    """
     if not probes:
         return {}
     failover, coordinated, hello, log, setting = probes
@@ -161,7 +176,7 @@ def _permitted(client: Client, probes: Sequence[Any]) -> dict[str, Any]:
 
 
 def _sentinel_info(address: Address, info_reply: Any) -> dict[str, str]:
-    """The parsed INFO of a Sentinel.
+    """Return the parsed INFO of a Sentinel.
 
     Raises:
         LinkError: The server is a data node, not a Sentinel.
@@ -176,7 +191,7 @@ def _sentinel_info(address: Address, info_reply: Any) -> dict[str, str]:
 
 
 def _about_master(replies: Sequence[Any]) -> dict[str, Any]:
-    """The fields of a ``SentinelView`` that are about one master, from the replies to ``QUESTIONS``.
+    """Return the fields of a ``SentinelView`` that are about one master, from the replies to ``QUESTIONS``.
 
     Raises:
         ReplyError: One of the questions is not permitted.
@@ -204,7 +219,7 @@ def _probe_refusal(answer: Any) -> str:
 
 
 def ask_node(client: Client) -> NodeView:
-    """What one data node is: its role, its replid, and its replicas.
+    """Send INFO and ROLE to a data node, and return its role, version and replication state.
 
     Raises:
         LinkError: The node cannot be asked.
@@ -228,11 +243,12 @@ def ask_node(client: Client) -> NodeView:
 
 
 def ask_node_and_hold(client: Client, is_reported: bool) -> NodeView:
-    """Query a node as :func:`ask_node` does, and also read whether ``recover`` holds it and whether it uses an AOF.
+    """Send INFO and ROLE to a node, and also read its ``masteruser`` and ``appendonly``.
 
-    Those settings are skipped for a working replica, and for the working master that the Sentinels report.
+    ``masteruser`` shows whether ``recover`` has blocked the node's replication. Such a node may have a different
+    replication history, and would otherwise be mistaken for a node of another deployment.
 
-    A held node may have another history, so this must be known before it is taken for a node of another deployment.
+    The settings are skipped for a working replica, and for a working master that ``is_reported`` by the Sentinels.
     """
     node = ask_node(client)
     if (
@@ -248,7 +264,7 @@ def ask_node_and_hold(client: Client, is_reported: bool) -> NodeView:
 
 
 def node_of(address: Address, info: Mapping[str, str], role: Any) -> NodeView:
-    """The ``NodeView`` of a data node, from INFO and the reply to ROLE."""
+    """Return the ``NodeView`` of a data node, from INFO and the reply to ROLE."""
     return NodeView(
         address=address,
         product="valkey" if "valkey_version" in info else "redis",
@@ -262,13 +278,15 @@ def node_of(address: Address, info: Mapping[str, str], role: Any) -> NodeView:
 
 
 def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[object, ...]] | None = None) -> NodeView:
-    """Add to the view of a node its settings, the Sentinels that watch it, and what it permits. Only for nodes of this deployment.
+    """Read a node's settings, Sentinel connections and permitted commands, and return ``view`` with them added.
+
+    Call this only for nodes of this deployment.
 
     Args:
         client: The node's client.
         view: What the node has said so far.
-        probe: Commands to try in MULTI without running them, by the name under which a refusal is reported. If given, a move may follow, so the
-            profile of the node is read, too.
+        probe: Commands to try in MULTI without running them, by the name under which a refusal is reported. If given, a
+            move may follow, so the profile of the node is read, too.
 
     Raises:
         LinkError: The node cannot be asked.
@@ -305,7 +323,10 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
 
 
 def _is_set(setting: Any) -> bool | None:
-    """Whether a secret is set, from the reply to CONFIG GET. The secret itself is not kept. ``None`` if the node refuses to tell."""
+    """Return whether a secret is set, from the reply to CONFIG GET.
+
+    The secret itself is not kept, or ``None`` if the node refuses to tell.
+    """
     return None if isinstance(setting, ReplyError) else bool(len(setting) == 2 and setting[1])
 
 
@@ -315,11 +336,11 @@ def _module_name(module: Any) -> str:
 
 
 def _has_write_pause(client_help: Any, version: tuple[int, int, int]) -> bool:
-    """Whether ``CLIENT PAUSE ms WRITE`` and ``CLIENT UNPAUSE`` can be trusted.
+    """Return whether ``CLIENT PAUSE ms WRITE`` and ``CLIENT UNPAUSE`` can be trusted.
 
-    Version 6.0 has neither command. Versions 6.2.0 to 6.2.5 do not reset the end of a pause, so after a FAILOVER the next pause
-    never ends (redis issue 9467). For other versions the help text of CLIENT decides, so that unknown versions are judged by what
-    they can do.
+    Version 6.0 has neither command. Versions 6.2.0 to 6.2.5 do not reset the end of a pause, so after a FAILOVER the
+    next pause never ends (redis issue 9467). For other versions the help text of CLIENT decides, so that unknown
+    versions are judged by what they can do.
     """
     if (6, 2, 0) <= version < (6, 2, 6):
         return False

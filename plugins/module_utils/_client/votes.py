@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds out whether a Sentinel lets the other Sentinels ask for its vote. No permission that this needs is required.
+"""Finds out whether a Sentinel's ACLs let its peers request votes. The permissions for this test are optional.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -25,7 +25,10 @@ _RECENT_S = 5.0
 
 
 def refused_voter(client: Client, log: Any, setting: Any) -> str | None:
-    """The value of ``SentinelView.refused_voter``. ``log`` and ``setting`` are the replies to ``VOTE_QUESTIONS``.
+    """Return the ACL user of peer Sentinels whose failover vote requests this Sentinel denies.
+
+    Return an empty string if it permits them, and ``None`` if that is unknown. ``log`` and ``setting`` are its replies
+    to ``ACL LOG`` and ``SENTINEL CONFIG GET sentinel-user``.
 
     Raises:
         LinkError: The Sentinel cannot be asked.
@@ -39,12 +42,18 @@ def refused_voter(client: Client, log: Any, setting: Any) -> str | None:
 
 
 def sentinel_user(setting: Any) -> str:
-    """The value of ``SentinelView.sentinel_user``, from the last reply to ``VOTE_QUESTIONS``."""
+    """Return the user with which a Sentinel logs in to its peers, or an empty string if that is unknown.
+
+    ``setting`` is its reply to ``SENTINEL CONFIG GET sentinel-user``.
+    """
     return (_fields(setting).get("sentinel-user") or "default") if isinstance(setting, list) else ""
 
 
 def _users_of_peers(client: Client, log: Any, setting: Any) -> list[str]:
-    """The users as which the other Sentinels are connected. If no connection shows that, they log in here as this one does there."""
+    """Return the ACL users with which the other Sentinels are logged in to this one.
+
+    If ``CLIENT LIST`` does not show them, assume that they have the same ``sentinel-user`` as this Sentinel.
+    """
     meant = sentinel_user(setting)
     if not meant and isinstance(log, ReplyError):
         return []
@@ -59,7 +68,10 @@ def _users_of_peers(client: Client, log: Any, setting: Any) -> list[str]:
 
 
 def _is_recent_refusal(entry: dict[str, str]) -> bool:
-    """Redis 6.2 logs no subcommand, and knows no ``ACL DRYRUN``. There the name of the connection shows who has asked."""
+    """Return whether an ``ACL LOG`` entry is a peer Sentinel's vote request that was denied in the last seconds.
+
+    Redis 6.2 has no ``ACL DRYRUN`` and logs no subcommand, so there the client name identifies the request.
+    """
     command, age_s = entry.get("object"), entry.get("age-seconds", "").partition(".")[0]
     is_of_peer = command == "sentinel" and any(
         row.is_sentinel for row in parse_client_list(entry.get("client-info", ""))
