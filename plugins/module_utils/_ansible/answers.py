@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The short answers of the modules: one sentence for a run that has not failed, and what the option ``brief`` keeps of a result.
+"""Builds each module's ``msg`` for a successful run, and its shortened result for the option ``brief``.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -26,12 +26,12 @@ MOST_NAMED = 3
 
 
 def without_steps(result: Result) -> dict[str, Any]:
-    """The result without the record of its steps. The rest of most results is short."""
+    """Return the result without ``timeline`` and ``progress``, which are the only long parts of most results."""
     return {key: value for key, value in result.items() if key not in ("timeline", "progress")}
 
 
 class Answer(NamedTuple):
-    """How a module answers.
+    """The two functions that build a module's ``msg`` and its ``brief`` result.
 
     Attributes:
         sentence: Makes ``msg`` from a result that has none, and from the options.
@@ -42,7 +42,7 @@ class Answer(NamedTuple):
     shortened: Callable[[Result], dict[str, Any]] = without_steps
 
     def of(self, result: Result, params: Result) -> dict[str, Any]:
-        """The result as the module returns it."""
+        """Return the final result: add ``msg`` if it is missing, and shorten the result if ``brief`` is set."""
         whole = dict(result)
         if self.sentence and not whole.get("msg"):
             whole["msg"] = f"{self.sentence(whole, params).rstrip('.')}."
@@ -74,7 +74,10 @@ def _moved(result: Result, params: Result) -> str:
         return f"{name} was moved from {old} to {new}{_pause(result)}{loss[result['lossless']]}"
     repaired = "; what an earlier run had left was repaired" if result["repaired"] else ""
     first = "".join(f"{text.partition('. ')[0]}. " for text in warnings_of(result)[:1])
-    return f"{first}{name} stays on {_at(result['new_master'] or result['old_master'])}{repaired}{loss[result['lossless']]}"
+    return (
+        f"{first}{name} stays on {_at(result['new_master'] or result['old_master'])}"
+        f"{repaired}{loss[result['lossless']]}"
+    )
 
 
 def _planned(plan: Result, name: str, old: str, new: str) -> str:
@@ -87,14 +90,17 @@ def _planned(plan: Result, name: str, old: str, new: str) -> str:
 
 
 def _brief_move(result: Result, *more: str) -> dict[str, Any]:
-    """Why a move has failed, or may have lost something, is never left out."""
+    """Shorten a switchover's result for ``brief``, keeping the main keys and those in ``more``.
+
+    The reason for a failure or for a possible loss of writes is always kept.
+    """
     why = [*(["lossless_reason"] if result.get("lossless") is False else []), *(["phase"] if result["error"] else [])]
     clients = ["clients"] if result.get("outcome") == "planned" and result.get("clients") else []
     return _only(result, *_OF_A_MOVE, *why, *clients, *more)
 
 
 def _brief_drain(result: Result) -> dict[str, Any]:
-    """A master that was not on the hosts is left out, unless something is said about it beyond that."""
+    """Shorten a drain's result for ``brief``. Masters with no change, failure or possible data loss are left out."""
     concerned = [
         _brief_move(it, "name", "planned_master")
         for it in result["masters"]
@@ -104,7 +110,7 @@ def _brief_drain(result: Result) -> dict[str, Any]:
 
 
 def _brief_recovery(result: Result) -> dict[str, Any]:
-    """The table of nodes stays wherever somebody has to decide on it."""
+    """Shorten the result of ``recover`` for ``brief``. Keep the table of nodes if the operator still has to decide."""
     table = ["nodes", "table", "certainty"] if result["outcome"] in ("planned", "refused", "aborted") else []
     found = [key for key in ("held", "kept", "endangered", "suggested_target") if result.get(key)]
     return _brief_move(result, "discarded", "silent", *table, *found)
@@ -123,7 +129,8 @@ def _health(result: Result, params: Result) -> str:
         # The name of a check says neither where nor why.
         worst = next(it for status in ("critical", "warning") for it in result["checks"] if it["status"] == status)
         found += f". Worst finding: {worst['detail'].rstrip('.')}"
-    # Before a move, the fence of an interrupted run is only a warning. A master that refuses writes is not healthy all the same.
+    # Before a move, the fence of an interrupted run is only a warning. A master that refuses writes is not healthy all
+    # the same.
     passed = "has no critical finding" if first else "is healthy"
     state = passed if result["healthy"] else "is not healthy"
     return f"{first}{params['master_name']} {state}; {found or _counted(len(names['ok']), 'check') + ' passed'}"
@@ -151,7 +158,7 @@ def _topology(result: Result, _params: Result) -> str:
 
 
 def _brief_topology(result: Result) -> dict[str, Any]:
-    """Of each server, who it is, what it reports, and why it does not answer."""
+    """Shorten the result of ``topology_info`` to each server's address, error, role and cordon, or reported master."""
     masters = {
         name: {
             "master": view["master"],

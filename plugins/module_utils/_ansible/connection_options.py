@@ -3,8 +3,8 @@
 
 """The options of the connection, which all modules, plugins, roles and playbooks share.
 
-Add a new one here, and run ``make generate``: it writes the doc fragment, the specifications of the roles and the variables of the playbooks.
-This module is private to the collection redis_ha.sentinel.
+Add a new one here, and run ``make generate``: it writes the doc fragment, the specifications of the roles and the
+variables of the playbooks. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -43,11 +43,11 @@ class Option:
 
     @property
     def can_be_empty(self) -> bool:
-        """Whether an empty value means "not set". ``false`` and ``0`` are answers."""
+        """Return whether an empty value means "not set". For booleans and numbers, ``false`` and ``0`` are values."""
         return self.type not in ("bool", "int", "float")
 
     def spec(self) -> dict[str, Any]:
-        """Its entry in an argument spec."""
+        """Return the option's entry for an Ansible argument spec."""
         return {
             "type": self.type,
             **({"elements": self.elements} if self.elements else {}),
@@ -58,8 +58,8 @@ class Option:
 
 
 _KEEP_SECRET = (
-    "In an ad-hoc command, a password in the arguments is visible in the process list. Use the environment variable, or a variables file "
-    "that is encrypted with Ansible Vault."
+    "In an ad-hoc command, a password in the arguments is visible in the process list. Use the environment variable, "
+    "or a variables file that is encrypted with Ansible Vault."
 )
 
 OPTIONS = {
@@ -68,9 +68,9 @@ OPTIONS = {
         "The Sentinels to connect to, each as C(host:port), or as C(host) for port 26379. Accepts a comma-separated "
         "string. One is enough, because the others are discovered, but list several in case one is down.",
         (
-            "Write IPv6 as C([address]:port). Separate entries by commas, semicolons, spaces or newlines. C(host port), URLs such as "
-            "C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) and C(port) also work. A URL with a password is "
-            "refused.",
+            "Write IPv6 as C([address]:port). Separate entries by commas, semicolons, spaces or newlines. C(host "
+            "port), URLs such as C(redis+sentinel://one:26379,two:26379/mymaster), pairs, and mappings with C(host) "
+            "and C(port) also work. A URL with a password is refused.",
             "Modules, roles and playbooks also accept inventory hosts and groups. For example, C(redis:26379) means "
             "port 26379 on every host of the group C(redis).",
             "By default a switchover needs every Sentinel of the deployment to be reachable, not only those listed "
@@ -150,29 +150,30 @@ OPTIONS = {
         "float",
         "Timeout in seconds for connecting, and for each reply.",
         (
-            "The timeout covers the whole reply. A reply is also rejected if it is malformed or too large. The limits are 64 MiB for a string, "
-            "64 KiB for a line, and 8 MiB, 200,000 elements and 16 levels for a list.",
+            "The timeout covers the whole reply. A reply is also rejected if it is malformed or too large. The limits "
+            "are 64 MiB for a string, 64 KiB for a line, and 8 MiB, 200,000 elements and 16 levels for a list.",
         ),
         default=3.0,
         limits=(0.1, 60),
     ),
     "address_map": Option(
         "dict",
-        "Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as "
-        "Sentinel announces it, to C(host:port) or C(host).",
+        "Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps "
+        "C(host:port) or C(host), as Sentinel announces it, to C(host:port) or C(host).",
         default={},
     ),
     "renamed_commands": Option(
         "dict",
-        "Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).",
+        "Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to "
+        "C(ADMINCONFIG).",
         (
             "Keys and values are single words. Subcommands, as in C(CONFIG SET), are not renamed.",
             "Sentinel must be configured with the new names as well (C(sentinel rename-command)).",
-            "The new names are masked in all that a task prints, writes and returns. So a very short one, such as C(x), is masked wherever it occurs, "
-            "even within other words.",
+            "The new names are masked in all that a task prints, writes and returns. So a very short one, such as "
+            "C(x), is masked wherever it occurs, even within other words.",
         ),
         default={},
-        # Who renames a command often does so to hide it.
+        # Commands are often renamed in order to hide them.
         is_secret=True,
     ),
 }

@@ -37,12 +37,15 @@ _STDOUT_FD = 1
 
 
 class _Fallback:
-    """Tells whether an option was given nowhere. Its value cannot tell, because the default may have been given."""
+    """An environment fallback that records whether an option was set neither in the task nor in the environment.
+
+    The option's value cannot show that, because the user may have passed the default explicitly.
+    """
 
     found_nothing = False
 
     def in_spec(self, spec: dict[str, Any]) -> dict[str, Any]:
-        """The spec of the option with this fallback in place of Ansible's own."""
+        """Return the spec of the option with this fallback in place of Ansible's own."""
         return {**spec, "fallback": (self._from_environment, spec["fallback"][1])}
 
     def _from_environment(self, *names: str) -> Any:
@@ -133,7 +136,7 @@ def run_module(
 
 
 def _read_connection(module: AnsibleModule) -> ConnectionOptions:
-    """Read the options of the connection, and replace the names of the inventory in all options.
+    """Return the connection options, after replacing inventory hosts and groups in ``module.params`` with addresses.
 
     Raises:
         RefusedError: A value cannot be used.
@@ -147,7 +150,10 @@ def _read_connection(module: AnsibleModule) -> ConnectionOptions:
 
 
 def _hide_pasted_passwords(module: AnsibleModule) -> None:
-    """Take a password that stands in a URL out of the options, which Ansible returns as ``invocation``. What stays is still refused for it."""
+    """Mask address options that contain a password, such as a pasted URL, since Ansible returns them in ``invocation``.
+
+    The masked value keeps an ``@``, so that it is still rejected for containing credentials.
+    """
     for name in ADDRESS_OPTIONS:
         value = module.params.get(name)
         # The keys of targets are names of masters, which may have any character.
@@ -159,13 +165,17 @@ def _hide_pasted_passwords(module: AnsibleModule) -> None:
 
 
 def stop_on_signals() -> Callable[[], bool]:
-    """Catch SIGTERM, SIGINT and SIGHUP. Return a function that says whether one of them has come, or the controller is gone.
+    """Catch SIGTERM, SIGINT and SIGHUP.
 
-    The module calls that function only where it can end safely. Ended in the middle of a move, it would leave more to repair than if it went on.
+    Return a function that says whether one of them has come, or the controller is gone.
+
+    The module calls that function only where it can end safely. Ended in the middle of a move, it would leave more to
+    repair than if it went on.
     """
     stop = threading.Event()
     numbers = [signal.SIGTERM, signal.SIGINT]
-    # Without pipelining SSH has a terminal, which Ctrl-C or a closed connection hangs up. A run under nohup is meant to go on.
+    # Without pipelining SSH has a terminal, which Ctrl-C or a closed connection hangs up. A run under nohup is meant to
+    # go on.
     if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
         numbers.append(signal.SIGHUP)
     for number in numbers:
@@ -174,7 +184,10 @@ def stop_on_signals() -> Callable[[], bool]:
 
 
 def _is_controller_gone() -> bool:
-    """Whether nobody reads the result any more. With pipelining SSH has no terminal, so Ctrl-C sends no signal; sshd only closes the output."""
+    """Return whether the Ansible controller has disconnected, judging by whether stdout has been closed.
+
+    With pipelining, SSH has no terminal, so Ctrl-C sends no signal to the module. sshd only closes the output.
+    """
     output = select.poll()
     output.register(_STDOUT_FD, 0)
     return any(events & (select.POLLERR | select.POLLHUP) for _fd, events in output.poll(0))

@@ -21,13 +21,13 @@ from .read_options import invalid, read
 
 
 def mask_of(params: Mapping[str, Any]) -> Mask:
-    """The mask for the secrets among the options of the group CONNECTION."""
+    """Return a ``Mask`` that hides the passwords and renamed commands given in the module's options."""
     passwords = [str(params.get(name) or "") for name in ("sentinel_password", "redis_password")]
     return Mask(passwords, [trimmed(called) for called in (params.get("renamed_commands") or {}).values()])
 
 
 def connection_options(params: Mapping[str, Any]) -> ConnectionOptions:
-    """Convert the options of the group CONNECTION.
+    """Validate the module's connection parameters, and return them as ``ConnectionOptions``.
 
     Raises:
         RefusedError: A value cannot be used.
@@ -76,7 +76,7 @@ def _address_map(pairs: Mapping[Any, Any]) -> dict[str, str]:
 
 
 def _renamed_commands(names: Mapping[str, Any]) -> dict[str, str]:
-    """Convert the option ``renamed_commands``. The usual names become capitals.
+    """Validate the option ``renamed_commands``, and return it with the original command names in upper case.
 
     Raises:
         RefusedError: A command, or its new name, is not one word.
@@ -85,7 +85,8 @@ def _renamed_commands(names: Mapping[str, Any]) -> dict[str, str]:
         for word in (name, called):
             if len(str(word).split()) != 1:
                 raise invalid(
-                    f"renamed_commands: {name!r}: a command and its new name are one word each, as in CONFIG: ADMINCONFIG"
+                    f"renamed_commands: {name!r}: a command and its new name are one word each, as in CONFIG: "
+                    "ADMINCONFIG"
                 )
     return {str(name).strip().upper(): str(called).strip() for name, called in names.items()}
 

@@ -25,7 +25,7 @@ from .ranges import check_ranges
 from .read_options import checks, invalid, master_name, read
 
 FindServer = Callable[[str, str], Address]
-"""Takes the name of a master and a host."""
+"""A function that takes a master name and a host, and returns the address of that master's node on the host."""
 
 
 WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "sentinel_agrees"})
@@ -33,7 +33,7 @@ WAIVABLE = frozenset({*CHECKS, "marker", "master_settled", "replica_in_sync", "s
 
 
 def failover_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindServer | None = None) -> Request:
-    """Convert the options of the group FAILOVER.
+    """Validate the parameters of the module ``failover``, and return them as a ``Request``.
 
     Args:
         params: The parameters of the module.
@@ -55,7 +55,7 @@ def failover_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindSe
 
 
 def target_of(option: str, value: Any, name: str, find: FindServer | None) -> Address | None:
-    """Read the replica to promote; ``None`` if the value is blank.
+    """Parse an option that names the replica to promote. Return its address, or ``None`` if the value is blank.
 
     Args:
         option: The name of the option.
@@ -85,7 +85,7 @@ def waivers_of(params: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def library_entries(value: Any) -> tuple[str, ...]:
-    """The entries of the option ``client_libraries``."""
+    """Split the option ``client_libraries`` into its entries. Raise ``InputError`` if one is invalid."""
     entries = words(value)
     try:
         parse_library_rules(entries)
@@ -95,7 +95,7 @@ def library_entries(value: Any) -> tuple[str, ...]:
 
 
 def move_request(params: Mapping[str, Any], now_s: float) -> Request:
-    """Convert the options of the group MOVE.
+    """Validate the switchover options that ``failover`` and ``drain`` share. Return a ``Request`` without a master.
 
     Args:
         params: The parameters of the module.

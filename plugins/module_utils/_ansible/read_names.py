@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Replaces the names of the inventory in the options of a module. An option without such a name costs no question.
+"""Replaces inventory hosts and groups in a module's options with addresses. Other values cause no queries.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -25,7 +25,10 @@ from .argspec import NAMING_OPTIONS
 from .read_connection import connection_options
 
 HOST_OPTIONS = frozenset({"hosts", "avoid", "prefer"})
-"""The options in which a name stands for a whole host, with all its addresses. In the others it stands for one address."""
+"""The options in which a name stands for a whole host, with all its addresses.
+
+In the others it stands for one address.
+"""
 
 
 def with_addresses(
@@ -33,7 +36,7 @@ def with_addresses(
     names: InventoryNames,
     connect: Callable[[ConnectionOptions], ConnectionPool] = ConnectionPool,
 ) -> dict[str, Any]:
-    """The options of a module, with addresses in place of the names of the inventory.
+    """Return the module's options with inventory host and group names replaced by addresses.
 
     Raises:
         RefusedError: An option of the connection cannot be used.
@@ -85,7 +88,7 @@ def _is_known(pool: ConnectionPool, host: str) -> bool:
 
 
 def _sentinel_answers(pool: ConnectionPool, entry: Entry) -> bool:
-    """An error is an answer, too, except that of the network."""
+    """Return whether a Sentinel is reachable at this address. A login, TLS or command error counts as reachable."""
     return _is_known(pool, entry.host) and getattr(_sentinel_error(pool, entry), "code", "") != LinkError.code
 
 
@@ -102,14 +105,17 @@ def _spellings(pool: ConnectionPool, host: str) -> set[str]:
 
 
 def _all_spellings(pool: ConnectionPool, host: str) -> set[str]:
-    """``_spellings``, and the further IP addresses of a name."""
+    """Return a host's name in lower case and all its IP addresses, after applying ``address_map``."""
     return {host.lower(), *pool.ip_addresses(pool.options.reachable_host(host))}
 
 
 def locate_hosts(
     pool: ConnectionPool, addresses: Sequence[str], master_name: str
 ) -> tuple[list[dict[str, Any]], list[str]]:
-    """The servers on some hosts, as the module ``locate_hosts`` returns them, and the hosts of all servers. Without addresses nobody is asked.
+    """Ask the Sentinels which nodes and Sentinels run on the hosts in ``addresses``.
+
+    Return those servers as rows for the module ``locate_hosts``, and the hosts of all listed servers. If ``addresses``
+    is empty, nothing is queried and both lists are empty.
 
     Raises:
         RefusedError: No Sentinel can be asked.
@@ -129,7 +135,7 @@ def locate_hosts(
 
 
 def _hosts_of_servers(pool: ConnectionPool, master_name: str) -> set[str]:
-    """The hosts of all servers that the Sentinels list.
+    """Return the hosts of all servers that the Sentinels list.
 
     Empty if they cannot be queried; the module reports that later.
     """
@@ -141,7 +147,7 @@ def _hosts_of_servers(pool: ConnectionPool, master_name: str) -> set[str]:
 
 
 def _listed_servers(pool: ConnectionPool, master_names: Sequence[str]) -> set[tuple[str, Address]]:
-    """All servers that the Sentinels list, each with its role."""
+    """Return all servers that the Sentinels list, each with its role."""
     of_each = ask_sentinels(pool, master_names)
     views = [view for views in of_each.values() for view in views if view.reachable]
     servers = {("replica", entry.address) for view in views for entry in view.replicas}
@@ -152,5 +158,5 @@ def _listed_servers(pool: ConnectionPool, master_names: Sequence[str]) -> set[tu
 
 
 def _hosts_of(pool: ConnectionPool, server: Address) -> set[str]:
-    """The host of a server, by name and by each IP address."""
+    """Return the host of a server, by name and by each IP address."""
     return {server.host.lower(), *(it.host for it in pool.endpoints(server))}

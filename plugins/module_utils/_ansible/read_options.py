@@ -34,7 +34,7 @@ def invalid(message: str) -> RefusedError:
 
 
 def read(option: str, reader: Callable[..., Value], value: Any, *more: Any) -> Value:
-    """Read the value of an option with a function of the package ``_input``.
+    """Return ``reader(value, *more)``, and turn an ``InputError`` into a module error that names the option.
 
     Raises:
         RefusedError: The value cannot be used.
@@ -46,7 +46,7 @@ def read(option: str, reader: Callable[..., Value], value: Any, *more: Any) -> V
 
 
 def blank_guards(params: Mapping[str, Any]) -> list[str]:
-    """A warning for each guard that was given, but is blank."""
+    """Return a warning for each option that restricts the run, such as ``target`` or ``avoid``, but was given blank."""
     given = {name: params[name] for name in GUARDS if params.get(name) not in (None, [])}
     return [
         f"{name} is blank. If it comes from a variable, check that the variable is set."
@@ -56,7 +56,7 @@ def blank_guards(params: Mapping[str, Any]) -> list[str]:
 
 
 def master_name(params: Mapping[str, Any]) -> str:
-    """The name of the master.
+    """Return the name of the master.
 
     Raises:
         RefusedError: The name is empty.
@@ -77,7 +77,7 @@ def addresses(option: str, texts: Iterable[str]) -> tuple[Address, ...]:
 
 
 def checks(value: Any) -> tuple[str, ...]:
-    """Read a list of the names of checks.
+    """Parse a list of check names, such as the option ``waivers``.
 
     Raises:
         InputError: It has no entry, although it is not blank.

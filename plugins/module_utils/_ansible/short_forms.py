@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads the forms of options that only the Sentinels can tell the meaning of. The usual forms cost no question.
+"""Resolves ambiguous option values, such as a target without a port, by querying the Sentinels if necessary.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -18,7 +18,7 @@ from .read_options import invalid
 
 
 def find_server(pool: ConnectionPool, master_name: str, host: str) -> Address:
-    """The server that a target without a port means: the one replica on that host, or the master if no replica is there.
+    """Resolve a ``target`` without a port to the only replica on that host, or to the master if no replica is there.
 
     Raises:
         RefusedError: No Sentinel knows the master, or the host has no node of it, or several replicas.
@@ -37,7 +37,9 @@ def find_server(pool: ConnectionPool, master_name: str, host: str) -> Address:
 
 
 def master_names(pool: ConnectionPool, given: tuple[str, ...]) -> tuple[str, ...]:
-    """The names of masters. An entry with blanks or semicolons is a list itself, unless a master has just this name.
+    """Return the given master names, with entries such as ``a b`` or ``a;b`` split into several names.
+
+    An entry stays whole if the Sentinels monitor a master of exactly that name.
 
     Raises:
         RefusedError: No Sentinel answers, or an entry has separators alone.
