@@ -41,7 +41,7 @@ class Entry:
 
     @property
     def wants_tls(self) -> bool:
-        """Whether its URL says that the server speaks TLS."""
+        """Return whether the entry's URL scheme asks for TLS, as ``rediss://`` does."""
         found = _SCHEME.fullmatch(self.scheme)
         return found is not None and any(found.groups())
 
@@ -50,15 +50,17 @@ class Entry:
 
 
 def entries(value: Any) -> tuple[Entry, ...]:
-    """Read a list of servers: ``host``, ``host:port``, ``host port``, URLs, pairs, or mappings with ``host`` and ``port``.
+    """Parse a list of servers.
+
+    Each may be ``host``, ``host:port``, ``host port``, a URL, a pair, or a mapping with ``host`` and ``port``.
 
     Raises:
         InputError: An entry is no address, has a password, or could mean two things.
     """
     if has_credentials(value):
         raise InputError(
-            "it has a user, a password or further settings: write host:port alone, and give the login in sentinel_username and "
-            "sentinel_password, or in redis_username and redis_password"
+            "it has a user, a password or further settings: write host:port alone, and give the login in "
+            "sentinel_username and sentinel_password, or in redis_username and redis_password"
         )
     found: list[Entry] = []
     for word in _words(structure(value)):
@@ -85,7 +87,10 @@ def _words(value: Any) -> Iterator[str]:
 
 
 def _with_port(before: list[Entry], number: str) -> Entry:
-    """The last entry, with a number that stands behind it as its port."""
+    """Return the last entry of ``before`` with ``number`` as its port, for input of the form ``host port``.
+
+    Raise ``InputError`` if it is not clear to which host the port belongs.
+    """
     if not before or before[-1].port is not None:
         raise InputError(
             f"the number {number} looks like a port, but belongs to no host: write each server as host:port"
@@ -162,13 +167,14 @@ def sentinels(value: Any, tls: bool = False, master_name: str = "") -> tuple[Add
             )
         if entry.master_name and master_name and entry.master_name != master_name:
             raise InputError(
-                f"the URL names the master {entry.master_name!r}, but master_name is {master_name!r}: correct one, or write host:port"
+                f"the URL names the master {entry.master_name!r}, but master_name is {master_name!r}: correct one, or "
+                "write host:port"
             )
     return tuple(dict.fromkeys(Address(entry.host, entry.port or DEFAULT_SENTINEL_PORT) for entry in found))
 
 
 def hosts(value: Any) -> tuple[str, ...]:
-    """Read a list of hosts. An entry with a port stands for its whole host.
+    """Parse a list of hosts, and return them without ports and duplicates.
 
     Raises:
         InputError: An entry is no host.

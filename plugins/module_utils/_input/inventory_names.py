@@ -3,8 +3,9 @@
 
 """Names of Ansible's inventory in the options that name hosts and servers.
 
-The controller knows the inventory, but only the module can tell what a name means where it runs. So the action plugin hands over the names that the
-options use, and the module replaces them. Pure. This module is private to the collection redis_ha.sentinel.
+The controller knows the inventory, but only the module can tell what a name means where it runs. So the action plugin
+hands over the names that the options use, and the module replaces them. Pure. This module is private to the collection
+redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -23,12 +24,13 @@ INVENTORY_VARIABLE = "REDIS_HA_INVENTORY_NAMES"
 
 @dataclass(frozen=True)
 class Evidence:
-    """What the module can find out about a host.
+    """The lookups with which the module decides which address an inventory name stands for.
 
     Attributes:
         has_server: Whether a server is on the host of an entry.
         is_known: Whether DNS or ``address_map`` knows a host.
-        spellings: The name and the IP addresses of a host. It is given if a name is to stand for all addresses of its host.
+        spellings: The name and the IP addresses of a host. It is given if a name is to stand for all addresses of its
+            host.
     """
 
     has_server: Callable[[Entry], bool]
@@ -38,12 +40,13 @@ class Evidence:
 
 @dataclass(frozen=True)
 class InventoryNames:
-    """A part of the inventory.
+    """The inventory hosts and groups that a module's options mention.
 
     Attributes:
         hosts: Host -> its addresses, the likeliest first.
         groups: Group -> its hosts.
-        announced: Host -> its ``redis_ha_address``. These are surely its own, whereas ``ansible_host`` may be a gateway to several hosts.
+        announced: Host -> its ``redis_ha_address``. These are surely its own, whereas ``ansible_host`` may be a gateway
+            to several hosts.
     """
 
     hosts: Mapping[str, Sequence[str]] = field(default_factory=dict)
@@ -51,7 +54,10 @@ class InventoryNames:
     announced: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def as_text(self) -> str:
-        """The value of the environment variable. It is not JSON, which ansible-core up to 2.18 would rewrite as Python."""
+        """Serialize the names for the environment variable that passes them to the module.
+
+        The format is not JSON, which ansible-core up to 2.18 would rewrite as a Python literal.
+        """
         parts = {"": self.hosts, "@": self.groups, "+": self.announced}
         return " ".join(f"{sign}{name}={','.join(them)}" for sign in parts for name, them in parts[sign].items())
 
@@ -63,7 +69,10 @@ class InventoryNames:
         return cls(hosts, *({name[1:]: pairs[name] for name in pairs if name.startswith(sign)} for sign in "@+"))
 
     def replaced(self, value: Any, evidence: Evidence) -> Any:
-        """The value of an option with addresses in place of the names. A text stays a text, and of a mapping the values are replaced."""
+        """Return an option's value with inventory host and group names replaced by addresses.
+
+        A string stays a string. In a mapping, only the values are replaced.
+        """
         if isinstance(value, Mapping):
             return {key: self.replaced(part, evidence) for key, part in value.items()}
         given = entries_in(value)
@@ -79,7 +88,11 @@ class InventoryNames:
         return [found for member in members for found in self._addresses(member, evidence)]
 
     def _addresses(self, entry: Entry, evidence: Evidence) -> list[Entry]:
-        """What a host means. If it stands for all its addresses, the further ones that have a server follow."""
+        """Return the addresses that an inventory host stands for, the best match first.
+
+        There are several only if ``evidence.spellings`` is set, which means that the option is about whole hosts. Then
+        each further ``redis_ha_address`` that has a server is added.
+        """
         first = self._host(entry, evidence)
         if evidence.spellings is None:
             return [first]
@@ -88,7 +101,11 @@ class InventoryNames:
         return [first, *filter(evidence.has_server, further)]
 
     def _host(self, entry: Entry, evidence: Evidence) -> Entry:
-        """A name that leads to a server by itself keeps that meaning: ``ansible_host`` may be in a network for administration."""
+        """Return the entry with its inventory name replaced by the first of the host's addresses that has a server.
+
+        The name itself is tried first, because ``ansible_host`` may be on a management network. If no server is found,
+        keep a name that resolves, and otherwise use the first address.
+        """
         if entry.host not in self.hosts:
             return entry
         addresses = [replace(entry, host=address) for address in self.hosts[entry.host]]
@@ -97,7 +114,10 @@ class InventoryNames:
 
 
 def entries_in(value: Any) -> tuple[Entry, ...]:
-    """The servers and hosts that a value names. There are none if it cannot be read: the reader of the option says why."""
+    """Return the servers and hosts in an option's value, or an empty tuple if the value is invalid.
+
+    The error is reported later, when the option is validated.
+    """
     try:
         return servers_or_hosts(value)
     except InputError:
@@ -105,7 +125,7 @@ def entries_in(value: Any) -> tuple[Entry, ...]:
 
 
 def is_address(host: str) -> bool:
-    """Whether a host is an IP address. That always means itself, whatever the inventory says of it."""
+    """Return whether a host is an IP address. An IP address is never looked up in the inventory."""
     try:
         ipaddress.ip_address(host)
     except ValueError:

@@ -28,24 +28,24 @@ class InputError(ValueError):
 
 
 def trimmed(value: object) -> str:
-    """A value as text, without the blanks and line ends around it. ``None`` is empty."""
+    """Return a value as a string without surrounding whitespace. ``None`` gives an empty string."""
     return "" if value is None else _EDGES.sub("", str(value))
 
 
 def is_blank(value: object) -> bool:
-    """Whether a value says nothing, as an unanswered question of a survey or an unset variable of a shell does."""
+    """Return whether a value is ``None`` or only whitespace, like a skipped survey answer or unset shell variable."""
     return value is None or (isinstance(value, str) and not trimmed(value))
 
 
 def is_sequence(value: object) -> bool:
-    """Whether a value has entries of its own, and is neither text nor a mapping."""
+    """Return whether a value is a list, a tuple, a set or the keys of a dictionary."""
     return isinstance(value, (list, tuple, set, frozenset, KeysView))
 
 
 def structure(value: Any) -> Any:
-    """The lists and mappings that a text spells in JSON or Python; any other value as it is.
+    """Parse a string that holds a JSON or Python list or mapping. Return any other value unchanged.
 
-    Ansible cuts a text at its commas if an option is a list, so a list of texts is put together again first.
+    Ansible splits a string at its commas if the option is a list, so a list of strings is joined again first.
     """
     parts = value if is_sequence(value) else [value]
     if not all(isinstance(part, str) for part in parts):
@@ -60,9 +60,9 @@ def structure(value: Any) -> Any:
 
 
 def words(value: Any) -> tuple[str, ...]:
-    """The entries of a list whose entries have no blanks, such as hosts or checks.
+    """Split a string, or a list of strings, into single words such as hosts or check names.
 
-    Commas, semicolons, blanks and line ends separate. Quotes, brackets and bullets around the entries are left out.
+    Commas, semicolons and whitespace are separators. Quotes, brackets and bullets around the words are removed.
 
     Raises:
         InputError: The value is a mapping.
@@ -76,7 +76,10 @@ def words(value: Any) -> tuple[str, ...]:
 
 
 def names(value: Any) -> tuple[str, ...]:
-    """The entries of a list of names. A text is read as by :func:`words`. An entry of a real list stays whole, because a name may have a blank."""
+    """Return the names in a string or list. A string is split at commas, semicolons and whitespace.
+
+    The entries of a list are not split, because a name may contain a space.
+    """
     return _filled(map(trimmed, value)) if is_sequence(value) else words(value)
 
 
@@ -85,7 +88,9 @@ def _filled(texts: Iterable[str]) -> tuple[str, ...]:
 
 
 def require_entries(value: Any, entries: tuple[Any, ...]) -> None:
-    """Require that a list has an entry if anything but blanks was given. ``$A,$B`` with both unset must not pass for no guard at all.
+    """Fail if ``value`` is not blank, but parsing it gave no ``entries``.
+
+    For example, ``avoid=$A,$B`` with both variables unset must not be taken to mean that no host is to be avoided.
 
     Raises:
         InputError: The value has separators alone.

@@ -3,8 +3,8 @@
 
 """Keeps secrets and terminal escapes out of what is printed or written.
 
-Ansible masks ``no_log`` values in a module's result only up to ansible-core 2.21, and never in a file. This module is private to the collection
-redis_ha.sentinel.
+Ansible masks ``no_log`` values in a module's result only up to ansible-core 2.21, and never in a file. This module is
+private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -22,18 +22,21 @@ _CONTROLS = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]"
 """What can move the cursor, change colours or turn the direction of text. Tabs and line feeds are not among them."""
 
 PROSE = frozenset({"msg", "remedy", "notes", "detail", "reason", "lossless_reason", "understood", "repaired"})
-"""The keys of a result whose texts are for people. Under other keys a name stays as the server has it, because programs pass it on."""
+"""The keys of a result whose texts are for people.
+
+Under other keys a name stays as the server has it, because programs pass it on.
+"""
 
 
 def has_credentials(value: object) -> bool:
-    """Whether what should be addresses may hold a password: in a URL, a connection string or a mapping."""
+    """Return whether an address option may contain a password, in a URL, a connection string or a mapping."""
     text = str(value)
     # A host may be called auth, and then a port follows the colon.
     return _CREDENTIALS.search(re.sub(r"(?i)auth:(?=[0-9]+\b)", "", text)) is not None
 
 
 def shown(value: object) -> str:
-    """A value as an error quotes it. If it may hold a password, nothing of it is shown."""
+    """Quote and truncate a value for an error message. Return only asterisks if it may contain a password."""
     if has_credentials(value):
         return MASK
     text = repr(",".join(map(str, value)) if isinstance(value, (list, tuple)) else str(value))
@@ -41,7 +44,7 @@ def shown(value: object) -> str:
 
 
 def printable(text: str) -> str:
-    """A text in which each character that could control a terminal is a question mark."""
+    """Replace terminal control characters in a string with question marks."""
     return _CONTROLS.sub("?", text)
 
 
@@ -60,7 +63,10 @@ class Mask:
         self._pattern = re.compile("|".join(longest_first)) if patterns else None
 
     def __call__(self, value: Any, is_prose: bool = False) -> Any:
-        """A copy of a value without the secrets. Texts for people also lose their control characters. Keys stay, as they do in Ansible."""
+        """Return a copy of a value with its secrets masked. As in Ansible, dictionary keys are not masked.
+
+        In text meant for people (``is_prose``, or under a key in ``PROSE``), control characters are replaced too.
+        """
         if isinstance(value, str):
             text = self._pattern.sub(MASK, value) if self._pattern else str(value)
             return printable(text) if is_prose else text

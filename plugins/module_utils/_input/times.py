@@ -75,7 +75,7 @@ def _time_s(text: str) -> float:
 
 
 def time_s(stored: object) -> float | None:
-    """A time that a file of the collection holds, in seconds since 1970; ``None`` if it is none."""
+    """Parse a timestamp from one of the collection's files as Unix time. Return ``None`` if it is invalid."""
     try:
         return _time_s(trimmed(stored))
     except (ValueError, OverflowError):
@@ -83,5 +83,5 @@ def time_s(stored: object) -> float | None:
 
 
 def in_utc(moment_s: float) -> str:
-    """A moment in the form that :func:`deadline_s` reads, cut to whole seconds."""
+    """Format a Unix time as UTC in whole seconds, such as ``2026-01-31T02:00:00Z``, which ``deadline_s`` accepts."""
     return datetime.fromtimestamp(moment_s, timezone.utc).isoformat(timespec="seconds").replace("+00:00", "Z")
