@@ -15,9 +15,9 @@ from .._state.eligibility import assess_replicas, reason_remedy
 
 
 def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
-    """Return a row for each lasting reason against a replica, such as a ``maxmemory`` below the size of the data.
+    """Return a row for each lasting problem that prevents a replica's promotion, such as a too small ``maxmemory``.
 
-    Lag and broken links are left out because they pass, and cordons and priority 0 because the operator wants them.
+    Lag and broken links are left out because they are temporary, and cordons and priority 0 because they are intended.
     """
     snapshot, max_lag_bytes = context.snapshot, context.thresholds.max_lag_bytes
     rows = []

@@ -28,12 +28,18 @@ from .._plan.plan import Action, Plan
 
 
 def examine(context: CheckContext, phase: str) -> list[Check]:
-    """The findings of a phase, led by the state of the deployment if that is not one working master."""
+    """Run the health checks for the phase ``before`` or ``after`` a switchover, and return their findings.
+
+    If the deployment does not have exactly one working master, that diagnosis comes first.
+    """
     return diagnosed_checks(context.snapshot, findings(context, phase))
 
 
 def findings(context: CheckContext, phase: str) -> list[Check]:
-    """The findings of every check of a phase, ``before`` or ``after``. Each has the name of its check, so that a role can waive it."""
+    """Run every check of the phase ``before`` or ``after`` a switchover, and return the findings.
+
+    Each finding is named after its check, so that a role can waive it.
+    """
     found: list[Check] = []
     forecast = Forecast() if phase == AFTER else _forecast(context)
     context = replace(context, phase=phase, forecast=forecast, earlier=found)
@@ -43,7 +49,7 @@ def findings(context: CheckContext, phase: str) -> list[Check]:
 
 
 def planned(context: CheckContext) -> Plan | RefusedError:
-    """What the failover module would do if it were asked to move this master, without further wishes."""
+    """Return the switchover plan that ``failover`` would make without a target, or the error that it would raise."""
     snapshot, limits = context.snapshot, context.thresholds
     plans = _plans(snapshot)
     if limits not in plans:
@@ -57,12 +63,18 @@ def planned(context: CheckContext) -> Plan | RefusedError:
 
 @once_per_snapshot
 def _plans(_snapshot: Snapshot) -> dict[Thresholds, Plan | RefusedError]:
-    """The plans that were made of a snapshot. The probes and the checks need the same one, and have different contexts."""
+    """Return the snapshot's cache of switchover plans, which starts empty.
+
+    The probes and the checks need the same plan, but do not share a context.
+    """
     return {}
 
 
 def after_probes(plan: Plan | RefusedError, context: CheckContext) -> Plan | RefusedError:
-    """The plan, unless a move would be refused for what it tries before it begins: logins, and the permissions of Sentinel's user."""
+    """Return the plan unchanged, or a ``RefusedError`` if the live tests show that the switchover would be refused.
+
+    Those tests cover the nodes' logins to the new master, and the permissions of Sentinel's user.
+    """
     if not isinstance(plan, Plan) or plan.action != Action.MOVE or plan.strategy == Strategy.PLAIN:
         return plan
     followers, target = (plan.old_master, *plan.other_candidates), plan.replica_to_promote
@@ -76,7 +88,7 @@ def after_probes(plan: Plan | RefusedError, context: CheckContext) -> Plan | Ref
 
 
 def connected_clients(context: CheckContext) -> list[dict[str, Any]]:
-    """Who is connected to the master, and what they would see of a move."""
+    """Return the master's clients in groups, each with the effect that a switchover would have on it."""
     plan = planned(context)
     groups = plan.clients if isinstance(plan, Plan) and plan.clients else client_groups(rows_of(context.master), None)
     return [group.as_result() for group in groups]
@@ -93,7 +105,11 @@ def _forecast(context: CheckContext) -> Forecast:
 
 
 def _softened(check: Check, context: CheckContext) -> Check:
-    """A critical finding as a warning, if it would not stop the module: that needs no fence, or joins the failover in progress."""
+    """Downgrade a critical finding to a warning if it would not stop a switchover. Return others unchanged.
+
+    That applies if the check only matters for a write pause that is not needed, or is disturbed by a failover in
+    progress, which the module would wait for.
+    """
     spec = CHECKS[check.name]
     if check.status == CRITICAL and spec.only_for_fence and context.forecast.would:
         return replace(check, status=WARNING, detail=f"{check.detail} (not needed for the move)")
@@ -103,10 +119,13 @@ def _softened(check: Check, context: CheckContext) -> Check:
 
 
 def is_healthy(checks: Iterable[Check]) -> bool:
-    """Whether no check is critical."""
+    """Return whether no check is critical."""
     return all(check.status != CRITICAL for check in checks)
 
 
 def may_recover(checks: Iterable[Check]) -> bool:
-    """Whether a check that is not ok may become ok within seconds: a Sentinel reconnects after a failover, or a replica is about to follow."""
+    """Return whether any failing check may pass by itself within seconds, so that a retry is worthwhile.
+
+    For example, a Sentinel is reconnecting after a failover, or a replica is about to connect to the new master.
+    """
     return any(check.status != OK and CHECKS[check.name].may_recover for check in checks)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Asks what ``health_check`` needs beyond a snapshot: whether a pause holds up writes, and whether the user of Sentinel may do its work.
+"""The live tests (probes) of ``health_check``, such as whether writes are paused and Sentinel has its permissions.
 
 Nothing here changes a role, a setting or a key. This module is private to the collection redis_ha.sentinel.
 """
@@ -53,7 +53,10 @@ SENTINEL_COMMANDS: dict[str, tuple[object, ...]] = {
 
 FAILOVER_ABORT: dict[str, tuple[object, ...]] = {"FAILOVER": ("FAILOVER", "ABORT")}
 NEEDS_FAILOVER_ABORT = (9, 0, 0)
-"""Sentinel of Valkey 9.0.0 sends FAILOVER ABORT with every change of role. Version 9.0.1 does so only if a failover hangs."""
+"""Sentinel of Valkey 9.0.0 sends FAILOVER ABORT with every change of role.
+
+Version 9.0.1 does so only if a failover hangs.
+"""
 
 
 def probed_context(
@@ -64,7 +67,7 @@ def probed_context(
     thresholds: Thresholds,
     baseline: Baseline | None = None,
 ) -> CheckContext:
-    """All that the checks of a phase look at: the snapshot, and the results of the probes."""
+    """Run the live tests for a phase, and return their results with the snapshot as the input of the health checks."""
     context = CheckContext(snapshot, ProbeResults(), thresholds, baseline)
     plan = planned(context) if phase == BEFORE else None
     promoted = plan.new_master if isinstance(plan, Plan) and plan.action == Action.MOVE else None
@@ -74,13 +77,14 @@ def probed_context(
 def run_probes(
     pool: ConnectionPool, snapshot: Snapshot, clock: Clock, moving_soon: bool, promoted: Address | None = None
 ) -> ProbeResults:
-    """Collect all that can be had without writing a file.
+    """Run the read-only live tests for the health checks: look for paused writes, and measure replication progress.
 
     Args:
         pool: The clients.
         snapshot: What every server replied.
         clock: The clock.
-        moving_soon: Also check what matters before a move: the logins between nodes, and the permissions of Sentinel's user.
+        moving_soon: Also check what matters before a move: the logins between nodes, and the permissions of Sentinel's
+            user.
         promoted: The replica that a move would promote. Sentinel may choose one that cannot be asked from here.
     """
     reachable = [node for node in own_nodes(snapshot) if node.reachable]
@@ -118,7 +122,10 @@ def run_probes(
 
 
 def save_sentinel_configs(pool: ConnectionPool, snapshot: Snapshot) -> dict[Address, str]:
-    """Make each Sentinel write its configuration file, as it does at every change. Return the error of each; empty if there was none."""
+    """Send ``SENTINEL FLUSHCONFIG`` to test that each Sentinel can write its file, as it must at every change.
+
+    Return each Sentinel's error message, or an empty string for success.
+    """
     answers = pool.gather(
         (view.address for view in snapshot.monitoring_sentinels),
         lambda address: pool.sentinel(address).execute_once("SENTINEL", "FLUSHCONFIG"),
@@ -127,13 +134,16 @@ def save_sentinel_configs(pool: ConnectionPool, snapshot: Snapshot) -> dict[Addr
 
 
 def save_role(pool: ConnectionPool, addresses: Iterable[Address]) -> dict[Address, str]:
-    """Make nodes write their configuration files, as Sentinel does when it changes a role. Return the error of each; empty if there was none."""
+    """Send ``CONFIG REWRITE`` to each node, as Sentinel does when it changes a role.
+
+    Return each node's error message, or an empty string for success.
+    """
     answers = pool.gather(addresses, lambda address: rewrite_config(pool.node(address)))
     return {address: _why_not(answer) for address, answer in answers.items()}
 
 
 def _why_not(answer: object) -> str:
-    """The text of an error, without the server's name, which the reader knows already. Empty if ``answer`` is no error."""
+    """Return an error's message without the server's address, or an empty string if ``answer`` is not an error."""
     if isinstance(answer, ReplyError):
         return f"{answer.prefix} {answer.message}"
     return answer.message if isinstance(answer, LinkError) else ""
@@ -153,7 +163,10 @@ def _refusals(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, R
 
 
 def _held(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | None) -> str | None:
-    """The sign that a pause holds up writes on a node. Empty if there is no pause, ``None`` if that cannot be found out."""
+    """Detect whether ``CLIENT PAUSE`` is blocking writes on a node, and return a description of the evidence.
+
+    Return an empty string if writes are not paused, and ``None`` if that cannot be determined.
+    """
     actions = node.info.get("paused_actions")
     if actions is not None:
         left_ms = node.info.get("paused_timeout_milliseconds", "?")
@@ -162,14 +175,16 @@ def _held(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | No
         # Before 6.2 a pause holds up every command, and this node has answered.
         return ""
     for row in rows or ():
-        # A pause holds up Sentinel's PUBLISH, which comes every two seconds, and what a replica receives from its master.
+        # A pause holds up Sentinel's PUBLISH, which comes every two seconds, and what a replica receives from its
+        # master.
         if "b" in row.flags and (row.command == "publish" or "M" in row.flags):
             return f"{row.command.upper()} of {row.name or 'its link to the master'} waits"
     try:
         if _is_counting_held(pool, node.address) and _is_counting_held(pool, node.address):
             return f"PFCOUNT is not answered within {HELD_AFTER_S:g} s, twice, while PING is"
     except ReplyError:
-        # PFCOUNT is not permitted. If the list of clients shows Sentinel's connections, the check of its PUBLISH above is enough.
+        # PFCOUNT is not permitted. If the list of clients shows Sentinel's connections, the check of its PUBLISH above
+        # is enough.
         watched = any(row.is_sentinel for row in rows or ())
         return "" if watched else None
     return ""
@@ -204,12 +219,13 @@ def _sentinel_refused(
 def sample_replication(
     pool: ConnectionPool, snapshot: Snapshot, clock: Clock
 ) -> tuple[dict[Address, Replication], float | None]:
-    """Sample the replication of every node, until each replica whose link is up has reached the master's offset of the first sample.
+    """Poll ``INFO replication`` on all nodes until each connected replica has reached the master's initial offset.
 
     It takes 0.25 s at least and about 2 s at most.
 
     Returns:
-        The last answer of each node, and by how many bytes a second the master's offset grew (``None`` if the master does not answer).
+        The last answer of each node, and by how many bytes a second the master's offset grew (``None`` if the master
+        does not answer).
     """
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.reachable or not master.is_master:
