@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Shared by the modules that only read: when they fail, and a snapshot as plain data, with what each Sentinel and each node says.
+"""Converts a snapshot to plain data for the read-only modules, and fails them if there is nothing to report.
 
-The data has no secrets, because a snapshot holds none. What a server does not report is ``None``. Pure. This module is private to the
-collection redis_ha.sentinel.
+The data has no secrets, because a snapshot holds none. What a server does not report is ``None``. Pure. This module is
+private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from .._state.node_state import is_loading, node_state
 
 
 def require_master(snapshot: Snapshot) -> None:
-    """Require that there is something to report.
+    """Fail unless at least one reachable Sentinel monitors the master.
 
     Raises:
         RefusedError: No Sentinel can be asked, or none of those that answer knows this master.
@@ -36,7 +36,7 @@ def require_master(snapshot: Snapshot) -> None:
 
 
 def deployment_view(snapshot: Snapshot) -> dict[str, Any]:
-    """One master as ``topology_info`` returns it."""
+    """Return a master's address, Sentinels and nodes as plain data for the result of ``topology_info``."""
     return {
         "master": _name(snapshot.master_address),
         "sentinels": [sentinel_view(view) for view in snapshot.sentinels],
@@ -45,7 +45,7 @@ def deployment_view(snapshot: Snapshot) -> dict[str, Any]:
 
 
 def sentinel_view(view: SentinelView) -> dict[str, Any]:
-    """What one Sentinel says."""
+    """Return one Sentinel's state and its view of the deployment as plain data for a module result."""
     return {
         "address": str(view.address),
         "error": view.error or None,
@@ -120,7 +120,7 @@ def _peer_view(entry: PeerEntry) -> dict[str, Any]:
 
 
 def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
-    """What one node says of itself, and its state."""
+    """Return one node's role, state, settings and replication details as plain data for a module result."""
     replication, state = node.replication, node_state(snapshot, node.address)
     return {
         "address": str(node.address),
