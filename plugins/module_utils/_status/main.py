@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks many masters in one run, each as ``health_check`` does before a move. The Sentinels are asked once for all of them.
+"""Checks many masters in one run, each as ``health_check`` does before a move.
+
+The Sentinels are asked once for all of them.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -27,7 +29,10 @@ from .._state.commands import PROBED_COMMANDS
 from .rows import Examined, with_outage, with_restart
 
 MASTERS_IN_PARALLEL = 24
-"""The checks of a master wait for a quarter of a second, to measure its writes. Each holds up to two connections to each of its nodes."""
+"""How many masters are checked at a time.
+
+Each check waits a quarter of a second to measure the write rate, and holds up to two connections per node.
+"""
 
 
 def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) -> Examined:

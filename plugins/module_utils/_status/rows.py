@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One row for each master, from its checks and the plan of a move, and the result that is made of these rows.
+"""Builds the result of ``status_info``: one row per master, from its checks and its switchover plan.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -38,11 +38,14 @@ FAILS = {"never": (), CRITICAL: (CRITICAL,), WARNING: (CRITICAL, WARNING)}
 """The value of ``fail_on`` -> the states that fail."""
 
 MOST_DETAILED = 5
-"""So many masters that are not well get their details. One dead Sentinel makes all of them unwell, and its finding says enough."""
+"""How many unhealthy masters get ``details`` in the result.
+
+One dead Sentinel makes all masters unhealthy, and its finding says enough.
+"""
 
 
 class Examined(NamedTuple):
-    """One master: what was seen, its checks, and the plan of a move or its refusal."""
+    """The result of checking one master: its observed state, the findings, and a switchover plan or its refusal."""
 
     situation: CheckContext
     checks: Sequence[Check]
@@ -50,7 +53,7 @@ class Examined(NamedTuple):
 
     @property
     def findings(self) -> list[Check]:
-        """The checks that are not ok, the worst first."""
+        """Return the checks that are not ok, the worst first."""
         return sorted((it for it in self.checks if it.status != OK), key=lambda it: WORST_FIRST.index(it.status))
 
     @property
@@ -59,7 +62,10 @@ class Examined(NamedTuple):
 
 
 def with_outage(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
-    """The checks before a move, with a critical finding if applications cannot write. Those checks only warn of what a move would repair."""
+    """Return the checks, adding a critical finding if applications cannot write and no check is critical yet.
+
+    This is needed because the pre-switchover checks only warn of an outage that a switchover would repair.
+    """
     found, situation = diagnose(snapshot), deployment_state(snapshot).situation
     if found is None or situation == Situation.MASTER_UNREACHABLE or critical(checks):
         return list(checks)
@@ -74,7 +80,10 @@ def with_outage(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
 
 
 def with_restart(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
-    """The same checks, with a warning if a restart of the master has reached the replicas. It hinders no move, and no other trace is left."""
+    """Return the checks, with a warning if the master lost writes in a restart and the replicas resynced from it.
+
+    That does not prevent a switchover, and no other check would reveal the loss.
+    """
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.is_master or may_have_restarted_cleanly(master):
         return list(checks)
@@ -87,7 +96,7 @@ def with_restart(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
 
 
 def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str) -> dict[str, Any]:
-    """The result of ``status_info``. ``is_named`` says that the caller has asked for one master by its name."""
+    """Return the result of ``status_info``. ``is_named`` says that the caller has asked for one master by its name."""
     unwell = [name for status in (CRITICAL, WARNING) for name, it in examined.items() if it.status == status]
     # A master that takes no writes comes before one that only could not be moved.
     unwell.sort(key=lambda name: (examined[name].status != CRITICAL, not diagnose(examined[name].situation.snapshot)))
@@ -115,7 +124,7 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
 
 
 def _has_only_advice(examined: Mapping[str, Examined]) -> bool:
-    """Whether there are findings, and ``fail_on`` ignores all of them."""
+    """Return whether there are findings, and ``fail_on`` ignores all of them."""
     found = {check.name for it in examined.values() for check in it.findings}
     return bool(found) and found <= {name for name, spec in CHECKS.items() if spec.is_advisory}
 
@@ -149,7 +158,7 @@ def _row(examined: Examined) -> dict[str, Any]:
 
 
 def _agreeing(snapshot: Snapshot) -> int:
-    """The size of the largest group of Sentinels that report one master."""
+    """Return the size of the largest group of Sentinels that agree on the master's address."""
     named = Counter(snapshot.identity(view.current) for view in snapshot.monitoring_sentinels if view.current)
     return max(named.values(), default=0)
 
