@@ -22,7 +22,7 @@ BRIEF: dict[str, dict[str, Any]] = {"brief": {"type": "bool", "default": False}}
 
 _ALWAYS = ("changed", "failed", "msg", "error", "remedy", "diff")
 _OF_A_MOVE = ("outcome", "old_master", "new_master", "lossless", "write_gap_ms", "way_back", "notes", "repaired")
-MOST_NAMED = 3
+MAX_NAMED = 3
 
 
 def without_steps(result: Result) -> dict[str, Any]:
@@ -49,11 +49,11 @@ class Answer(NamedTuple):
         return self.shortened(whole) if params["brief"] else whole
 
 
-def _only(result: Result, *keys: str) -> dict[str, Any]:
+def _keep_keys(result: Result, *keys: str) -> dict[str, Any]:
     return {key: value for key, value in result.items() if key in keys or key in _ALWAYS}
 
 
-def _at(node: Result | None) -> str:
+def _format_address(node: Result | None) -> str:
     return str(Address(node["host"], node["port"])) if node else "an unknown node"
 
 
@@ -65,22 +65,22 @@ def _pause(result: Result) -> str:
     return "" if result["write_gap_ms"] is None else f"; writes paused for {result['write_gap_ms']:g} ms"
 
 
-def _moved(result: Result, params: Result) -> str:
-    name, old, new = params["master_name"], _at(result["old_master"]), _at(result["new_master"])
+def _describe_switchover(result: Result, params: Result) -> str:
+    name, old, new = params["master_name"], _format_address(result["old_master"]), _format_address(result["new_master"])
     if result["outcome"] == "planned":
-        return _planned(result["plan"], name, old, new)
+        return _describe_plan(result["plan"], name, old, new)
     loss = {True: "; no write was lost", False: f"; writes may be lost: {result['lossless_reason']}", None: ""}
     if result["outcome"] == "switched":
         return f"{name} was moved from {old} to {new}{_pause(result)}{loss[result['lossless']]}"
     repaired = "; what an earlier run had left was repaired" if result["repaired"] else ""
     first = "".join(f"{text.partition('. ')[0]}. " for text in warnings_of(result)[:1])
     return (
-        f"{first}{name} stays on {_at(result['new_master'] or result['old_master'])}"
+        f"{first}{name} stays on {_format_address(result['new_master'] or result['old_master'])}"
         f"{repaired}{loss[result['lossless']]}"
     )
 
 
-def _planned(plan: Result, name: str, old: str, new: str) -> str:
+def _describe_plan(plan: Result, name: str, old: str, new: str) -> str:
     if plan["action"] != "move":
         return f"A run for {name} would {plan['action']}: {'; '.join(plan['notes'] or plan['repairs'])}".rstrip(": ")
     stop_ms = plan["expected_write_stop_ms"]
@@ -96,7 +96,7 @@ def _brief_move(result: Result, *more: str) -> dict[str, Any]:
     """
     why = [*(["lossless_reason"] if result.get("lossless") is False else []), *(["phase"] if result["error"] else [])]
     clients = ["clients"] if result.get("outcome") == "planned" and result.get("clients") else []
-    return _only(result, *_OF_A_MOVE, *why, *clients, *more)
+    return _keep_keys(result, *_OF_A_MOVE, *why, *clients, *more)
 
 
 def _brief_drain(result: Result) -> dict[str, Any]:
@@ -106,7 +106,7 @@ def _brief_drain(result: Result) -> dict[str, Any]:
         for it in result["masters"]
         if it["outcome"] != "unchanged" or it["changed"] or it["lossless"] is False
     ]
-    return {**_only(result, "counts", "unknown_hosts", "longest_write_gap_ms", "way_back"), "masters": concerned}
+    return {**_keep_keys(result, "counts", "unknown_hosts", "longest_write_gap_ms", "way_back"), "masters": concerned}
 
 
 def _brief_recovery(result: Result) -> dict[str, Any]:
@@ -122,7 +122,7 @@ def _health(result: Result, params: Result) -> str:
         for status in ("critical", "warning", "ok")
     }
     found = "; ".join(
-        f"{status}: {abridged(names[status], MOST_NAMED)}" for status in ("critical", "warning") if names[status]
+        f"{status}: {abridged(names[status], MAX_NAMED)}" for status in ("critical", "warning") if names[status]
     )
     first = f"{result['state']['detail']}. " if result["state"]["detail"] else ""
     if found and not first:
@@ -138,20 +138,20 @@ def _health(result: Result, params: Result) -> str:
 
 def _brief_health(result: Result) -> dict[str, Any]:
     wrong = {"checks": [it for it in result["checks"] if it["status"] != "ok"]} if "checks" in result else {}
-    return {**_only(result, "healthy"), **wrong}
+    return {**_keep_keys(result, "healthy"), **wrong}
 
 
 def _brief_status(result: Result) -> dict[str, Any]:
     rows = result.get("masters", {}).items()
-    unwell = {name: _only(row, "status", "master", "findings") for name, row in rows if row["findings"]}
-    return {**_only(result, "status"), **({"masters": unwell} if "masters" in result else {})}
+    unwell = {name: _keep_keys(row, "status", "master", "findings") for name, row in rows if row["findings"]}
+    return {**_keep_keys(result, "status"), **({"masters": unwell} if "masters" in result else {})}
 
 
 def _topology(result: Result, _params: Result) -> str:
     masters = result["masters"]
     places = [f"{name} on {it['master']}" if it["master"] else f"{name} not agreed on" for name, it in masters.items()]
     return (
-        f"{_counted(len(masters), 'master')}: {abridged(places, MOST_NAMED)}"
+        f"{_counted(len(masters), 'master')}: {abridged(places, MAX_NAMED)}"
         if masters
         else "The Sentinels monitor no master"
     )
@@ -162,16 +162,16 @@ def _brief_topology(result: Result) -> dict[str, Any]:
     masters = {
         name: {
             "master": view["master"],
-            "nodes": [_only(node, "address", "role", "cordoned") for node in view["nodes"]],
-            "sentinels": [_only(sentinel, "address", "master") for sentinel in view["sentinels"]],
+            "nodes": [_keep_keys(node, "address", "role", "cordoned") for node in view["nodes"]],
+            "sentinels": [_keep_keys(sentinel, "address", "master") for sentinel in view["sentinels"]],
         }
         for name, view in result.get("masters", {}).items()
     }
     return {**result, "masters": masters} if masters else dict(result)
 
 
-def _marked(result: Result, _params: Result) -> str:
-    master = _at(result["master"])
+def _describe_marker(result: Result, _params: Result) -> str:
+    master = _format_address(result["master"])
     if not result["arrived"]:
         return f"A key would be written on {master}"
     return f"A key that was written on {master} has arrived on {_counted(len(result['replicas']), 'replica')}"
@@ -182,7 +182,7 @@ def _replicas(result: Result, params: Result) -> str:
     if not result["settled"]:
         if first := next((it for it in result["unsettled"] if it["name"] == "master_settled"), None):
             return f"{first['detail']}. {name} has not settled"
-        return f"{name} has not settled: {abridged([check['detail'] for check in result['unsettled']], MOST_NAMED)}"
+        return f"{name} has not settled: {abridged([check['detail'] for check in result['unsettled']], MAX_NAMED)}"
     return f"{name} has settled: every required replica is in sync, and the Sentinels agree"
 
 
@@ -191,23 +191,23 @@ def _servers(result: Result, _params: Result) -> str:
         return "Every expected server is up, in sync, and seen by every Sentinel"
     first = next((f"{it['detail']}. " for it in result["missing"] if it["master_name"] and not it["server"]), "")
     servers = list(dict.fromkeys(f"{it['server']} {it['detail']}" for it in result["missing"] if it["server"]))
-    return f"{first}Not every server is back" + (f": {abridged(servers, MOST_NAMED)}" if servers else "")
+    return f"{first}Not every server is back" + (f": {abridged(servers, MAX_NAMED)}" if servers else "")
 
 
-def _watched(result: Result, params: Result) -> str:
-    name, old = params["master_name"], _at(result["old_master"])
+def _describe_failover(result: Result, params: Result) -> str:
+    name, old = params["master_name"], _format_address(result["old_master"])
     if result["new_master"] is None:
         return f"{name} would be watched on {old}"
-    return f"Sentinel has moved {name} from {old} to {_at(result['new_master'])}{_pause(result)}"
+    return f"Sentinel has moved {name} from {old} to {_format_address(result['new_master'])}{_pause(result)}"
 
 
-OF_FAILOVER = Answer(_moved, _brief_move)
+OF_FAILOVER = Answer(_describe_switchover, _brief_move)
 OF_DRAIN = Answer(None, _brief_drain)
 OF_RECOVER = Answer(None, _brief_recovery)
 OF_HEALTH = Answer(_health, _brief_health)
 OF_STATUS = Answer(None, _brief_status)
 OF_TOPOLOGY = Answer(_topology, _brief_topology)
-OF_MARKER = Answer(_marked)
+OF_MARKER = Answer(_describe_marker)
 OF_REPLICAS = Answer(_replicas)
 OF_SERVERS = Answer(_servers)
-OF_WATCH = Answer(_watched)
+OF_WATCH = Answer(_describe_failover)

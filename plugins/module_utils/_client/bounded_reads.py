@@ -23,14 +23,14 @@ from typing import Any, Callable
 with contextlib.suppress(ImportError):
     from redis import exceptions as redis_errors
 
-MOST_REPLY_BYTES = 64 * 2**20
+MAX_REPLY_BYTES = 64 * 2**20
 """The longest reply is that of ``CLIENT LIST``. This is enough for more than 100,000 clients."""
-MOST_LIST_BYTES = 8 * 2**20
-MOST_LINE_BYTES = 64 * 2**10
+MAX_LIST_BYTES = 8 * 2**20
+MAX_LINE_BYTES = 64 * 2**10
 REPLY_NOT_ENDED = "the reply did not end in time"
-MOST_ELEMENTS = 200_000
+MAX_ELEMENTS = 200_000
 """``SENTINEL MASTERS`` has about 40 elements and 1 KiB for each master."""
-MOST_DEPTH = 16
+MAX_DEPTH = 16
 LARGE_REPLY_BYTES = 2**20
 LARGE_REPLY_ELEMENTS = 20_000
 _CHUNK_BYTES = 64 * 2**10
@@ -109,11 +109,11 @@ class Reader:
         while True:
             if received and received[0] not in b"$*+:-":
                 raise _not_resp(received)
-            end = received.find(b"\r\n", 0, MOST_LINE_BYTES)
+            end = received.find(b"\r\n", 0, MAX_LINE_BYTES)
             if end >= 0:
                 break
-            if len(received) >= MOST_LINE_BYTES:
-                raise redis_errors.InvalidResponse(f"its reply has a line of more than {MOST_LINE_BYTES // 2**10} KiB")
+            if len(received) >= MAX_LINE_BYTES:
+                raise redis_errors.InvalidResponse(f"its reply has a line of more than {MAX_LINE_BYTES // 2**10} KiB")
             self._receive_in_time()
         self._count(size_bytes=end + 2)
         line = received[:end]
@@ -137,15 +137,15 @@ class Reader:
     def _array(self, length: int, depth: int) -> list[Any] | None:
         if length < 0:
             return None
-        if depth > MOST_DEPTH:
-            raise redis_errors.InvalidResponse(f"its reply is nested more than {MOST_DEPTH} deep")
+        if depth > MAX_DEPTH:
+            raise redis_errors.InvalidResponse(f"its reply is nested more than {MAX_DEPTH} deep")
         self._count(elements=length)
         values: list[Any] = []
         while len(values) < length:
-            values += self._short_texts(length - len(values)) or [self._value(depth)]
+            values += self._read_short_strings(length - len(values)) or [self._value(depth)]
         return values
 
-    def _short_texts(self, most: int) -> list[str]:
+    def _read_short_strings(self, most: int) -> list[str]:
         """Parse up to ``most`` short bulk strings that are already complete in the buffer.
 
         This is a fast path: each poll of a Sentinel returns about forty of them, while writes are paused.
@@ -171,11 +171,11 @@ class Reader:
         self._elements += elements
         if self._bytes <= LARGE_REPLY_BYTES and self._elements <= LARGE_REPLY_ELEMENTS:
             return
-        most_bytes = MOST_LIST_BYTES if self._elements else MOST_REPLY_BYTES
+        most_bytes = MAX_LIST_BYTES if self._elements else MAX_REPLY_BYTES
         if self._bytes > most_bytes:
             raise redis_errors.InvalidResponse(f"its reply is longer than {most_bytes // 2**20} MiB")
-        if self._elements > MOST_ELEMENTS:
-            raise redis_errors.InvalidResponse(f"its reply has more than {MOST_ELEMENTS:,} elements")
+        if self._elements > MAX_ELEMENTS:
+            raise redis_errors.InvalidResponse(f"its reply has more than {MAX_ELEMENTS:,} elements")
         self._is_large = self._is_large or _large_replies.acquire(timeout=self._left_s())
         if not self._is_large:
             raise redis_errors.TimeoutError("the reply was not read in time")
@@ -198,7 +198,7 @@ class Reader:
             finally:
                 self.socket.settimeout(usual_s)
         except OSError as error:
-            if _is_silence(error):
+            if _is_no_data_yet(error):
                 return False
             raise redis_errors.ConnectionError(f"Error while reading from socket: {error.args}") from error
         if not chunk:
@@ -207,7 +207,7 @@ class Reader:
         return True
 
 
-def _is_silence(error: OSError) -> bool:
+def _is_no_data_yet(error: OSError) -> bool:
     """Return whether a socket error only means that no data has arrived yet.
 
     A timeout with an ``errno`` does not: it comes from the kernel, and the connection is dead.

@@ -62,7 +62,7 @@ def raise_first_error(replies: Iterable[Reply]) -> None:
             raise reply
 
 
-def _executed(replies: list[Reply]) -> list[Reply]:
+def _exec_results(replies: list[Reply]) -> list[Reply]:
     """Return the reply to EXEC, the last of ``replies``.
 
     Raise ``ReplyError`` if it or a queued command was rejected.
@@ -215,7 +215,7 @@ class Client:
         """
         deadline_s = self._deadline_s(timeout_s)
         self._begin(deadline_s)
-        results = _executed(self._exchange([*commands, ("EXEC",)], deadline_s))
+        results = _exec_results(self._exchange([*commands, ("EXEC",)], deadline_s))
         raise_first_error(results)
         return results
 
@@ -251,7 +251,7 @@ class Client:
             # On a new connection the commands would run one by one.
             raise LinkError(str(self.address), "the connection of the transaction is closed", sent=False)
         receive = self.send([*commands, ("EXEC",)], timeout_s, once=True)
-        return lambda: _executed(receive())
+        return lambda: _exec_results(receive())
 
     def refusals(self, commands: Mapping[str, tuple[object, ...]]) -> dict[str, ReplyError]:
         """Test which commands the server would reject, and return their errors under the keys of ``commands``.
@@ -302,7 +302,7 @@ class Client:
         if connection is not None:
             connection.disconnect()
 
-    def _take_back(self) -> None:
+    def _discard_unsent_on_close(self) -> None:
         """Set ``SO_LINGER`` to 0, so that closing the socket discards data that has not been delivered yet.
 
         Otherwise the kernel would deliver the command once the network recovers, and could start a failover that we
@@ -329,7 +329,7 @@ class Client:
         try:
             connection.connect()
             if self._name is not None:
-                connection.send_command(*self._as_called(("CLIENT", "SETNAME", self._name)))
+                connection.send_command(*self._apply_rename(("CLIENT", "SETNAME", self._name)))
                 connection.read_response()
         except (redis_errors.RedisError, OSError) as error:
             connection.disconnect()
@@ -353,10 +353,10 @@ class Client:
         if deadline_s is None:
             deadline_s = self._now_s() + self._timeout_s
         try:
-            called = [self._as_called(command) for command in commands]
+            called = [self._apply_rename(command) for command in commands]
             connection.send_packed_command(connection.pack_commands(called), check_health=False)
         except (redis_errors.RedisError, OSError) as error:
-            raise self._broken(error, once) from error
+            raise self._close_after_error(error, once) from error
         self._unread = True
         return functools.partial(self._receive, connection, commands, deadline_s, once)
 
@@ -375,18 +375,18 @@ class Client:
                     raise redis_errors.InvalidResponse(garbled)
                 self._answered = True
         except (redis_errors.RedisError, OSError) as error:
-            raise self._broken(error, once) from error
+            raise self._close_after_error(error, once) from error
         self._unread = False
         return replies
 
-    def _broken(self, error: BaseException, once: bool) -> LinkError:
+    def _close_after_error(self, error: BaseException, once: bool) -> LinkError:
         """Close a connection that has failed after something may have been sent. Return the error to raise."""
         if once:
-            self._take_back()
+            self._discard_unsent_on_close()
         self.close()
         return self._link_error(error, sent=True)
 
-    def _as_called(self, command: tuple[object, ...]) -> tuple[object, ...]:
+    def _apply_rename(self, command: tuple[object, ...]) -> tuple[object, ...]:
         """Return the command with its name replaced as the option ``renamed_commands`` says."""
         return (self._renamed.get(str(command[0]).upper(), command[0]), *command[1:])
 

@@ -123,11 +123,11 @@ def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> 
             kind = ErrorKind.PROTECTED_MODE if "protected mode" in str(cause) else ErrorKind.OTHER
             # A server that does not know AUTH quotes the password.
             said = str(cause).partition(", with args beginning with")[0].rstrip(".")
-            return AuthError(name, f"it refuses the login: {said}{_stray_blanks(access)}", kind=kind)
+            return AuthError(name, f"it refuses the login: {said}{_whitespace_hint(access)}", kind=kind)
     return None
 
 
-def _stray_blanks(access: Access) -> str:
+def _whitespace_hint(access: Access) -> str:
     """Return a hint for a login error if the user name or password has whitespace around it, or an empty string.
 
     Whitespace often comes from a file or a paste. It is not stripped before the login, because it may be intended.

@@ -100,8 +100,9 @@ class ConnectionPool:
     def lock(self, address: Address) -> Client:
         """Return a separate connection to a node, used only to hold the lock against concurrent runs.
 
-        It sends no commands that change the node, so it is always closed normally (see ``Client._take_back``). Even
-        after a network failure the server learns of the close, which frees the lock as soon as the network recovers.
+        It sends no commands that change the node, so it is always closed normally (see
+        ``Client._discard_unsent_on_close``). Even after a network failure the server learns of the close, which frees
+        the lock as soon as the network recovers.
         """
         return self._client("lock", address, self.options.node_access)
 

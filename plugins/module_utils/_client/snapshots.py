@@ -148,7 +148,7 @@ def ask_sentinels(
     views: dict[str, list[SentinelView]] = {name: [] for name in master_names}
     require_few_masters(len(views))
     asked: dict[str, set[Address]] = {name: set() for name in views}
-    to_ask = {address: list(views) for address in _first_of_each(pool, pool.options.sentinels)}
+    to_ask = {address: list(views) for address in _unique_by_endpoint(pool, pool.options.sentinels)}
     require_few_named_sentinels(len(to_ask))
 
     def ask(address: Address) -> dict[str, SentinelView]:
@@ -168,7 +168,7 @@ def ask_sentinels(
     return {name: tuple(of_master) for name, of_master in views.items()}
 
 
-def _first_of_each(pool: ConnectionPool, addresses: Iterable[Address]) -> list[Address]:
+def _unique_by_endpoint(pool: ConnectionPool, addresses: Iterable[Address]) -> list[Address]:
     found: dict[Address, Address] = {}
     for address in addresses:
         found.setdefault(pool.endpoint(address), address)
@@ -203,7 +203,7 @@ def _add_view(views: list[SentinelView], view: SentinelView) -> None:
 def _unasked_peers(pool: ConnectionPool, views: Sequence[SentinelView], asked: set[Address]) -> list[Address]:
     known = {view.run_id for view in views if view.run_id}
     peers = (entry for view in views for entry in view.peers if entry.run_id not in known)
-    return _first_of_each(pool, (entry.address for entry in peers if pool.endpoint(entry.address) not in asked))
+    return _unique_by_endpoint(pool, (entry.address for entry in peers if pool.endpoint(entry.address) not in asked))
 
 
 class Watched:
@@ -267,10 +267,10 @@ def _with_nodes(
     def ask(client: Client) -> NodeView:
         return ask_node_and_hold(client, client.address in reported)
 
-    _ask_those_not_asked(pool, asked, members, ask, keep_open)
+    _ask_new_nodes(pool, asked, members, ask, keep_open)
     for name, of_master in views.items():
         members[name] += _attached(pool, of_master, asked)
-    _ask_those_not_asked(pool, asked, members, ask, keep_open)
+    _ask_new_nodes(pool, asked, members, ask, keep_open)
     watched = Watched(pool, views.values())
     snapshots = {}
     for name, of_master in views.items():
@@ -333,7 +333,7 @@ def _by_announced_name(
     return {node.address: node for node in _ask_nodes(pool, replicas, ask, keep_open) if node.address in names}
 
 
-def _ask_those_not_asked(
+def _ask_new_nodes(
     pool: ConnectionPool,
     asked: dict[Address, NodeView],
     members: Mapping[str, Sequence[Address]],
@@ -346,7 +346,7 @@ def _ask_those_not_asked(
     addresses = [address for of_master in members.values() for address in of_master]
     # In parallel, because a name server may be slow. The pool remembers the results.
     pool.gather({it.host for it in map(pool.options.reachable, addresses) if is_name(it)}, pool.resolve)
-    new = [address for address in _first_of_each(pool, addresses) if pool.endpoint(address) not in asked]
+    new = [address for address in _unique_by_endpoint(pool, addresses) if pool.endpoint(address) not in asked]
     asked.update({pool.endpoint(node.address): node for node in _ask_nodes(pool, new, ask, keep_open)})
 
 
@@ -400,14 +400,16 @@ def with_hellos(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
     strange = unexplained_watchers(snapshot)
     if not strange:
         return snapshot
-    heard = pool.gather(strange, lambda address: _hear(pool, snapshot, address, strange[address]))
+    heard = pool.gather(strange, lambda address: _collect_hellos(pool, snapshot, address, strange[address]))
     hellos = {address: answer for address, answer in heard.items() if not isinstance(answer, ServerError)}
     everything = {address for said in hellos.values() for hello in said for address in (hello.sentinel, hello.master)}
     identities = {**{address: pool.endpoint(address) for address in everything}, **snapshot.identities}
     return replace(snapshot, hellos=hellos, identities=identities)
 
 
-def _hear(pool: ConnectionPool, snapshot: Snapshot, address: Address, strangers: set[str]) -> tuple[Hello, ...]:
+def _collect_hellos(
+    pool: ConnectionPool, snapshot: Snapshot, address: Address, strangers: set[str]
+) -> tuple[Hello, ...]:
     """Collect the Sentinel hello messages on a node for up to ``HELLO_WAIT_S``.
 
     Stop early once every Sentinel in ``strangers``, a set of run id prefixes, has announced another master name.

@@ -55,7 +55,7 @@ def refusal(error: BaseException) -> str:
     """
     reason = getattr(error, "reason", None) or ""
     if isinstance(error, ssl.SSLCertVerificationError):
-        return _distrust(error.verify_code, error.verify_message)
+        return _explain_verify_error(error.verify_code, error.verify_message)
     if any(reason.startswith(known) for known in _NO_TLS):
         return "it does not use TLS"
     if "ALERT" in reason and ("CERT" in reason or "UNKNOWN_CA" in reason):
@@ -65,7 +65,7 @@ def refusal(error: BaseException) -> str:
     return str(error)
 
 
-def _distrust(code: int, text: str) -> str:
+def _explain_verify_error(code: int, text: str) -> str:
     """Explain in plain words why the server's certificate failed verification.
 
     Args:

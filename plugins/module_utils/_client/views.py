@@ -30,7 +30,7 @@ from .._model.replies import (
 )
 from .._model.snapshot import NodeView, SentinelView
 from .._state.node_state import is_loading
-from .bounded_reads import MOST_ELEMENTS
+from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
 from .included_files import included_directives
 from .profile import profile_of, profile_questions
@@ -74,7 +74,7 @@ MASTERS_AT_ONCE = 50
 A Sentinel does nothing else during an exchange, so each is kept short.
 """
 
-MOST_MASTERS_LISTED = MOST_ELEMENTS // 50
+MAX_MASTERS_LISTED = MAX_ELEMENTS // 50
 """``SENTINEL MASTERS`` has up to 50 elements for each master.
 
 A longer list is not asked for: hellos show a second name, too.
@@ -122,7 +122,7 @@ def ask_sentinel(
     for start in range(MASTERS_AT_ONCE, len(master_names), MASTERS_AT_ONCE):
         questions = _questions(master_names[start : start + MASTERS_AT_ONCE])
         about += _about_each(client.query_many(questions, keep_errors=True))
-    is_misnamed = not any(fields["master"] for fields in about) and 0 < master_count(info) <= MOST_MASTERS_LISTED
+    is_misnamed = not any(fields["master"] for fields in about) and 0 < master_count(info) <= MAX_MASTERS_LISTED
     own = SentinelView(
         address=client.address,
         version=parse_version(info.get("valkey_version") or info.get("redis_version", "")),
@@ -130,7 +130,7 @@ def ask_sentinel(
         process_id=info.get("run_id", ""),
         tilt=info.get("sentinel_tilt", "0") != "0",
         tilt_total=int(info.get("sentinel_total_tilt", -1)),
-        masters=_masters(client) if other_masters and 1 < master_count(info) <= MOST_MASTERS_LISTED else (),
+        masters=_masters(client) if other_masters and 1 < master_count(info) <= MAX_MASTERS_LISTED else (),
         known_names=tuple(entry.name for entry in _masters(client)) if is_misnamed else (),
         answered_ms=answered_ms,
         certificate=client.certificate,

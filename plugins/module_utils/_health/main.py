@@ -45,7 +45,7 @@ def findings(context: CheckContext, phase: str) -> list[Check]:
     context = replace(context, phase=phase, forecast=forecast, earlier=found)
     for spec, function in in_phase(phase):
         found += [replace(check, name=spec.name) for check in function(context)]
-    return found if phase == AFTER else [_softened(check, context) for check in found]
+    return found if phase == AFTER else [_downgrade_if_harmless(check, context) for check in found]
 
 
 def planned(context: CheckContext) -> Plan | RefusedError:
@@ -104,7 +104,7 @@ def _forecast(context: CheckContext) -> Forecast:
     return Forecast(f"{plan.action} first: {'; '.join(plan.notes)}", plan.strategy)
 
 
-def _softened(check: Check, context: CheckContext) -> Check:
+def _downgrade_if_harmless(check: Check, context: CheckContext) -> Check:
     """Downgrade a critical finding to a warning if it would not stop a switchover. Return others unchanged.
 
     That applies if the check only matters for a write pause that is not needed, or is disturbed by a failover in

@@ -92,7 +92,7 @@ def run_probes(
     known_rows = {address: None if isinstance(answer, Exception) else answer for address, answer in rows.items()}
     held = pool.gather(
         (node.address for node in reachable),
-        lambda address: _held(pool, _node(snapshot, address), known_rows[address]),
+        lambda address: _detect_write_pause(pool, _node(snapshot, address), known_rows[address]),
     )
     later, rate = sample_replication(pool, snapshot, clock)
     probes = ProbeResults(
@@ -130,7 +130,7 @@ def save_sentinel_configs(pool: ConnectionPool, snapshot: Snapshot) -> dict[Addr
         (view.address for view in snapshot.monitoring_sentinels),
         lambda address: pool.sentinel(address).execute_once("SENTINEL", "FLUSHCONFIG"),
     )
-    return {address: _why_not(answer) for address, answer in answers.items()}
+    return {address: _error_text(answer) for address, answer in answers.items()}
 
 
 def save_role(pool: ConnectionPool, addresses: Iterable[Address]) -> dict[Address, str]:
@@ -139,10 +139,10 @@ def save_role(pool: ConnectionPool, addresses: Iterable[Address]) -> dict[Addres
     Return each node's error message, or an empty string for success.
     """
     answers = pool.gather(addresses, lambda address: rewrite_config(pool.node(address)))
-    return {address: _why_not(answer) for address, answer in answers.items()}
+    return {address: _error_text(answer) for address, answer in answers.items()}
 
 
-def _why_not(answer: object) -> str:
+def _error_text(answer: object) -> str:
     """Return an error's message without the server's address, or an empty string if ``answer`` is not an error."""
     if isinstance(answer, ReplyError):
         return f"{answer.prefix} {answer.message}"
@@ -162,7 +162,7 @@ def _refusals(pool: ConnectionPool, nodes: Iterable[Address]) -> dict[Address, R
     return {address: it for address, it in answers.items() if isinstance(it, Refusals)}
 
 
-def _held(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | None) -> str | None:
+def _detect_write_pause(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | None) -> str | None:
     """Detect whether ``CLIENT PAUSE`` is blocking writes on a node, and return a description of the evidence.
 
     Return an empty string if writes are not paused, and ``None`` if that cannot be determined.
@@ -180,7 +180,7 @@ def _held(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | No
         if "b" in row.flags and (row.command == "publish" or "M" in row.flags):
             return f"{row.command.upper()} of {row.name or 'its link to the master'} waits"
     try:
-        if _is_counting_held(pool, node.address) and _is_counting_held(pool, node.address):
+        if _is_pfcount_blocked(pool, node.address) and _is_pfcount_blocked(pool, node.address):
             return f"PFCOUNT is not answered within {HELD_AFTER_S:g} s, twice, while PING is"
     except ReplyError:
         # PFCOUNT is not permitted. If the list of clients shows Sentinel's connections, the check of its PUBLISH above
@@ -190,7 +190,7 @@ def _held(pool: ConnectionPool, node: NodeView, rows: tuple[ClientRow, ...] | No
     return ""
 
 
-def _is_counting_held(pool: ConnectionPool, address: Address) -> bool:
+def _is_pfcount_blocked(pool: ConnectionPool, address: Address) -> bool:
     client = pool.node(address)
     client.query("PING")
     try:

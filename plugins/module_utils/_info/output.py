@@ -53,7 +53,7 @@ def sentinel_view(view: SentinelView) -> dict[str, Any]:
         "version": _version(view.version),
         "run_id": view.run_id or None,
         "tilt": view.tilt if view.reachable else None,
-        "tilt_total": _told(view.tilt_total),
+        "tilt_total": _none_if_negative(view.tilt_total),
         "master": _name(view.current),
         **_master_view(view.master),
         "quorum_ok": view.quorum_ok if view.master else None,
@@ -161,18 +161,20 @@ def _replication_view(snapshot: Snapshot, replication: Replication) -> dict[str,
     return {
         "master": _name(replication.master),
         "link_up": None if replication.is_master else replication.link_up,
-        "link_down_s": _told(replication.link_down_s),
+        "link_down_s": _none_if_negative(replication.link_down_s),
         "sync_in_progress": replication.sync_in_progress,
         "sync_read_bytes": replication.sync_read_bytes if replication.sync_in_progress else None,
-        "sync_left_bytes": _told(replication.sync_left_bytes) if replication.sync_in_progress else None,
-        "sync_total_bytes": _told(replication.sync_total_bytes) if replication.sync_in_progress else None,
+        "sync_left_bytes": _none_if_negative(replication.sync_left_bytes) if replication.sync_in_progress else None,
+        "sync_total_bytes": _none_if_negative(replication.sync_total_bytes) if replication.sync_in_progress else None,
         "replid": replication.replid,
         "replid2": replication.replid2,
         "offset": replication.offset,
-        "applied_offset": replication.offset if replication.is_master else _told(replication.applied_offset),
-        "second_offset": _told(replication.second_offset),
+        "applied_offset": replication.offset
+        if replication.is_master
+        else _none_if_negative(replication.applied_offset),
+        "second_offset": _none_if_negative(replication.second_offset),
         "lag_bytes": lag_bytes(snapshot, replication),
-        "priority": _told(replication.priority),
+        "priority": _none_if_negative(replication.priority),
         "read_only": None if replication.is_master else replication.read_only,
         "failover_state": replication.failover_state,
         "backlog_active": replication.backlog_active,
@@ -204,7 +206,7 @@ def _role(wire: str) -> str | None:
     return "replica" if wire == "slave" else wire or None
 
 
-def _told(number: int) -> int | None:
+def _none_if_negative(number: int) -> int | None:
     return None if number < 0 else number
 
 

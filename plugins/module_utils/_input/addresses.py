@@ -192,7 +192,7 @@ def servers(value: Any) -> tuple[Address, ...]:
     """
     found = entries(value)
     _refuse_paths(value, found)
-    return tuple(_whole(entry) for entry in found)
+    return tuple(_require_port(entry) for entry in found)
 
 
 def servers_or_hosts(value: Any) -> tuple[Entry, ...]:
@@ -206,7 +206,7 @@ def servers_or_hosts(value: Any) -> tuple[Entry, ...]:
     return found
 
 
-def _whole(entry: Entry) -> Address:
+def _require_port(entry: Entry) -> Address:
     if entry.port is None:
         raise InputError(f"{entry.host!r} has no port: write host:port")
     return Address(entry.host, entry.port)
@@ -232,4 +232,4 @@ def server(value: Any) -> Address | None:
         InputError: The value is no address, is more than one, or has no port.
     """
     entry = one(value)
-    return _whole(entry) if entry else None
+    return _require_port(entry) if entry else None

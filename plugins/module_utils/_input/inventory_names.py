@@ -76,13 +76,13 @@ class InventoryNames:
         if isinstance(value, Mapping):
             return {key: self.replaced(part, evidence) for key, part in value.items()}
         given = entries_in(value)
-        meant = tuple(found for entry in given for found in self._meant(entry, evidence))
+        meant = tuple(found for entry in given for found in self._expand_entry(entry, evidence))
         if meant == given:
             return value
         texts = list(dict.fromkeys(map(_text, meant)))
         return ",".join(texts) if isinstance(value, str) else texts
 
-    def _meant(self, entry: Entry, evidence: Evidence) -> list[Entry]:
+    def _expand_entry(self, entry: Entry, evidence: Evidence) -> list[Entry]:
         is_group = entry.host in self.groups and not evidence.has_server(entry)
         members = [replace(entry, host=host) for host in self.groups[entry.host]] if is_group else [entry]
         return [found for member in members for found in self._addresses(member, evidence)]

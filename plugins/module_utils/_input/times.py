@@ -13,7 +13,7 @@ from datetime import datetime, timezone
 
 from .lists import InputError, trimmed
 
-MOST_BARE_SECONDS = 86_400
+MAX_BARE_SECONDS = 86_400
 """A larger number without a unit is more likely a date or a Unix time than a duration."""
 FORMS = "write a time with its zone such as 2026-01-31T02:00:00Z, a duration such as 10m or 2h, or up to 86400 seconds"
 
@@ -36,8 +36,8 @@ def duration_s(text: str) -> float | None:
     if re.fullmatch(_NUMBER, text):
         if re.match("0[0-9]", text):
             raise InputError(f"a number with a leading zero may be a time of day: {FORMS}")
-        if float(text) > MOST_BARE_SECONDS:
-            raise InputError(f"a number above {MOST_BARE_SECONDS} may be a date or a Unix time: {FORMS}")
+        if float(text) > MAX_BARE_SECONDS:
+            raise InputError(f"a number above {MAX_BARE_SECONDS} may be a date or a Unix time: {FORMS}")
         return float(text)
     parts = _PART.findall(text.lower())
     if not parts or _PART.sub("", text.lower()) or any(unit not in _UNITS_S for _number, unit in parts):

@@ -85,18 +85,20 @@ def foreign_nodes(snapshot: Snapshot) -> tuple[NodeView, ...]:
     An empty node with neither a master link nor replicas counts as ours: nothing shows where it belongs, and it has
     nothing to lose. So does a node whose replication ``recover`` has blocked.
     """
-    ours, live, past = _known_by_following(snapshot)
+    ours, live, past = _members_and_replids(snapshot)
     return tuple(node for node in snapshot.nodes if _is_foreign(snapshot, node, ours, live, past))
 
 
-def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set[str]]:
+def _members_and_replids(snapshot: Snapshot) -> tuple[set[Address], set[str], set[str]]:
     """Return the addresses of this deployment's nodes, their current replication ids, and their previous ones.
 
     The nodes are the masters that the Sentinels report, the nodes that have detached from them, and all their direct
     and chained replicas.
     """
-    roots = {snapshot.identity(address) for view in snapshot.monitoring_sentinels for address in _named(view)}
-    ours = roots | _split_off(snapshot, roots)
+    roots = {
+        snapshot.identity(address) for view in snapshot.monitoring_sentinels for address in _reported_masters(view)
+    }
+    ours = roots | _detached_members(snapshot, roots)
     followers = {
         snapshot.identity(node.address): snapshot.identity(node.replication.master)
         for node in snapshot.nodes
@@ -116,7 +118,7 @@ def _known_by_following(snapshot: Snapshot) -> tuple[set[Address], set[str], set
     return ours, live, past - live - {NO_REPLID, ""}
 
 
-def _split_off(snapshot: Snapshot, roots: set[Address]) -> set[Address]:
+def _detached_members(snapshot: Snapshot, roots: set[Address]) -> set[Address]:
     """Return the nodes that belong to this deployment although they no longer replicate from its master.
 
     These are replicas of themselves, and masters that continue the replication history of one of ``roots``, the masters
@@ -140,7 +142,7 @@ def _split_off(snapshot: Snapshot, roots: set[Address]) -> set[Address]:
     }
 
 
-def _named(view: SentinelView) -> list[Address]:
+def _reported_masters(view: SentinelView) -> list[Address]:
     return [address for address in (view.current, view.master.address if view.master else None) if address is not None]
 
 
@@ -149,7 +151,7 @@ def _is_foreign(snapshot: Snapshot, node: NodeView, ours: set[Address], live: se
     if snapshot.identity(node.address) in ours or is_held(node):
         return False
     if replication is None:
-        return _follows_a_stranger(snapshot, node, ours)
+        return _follows_foreign_master(snapshot, node, ours)
     if not live:
         return False
     if node.info.get("loading", "0") != "0" or replication.replid in live:
@@ -160,7 +162,7 @@ def _is_foreign(snapshot: Snapshot, node: NodeView, ours: set[Address], live: se
     return follows or holds_data(node) or bool(replication.attached)
 
 
-def _follows_a_stranger(snapshot: Snapshot, node: NodeView, ours: set[Address]) -> bool:
+def _follows_foreign_master(snapshot: Snapshot, node: NodeView, ours: set[Address]) -> bool:
     """Return whether a node that we cannot query replicates from a master of another deployment.
 
     Every Sentinel that lists the node must report that, and see the node up.
@@ -425,11 +427,11 @@ def _subscriptions(snapshot: Snapshot, node: NodeView) -> dict[str, int]:
     A Sentinel has one for each address at which it lists the node, and one for each additional master name. The key is
     an empty string for a Sentinel whose run id is unknown.
     """
-    return {beginning: names + max(1, rows[node.run_id]) for beginning, names, rows in _watching(snapshot)}
+    return {beginning: names + max(1, rows[node.run_id]) for beginning, names, rows in _monitoring_summary(snapshot)}
 
 
 @once_per_snapshot
-def _watching(snapshot: Snapshot) -> list[tuple[str, int, Counter[str]]]:
+def _monitoring_summary(snapshot: Snapshot) -> list[tuple[str, int, Counter[str]]]:
     """Summarize how each reachable Sentinel monitors this deployment's nodes.
 
     Each tuple has the Sentinel's run id prefix, the number of other master names that it uses for these nodes, and how

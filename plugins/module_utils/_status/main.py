@@ -43,7 +43,7 @@ def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) 
     """
     snapshot = take_snapshot(pool, master_name, PROBED_COMMANDS)
     require_master(snapshot)
-    return _examined(pool, snapshot, thresholds)
+    return _examine_snapshot(pool, snapshot, thresholds)
 
 
 def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Examined]:
@@ -57,7 +57,7 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
         name = snapshot.master_name
         with closing(pool.another()) as own:
             whole = with_hellos(own, with_settings(own, {name: snapshot}, PROBED_COMMANDS, keep_open=True)[name])
-            return _examined(own, whole, thresholds)
+            return _examine_snapshot(own, whole, thresholds)
 
     snapshots = take_snapshots(pool, watched_masters(pool), settings=False, probe=True)
     for snapshot in snapshots.values():
@@ -81,7 +81,7 @@ def _wait_for_reconnection(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot
     return snapshot
 
 
-def _examined(pool: ConnectionPool, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
+def _examine_snapshot(pool: ConnectionPool, snapshot: Snapshot, thresholds: Thresholds) -> Examined:
     snapshot = _wait_for_reconnection(pool, snapshot)
     context = probed_context(pool, snapshot, Clock(), BEFORE, thresholds)
     checks = [check for check in examine(context, BEFORE) if check.name not in MAY_BE_DELIBERATE]

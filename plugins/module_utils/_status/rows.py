@@ -37,7 +37,7 @@ WORST_FIRST = (CRITICAL, WARNING, OK)
 FAILS = {"never": (), CRITICAL: (CRITICAL,), WARNING: (CRITICAL, WARNING)}
 """The value of ``fail_on`` -> the states that fail."""
 
-MOST_DETAILED = 5
+MAX_DETAILED = 5
 """How many unhealthy masters get ``details`` in the result.
 
 One dead Sentinel makes all masters unhealthy, and its finding says enough.
@@ -100,7 +100,7 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
     unwell = [name for status in (CRITICAL, WARNING) for name, it in examined.items() if it.status == status]
     # A master that takes no writes comes before one that only could not be moved.
     unwell.sort(key=lambda name: (examined[name].status != CRITICAL, not diagnose(examined[name].situation.snapshot)))
-    detailed = list(examined) if is_named else unwell[:MOST_DETAILED]
+    detailed = list(examined) if is_named else unwell[:MAX_DETAILED]
     masters = {
         name: {**_row(it), "details": _details(it) if name in detailed else None} for name, it in examined.items()
     }
@@ -150,14 +150,14 @@ def _row(examined: Examined) -> dict[str, Any]:
         "replicas_in_sync": sum(it.in_sync for it in states),
         "largest_lag_bytes": max((it.lag_bytes for it in states if it.lag_bytes is not None), default=None),
         "sentinels": len(snapshot.sentinels),
-        "sentinels_agreeing": _agreeing(snapshot),
+        "sentinels_agreeing": _count_agreeing_sentinels(snapshot),
         "would_promote": str(plan.new_master) if isinstance(plan, Plan) and plan.action == Action.MOVE else None,
         "cordoned": [str(node.address) for node in own_nodes(snapshot) if is_cordoned(snapshot, node.address)],
         "findings": [check.as_row() for check in examined.findings],
     }
 
 
-def _agreeing(snapshot: Snapshot) -> int:
+def _count_agreeing_sentinels(snapshot: Snapshot) -> int:
     """Return the size of the largest group of Sentinels that agree on the master's address."""
     named = Counter(snapshot.identity(view.current) for view in snapshot.monitoring_sentinels if view.current)
     return max(named.values(), default=0)
