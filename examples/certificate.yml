@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Gives every host the files certificates/HOST.crt and certificates/HOST.key. A Sentinel loads them only at its start, so the hosts that still
-# serve another certificate are restarted in turn. Run it while the old one is valid.
+# Installs certificates/HOST.crt and certificates/HOST.key on every host. Run it while the old certificate is valid.
+# Sentinel loads its certificate only when it starts, so the hosts are restarted one at a time.
 ---
 - name: Replace the certificates
   hosts: redis
@@ -13,39 +13,8 @@
     files: certificates/{{ inventory_hostname }}
     certified_name: "{{ redis_address }}"
   tasks:
-    # Servers also use their certificate as clients.
-    - name: Verify the new certificate against the CA of the host
-      ansible.builtin.shell:
-        cmd: |
-          set -eo pipefail
-          pem=$(cat)
-          for purpose in sslserver sslclient; do
-            openssl verify -CAfile {{ tls_folder | quote }}/ca.crt -untrusted <(echo "$pem") -purpose $purpose \
-              -verify_{{ 'ip' if certified_name is search('^[0-9.]+$|:') else 'hostname' }} {{ certified_name | quote }} <<<"$pem" >&2
-          done
-          openssl x509 <<<"$pem"
-        stdin: "{{ lookup('ansible.builtin.file', files ~ '.crt') }}"
-        executable: /bin/bash
-      register: leaf
-      check_mode: false
-      changed_when: false
-
-    - name: Read the public key of both files
-      ansible.builtin.command:
-        cmd: openssl {{ item.command }}
-        stdin: "{{ lookup('ansible.builtin.file', files ~ item.ending, errors='ignore') or 'missing' }}"
-      loop: [{ending: .crt, command: x509 -noout -pubkey}, {ending: .key, command: "pkey -pubout -passin pass:"}]
-      register: public
-      check_mode: false
-      changed_when: false
-      failed_when: false
-      no_log: true
-
-    - name: See that the key belongs to the certificate
-      ansible.builtin.assert:
-        that: public.results[0].stdout == public.results[1].stdout
-        fail_msg: "{{ files }}.key is missing, has a passphrase, or is not the key of {{ files }}.crt. Nothing was changed."
-        quiet: true
+    - name: Check the new certificate and key
+      ansible.builtin.import_tasks: tasks/check_certificate.yml
 
     - name: Copy both files
       ansible.builtin.copy:
@@ -56,13 +25,14 @@
       loop: [crt, key]
       diff: false
 
-    - name: See what the servers serve
-      ansible.builtin.import_tasks: tasks/served.yml
+    - name: Find the hosts that still serve another certificate
+      ansible.builtin.set_fact:
+        is_due: "{{ handshakes | reject('contains', leaf.stdout) | list | length > 0 }}"
 
     - name: Choose the hosts
       ansible.builtin.import_tasks: tasks/due.yml
 
-- name: Restart these hosts in turn
+- name: Restart these hosts one at a time
   ansible.builtin.import_playbook: redis_ha.sentinel.rolling_maintenance
   when: groups.due_certificate is defined
   vars:
@@ -72,17 +42,21 @@
     rolling_resume: true
     rolling_resume_with_new_hosts: true
 
-- name: Check what runs
+- name: Verify the result
   hosts: redis
   gather_facts: false
   tasks:
-    - name: See what the servers serve
+    - name: Fetch the certificates that are served now
       ansible.builtin.import_tasks: tasks/served.yml
 
-    - name: Fail if that is not the new certificate
+    - name: Fail if a server still has another certificate
       ansible.builtin.fail:
-        msg: A server of this host does not serve the new certificate. See whether its tls-cert-file is {{ tls_folder }}/server.crt.
-      when: is_due and not ansible_check_mode
+        msg: >-
+          A server on this host does not serve the new certificate.
+          Check that its tls-cert-file is {{ tls_folder }}/server.crt.
+      when:
+        - not ansible_check_mode
+        - handshakes | reject('contains', leaf.stdout) | list | length > 0
 
     - name: Check the deployment
       ansible.builtin.import_role:

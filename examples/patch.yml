@@ -1,54 +1,49 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Upgrades the packages of the hosts that have upgrades, in turn. Replicas go first, so the master moves once.
+# Upgrades all packages, one host at a time, and reboots the hosts that need it.
+# Replicas go first, so there is only one switchover.
 ---
 - name: Find the hosts that have upgrades
   hosts: redis
   become: true
   any_errors_fatal: true
-  vars: {chore: patch}
+  vars:
+    chore: patch
   tasks:
-    - name: Refresh the package lists
-      ansible.builtin.apt:
-        update_cache: true
-      changed_when: false
+    - name: Look for upgrades
+      ansible.builtin.include_tasks: tasks/packages/{{ redis_os_family }}.yml
+      vars:
+        install_upgrades: false
 
     - name: Start a Sentinel that is down
       ansible.builtin.service:
         name: "{{ service_names.sentinel }}"
         state: started
-      when: "'sentinel' in servers"
+      when: has_sentinel
 
-    - name: See whether the node runs
+    - name: Check whether the node is running
       ansible.builtin.import_tasks: tasks/ask.yml
-      vars: {server: node, commands: [PING], may_be_down: true}
-      when: "'node' in servers"
+      vars:
+        server: node
+        may_be_down: true
+        commands:
+          - PING
+      when: has_node
 
     - name: Repair a node that is down
       ansible.builtin.include_tasks: tasks/repair.yml
-      when: "'node' in servers and is_down and not ansible_check_mode"
+      when: has_node and is_down and not ansible_check_mode
 
-    - name: Look for upgrades
-      ansible.builtin.apt:
-        upgrade: safe
-      check_mode: true
-      register: upgrades
-
-    - name: See whether an earlier upgrade needs a reboot
-      ansible.builtin.stat:
-        path: /run/reboot-required
-      register: reboot_required
-
-    - name: Note what the host needs
+    - name: Decide what the host needs
       ansible.builtin.set_fact:
-        is_due: "{{ upgrades is changed or reboot_required.stat.exists }}"
+        is_due: "{{ has_upgrades or needs_reboot }}"
 
     - name: Choose the hosts
       ansible.builtin.import_tasks: tasks/due.yml
 
-# It takes no host down if the master would be left without a replica in sync.
-- name: Patch these hosts in turn
+# A host is taken down only while the master has another replica that is in sync.
+- name: Patch these hosts one at a time
   ansible.builtin.import_playbook: redis_ha.sentinel.rolling_maintenance
   when: groups.due_patch is defined
   vars:
@@ -58,7 +53,7 @@
     rolling_resume: true
     rolling_resume_with_new_hosts: true
 
-- name: Check what runs
+- name: Check the deployment
   hosts: redis
   gather_facts: false
   roles:

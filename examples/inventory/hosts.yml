@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# A host may be in one group or in both. If Sentinel knows it by another address than SSH does, give it redis_ha_address, too.
+# A host may be in one group or in both.
+# If Sentinel knows a host by another address than SSH does, set that address as its redis_ha_address.
 ---
 redis:
   children:

@@ -1,8 +1,15 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Sends `commands` to the `server` of this host: its node or its Sentinel. Set `writes` if they change something.
-# Leaves `answers`, a line for each command, and `is_down`. A server that is down is an error unless `may_be_down` is set.
+# Sends commands to a server with redis-cli, and fails if one of them returns an error.
+#
+# Takes:  server       node or sentinel
+#         commands     a list of commands
+#         writes       true if they change something; check mode then skips them
+#         may_be_down  true if a refused connection is not an error
+#         other_host   the server's address, if it is not on this host
+# Sets:   answers      one line of CSV for each command; INFO and CLIENT LIST take many lines, so send them last
+#         is_down      whether the connection was refused
 ---
 - name: Send commands to the {{ server }}
   ansible.builtin.command:
@@ -16,7 +23,7 @@
 
 - name: Read the answers of the {{ server }}
   ansible.builtin.set_fact:
-    # The first lines answer the logins.
+    # The first lines answer the AUTH commands.
     answers: "{{ lines[2:] if server == 'node' else lines[1:] }}"
     is_down: "{{ 'Connection refused' in sent.stderr | default('') }}"
   vars:
@@ -27,10 +34,12 @@
   ansible.builtin.fail:
     msg: >-
       The {{ server }} on {{ other_host | default(inventory_hostname) }} says:
-      {{ (errors | first | default(sent.stderr_lines | default([]) | first) | default(sent.msg)) | replace(redis_ha_redis_password or '***', '***') }}
-      {{ 'Check the passwords in the vault.' if errors | select('search', 'NOAUTH') | list else '' }}
+      {{ cause | replace(redis_ha_redis_password or '***', '***') }}
+      {{ 'Check the passwords in the vault.' if 'NOAUTH' in cause else '' }}
   vars:
     errors: "{{ answers | select('match', 'ERROR') | list }}"
+    cli_error: "{{ sent.stderr_lines | default([]) | first | default(sent.msg) }}"
+    cause: "{{ errors | first if errors else cli_error }}"
   when:
     - sent is not skipped
     - errors | length > 0 or answers | length == 0

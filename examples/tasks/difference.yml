@@ -1,21 +1,28 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Ansible's own diff would show the passwords in the template, or their hashes.
+# Shows how `wanted_text` differs from the node's live redis.conf. Ansible's own diff would show passwords and hashes.
 ---
-- name: Read what was last applied
+- name: Read the live file
   ansible.builtin.slurp:
-    src: "{{ redis_conf }}.applied"
-  register: applied
-  failed_when: false # There is no file before the first run.
+    src: "{{ redis_conf }}"
+  register: live_file
   no_log: true
 
 - name: Show the lines that change
   ansible.builtin.debug:
     msg:
-      removed: "{{ old_lines | reject('in', new_lines) | map('regex_replace', secret_line, '\\1 (hidden)') | list }}"
-      added: "{{ new_lines | reject('in', old_lines) | map('regex_replace', secret_line, '\\1 (hidden)') | list }}"
+      removed: "{{ removed | map('regex_replace', secret_pattern, secret_mask) | list }}"
+      added: "{{ added | map('regex_replace', secret_pattern, secret_mask) | list }}"
+  changed_when: true
   vars:
-    old_lines: "{{ (applied.content | default('') | b64decode).splitlines() }}"
-    new_lines: "{{ lookup('ansible.builtin.template', 'wanted.conf.j2').splitlines() }}"
-    secret_line: '(?i)^([#\s]*(user\s+\S+|rename-command\s+\S+|\S*(pass|auth|secret)))\s.*'
+    # Blank lines, comments, and the lines that installed.conf.j2 adds.
+    ignored: '(?i)$|#|(replicaof|slaveof|requirepass|masterauth|primaryauth)\s'
+    # CONFIG REWRITE puts quotes around values, which is not a change.
+    quotes: '"(?=[^"\s])|(?<=[^"\s])"'
+    old_text: "{{ live_file.content | b64decode | regex_replace(quotes, '') }}"
+    new_text: "{{ wanted_text | regex_replace(quotes, '') }}"
+    old_lines: "{{ old_text.splitlines() | map('trim') | reject('match', ignored) | list }}"
+    new_lines: "{{ new_text.splitlines() | map('trim') | reject('match', ignored) | list }}"
+    removed: "{{ old_lines | reject('in', new_lines) | list }}"
+    added: "{{ new_lines | reject('in', old_lines) | list }}"

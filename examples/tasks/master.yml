@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Leaves `present_master`, as "HOST PORT", for a node that is about to start. The inventory cannot know it: the master moves.
+# Sets `present_master` to "HOST PORT", for a node that is about to start as a replica.
+# The inventory cannot tell us, because the master changes with every failover.
 ---
 - name: Ask every Sentinel for the master
   ansible.builtin.command:
@@ -15,10 +16,16 @@
 
 - name: Take the answer of the majority
   ansible.builtin.set_fact:
-    present_master: "{{ middle if 2 * (votes | select('eq', middle) | list | length) > groups.redis_sentinels | length else '' }}"
+    present_master: "{{ candidate if has_majority else '' }}"
   vars:
-    votes: "{{ asked.results | map(attribute='stdout') | join('\n') | regex_findall('(?m)^\"(.+)\",\"([0-9]+)\"$') | map('join', ' ') | sort }}"
-    middle: "{{ votes[votes | length // 2] | default('') }}"
+    lines: "{{ asked.results | map(attribute='stdout_lines') | flatten }}"
+    host_and_port: '^"(.+)","([0-9]+)"$'
+    as_words: '\1 \2'
+    votes: "{{ lines | select('match', host_and_port) | map('regex_replace', host_and_port, as_words) | sort }}"
+    # If an answer has the majority, it is in the middle of the sorted list.
+    candidate: "{{ votes[votes | length // 2] | default('') }}"
+    votes_for_candidate: "{{ votes | select('eq', candidate) | list }}"
+    has_majority: "{{ votes_for_candidate | length > groups.redis_sentinels | length / 2 }}"
 
 - name: Stop unless another host has the master
   ansible.builtin.fail:
@@ -28,7 +35,7 @@
       Run the play again after Sentinel's failover. If none comes, see the playbook redis_ha.sentinel.recover.
   when: present_master.split(' ')[0] in ['', redis_address]
 
-- name: See that the master answers
+- name: Check that the master answers
   ansible.builtin.import_tasks: ask.yml
   vars:
     server: node

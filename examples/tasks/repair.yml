@@ -13,11 +13,14 @@
     line: replicaof {{ present_master }}
   diff: false
 
-# The cure may be a new package. One host at a time, because a package may restart the host's Sentinel.
+# The node may need a fixed package to start.
 - name: Upgrade the packages
-  ansible.builtin.apt:
-    upgrade: safe
-  throttle: 1
+  ansible.builtin.include_tasks:
+    file: packages/{{ redis_os_family }}.yml
+    apply:
+      throttle: 1 # An upgrade may restart the host's Sentinel.
+  vars:
+    install_upgrades: true
 
 - name: Start the node
   ansible.builtin.import_tasks: restart_node.yml

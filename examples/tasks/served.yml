@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Leaves `is_due`: whether a server of this host serves another certificate than the new one.
+# Sets `handshakes`: the log of a TLS handshake with each server of this host. It includes the server's certificate.
 ---
-- name: Fetch the certificate of each server
+- name: Connect to each server
   ansible.builtin.command:
-    argv: [timeout, "30", openssl, s_client, -host, "{{ redis_address }}", -port, "{{ ports[item] }}"]
+    cmd: timeout 30 openssl s_client -msg -host {{ redis_address }} -port {{ ports[item] }}
     stdin: Q
   loop: "{{ servers }}"
   register: served
@@ -13,6 +13,6 @@
   changed_when: false
   failed_when: false
 
-- name: Compare them with the new one
+- name: Keep the handshakes
   ansible.builtin.set_fact:
-    is_due: "{{ served.results | map(attribute='stdout') | reject('contains', leaf.stdout) | list | length > 0 }}"
+    handshakes: "{{ served.results | map(attribute='stdout') | list }}"

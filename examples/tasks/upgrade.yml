@@ -1,27 +1,27 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# What patch.yml does on a host that has no master. Rolling maintenance runs the handlers that these tasks notify, before it checks the host.
+# What patch.yml does on each host, after rolling maintenance has moved the master away.
 ---
 - name: Patch the host
   become: true
   block:
     - name: Upgrade the packages
-      ansible.builtin.apt:
-        upgrade: safe
-
-    - name: See whether they need a reboot
-      ansible.builtin.stat:
-        path: /run/reboot-required
-      register: reboot_required
+      ansible.builtin.include_tasks: packages/{{ redis_os_family }}.yml
+      vars:
+        install_upgrades: true
 
     - name: Reboot
       ansible.builtin.reboot:
-      when: reboot_required.stat.exists
+      when: needs_reboot
 
-    - name: Restart the servers, which still have the old libraries
+    # Without a reboot, the servers would keep running with the old libraries.
+    - name: Restart the node
+      ansible.builtin.import_tasks: restart_node.yml
+      when: has_node and not needs_reboot
+
+    - name: Restart the Sentinel
       ansible.builtin.service:
-        name: "{{ item }}"
+        name: "{{ service_names.sentinel }}"
         state: restarted
-      loop: "{{ rolling_services }}"
-      when: not reboot_required.stat.exists
+      when: has_sentinel and not needs_reboot

@@ -32,7 +32,7 @@ SENTINEL_PASSWORD = f"{SECRET}sentinels"
 _LET_IN = """
 useradd --create-home --password '*' deploy
 echo 'deploy ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/deploy
-mkdir -p /run/sshd /home/deploy/.ssh /srv/packages /etc/redis/tls
+mkdir -p /run/sshd /home/deploy/.ssh /srv/packages
 cat >/home/deploy/.ssh/authorized_keys
 /usr/sbin/sshd -o UsePAM=no
 rm -f /etc/apt/sources.list.d/*
@@ -42,20 +42,47 @@ _PUBLISH = """
 cd /srv/packages
 mkdir -p tree/DEBIAN
 printf 'Package: chore\\nVersion: {version}\\nArchitecture: all\\nMaintainer: nobody\\nDescription: a package to upgrade\\n' >tree/DEBIAN/control
+[ {has_kernel} = False ] || install -D /dev/null tree/boot/vmlinuz-{version}
 dpkg-deb --build tree chore.deb
 {{ cat tree/DEBIAN/control; echo "Filename: ./chore.deb\\nSize: $(stat -c %s chore.deb)\\nSHA256: $(sha256sum chore.deb | cut -c-64)"; }} >Packages
 [ {version} != 1 ] || dpkg --install chore.deb
 """
+# The image has Redis' names beside Valkey's, which would hide a name that the plays have hard-coded.
+_ONLY_VALKEY = """
+userdel redis
+rm -r /usr/local/bin/redis-* /etc/redis /run/redis /var/lib/redis /var/log/redis
+"""
+# A container cannot reboot. This `shutdown` restarts the servers, and `cat` then shows Ansible a new boot id.
+# The time of the last boot cannot change, so the new kernel is removed instead.
+_FAKE_REBOOT = """
+install /dev/stdin /usr/sbin/shutdown <<'END'
+#!/bin/sh
+service {flavor}-server restart; service {flavor}-sentinel restart
+rm /boot/vmlinuz-*
+echo rebooted >>/srv/boots
+END
+install /dev/stdin /usr/local/bin/cat <<'END'
+#!/bin/sh
+[ "$1" != /proc/sys/kernel/random/boot_id ] || set -- /srv/boots
+exec /bin/cat "$@"
+END
+echo booted >/srv/boots
+"""
 
 
 class ExampleSite:
-    """One deployment, and the folder from which its team works. A secure one has TLS, an aclfile and a delegate."""
+    """One deployment, and the folder from which its team works.
+
+    A secure one runs Redis, with TLS, an aclfile and a delegate. The other one runs Valkey.
+    """
 
     def __init__(self, workspace: Workspace, nodes: Sequence[str], sentinels: Sequence[str], is_secure: bool) -> None:
         self.workspace, self.folder = workspace, workspace.folder
         self.nodes, self.sentinels = tuple(nodes), tuple(sentinels)
         self.addresses = {host: json.loads(os.environ["LAB_HOSTS"])[host] for host in (*nodes, *sentinels)}
         self.password = f"{SECRET}the-first-day"
+        self.flavor = "redis" if is_secure else "valkey"
+        self.conf = f"/etc/{self.flavor}/{self.flavor}.conf"
         self.tls: Certificates | None = None
         self.renewed: Certificates | None = None
         # The path of a socket may have about a hundred characters.
@@ -68,6 +95,8 @@ class ExampleSite:
         workspace.type("ssh-keygen -q -t ed25519 -N '' -f key && echo sesame >~/.vault-password")
         for host in self.addresses:
             self.on(host, _LET_IN, (self.folder / "key.pub").read_text())
+            self.on(host, "mkdir /etc/redis/tls" if is_secure else _ONLY_VALKEY)
+            self.on(host, _FAKE_REBOOT.format(flavor=self.flavor))
         self.publish_package(1)
         if is_secure:
             self._give_certificates()
@@ -88,13 +117,13 @@ class ExampleSite:
         """The deployment as it was before the team had the examples."""
         first = self.addresses[self.nodes[0]]
         for host in self.nodes:
-            lines = ["dir /var/lib/redis", f"requirepass {self.password}", f"masterauth {self.password}"]
+            lines = [f"dir /var/lib/{self.flavor}", f"requirepass {self.password}", f"masterauth {self.password}"]
             lines += [f"replicaof {first} 6379"] * (host != self.nodes[0])
             if self.tls:
                 acl = f"user default on >{self.password} ~* &* +@all\n"
                 self.on(host, "install -o redis /dev/stdin /etc/redis/users.acl", acl)
                 lines.append("aclfile /etc/redis/users.acl")
-            self._start(host, "server", "redis", 6379, [*lines, "repl-diskless-sync-delay 0"])
+            self._start(host, "server", self.flavor, 6379, [*lines, "repl-diskless-sync-delay 0"])
         for host in self.sentinels:
             lines = [f"sentinel monitor mymaster {first} 6379 2", f"sentinel auth-pass mymaster {self.password}"]
             lines += ["sentinel failover-timeout mymaster 25000", f"requirepass {SENTINEL_PASSWORD}"]
@@ -105,9 +134,10 @@ class ExampleSite:
         files = (("cert", "server.crt"), ("key", "server.key"), ("ca-cert", "ca.crt"))
         tls = ["port 0", f"tls-port {port}", "tls-replication yes"]
         tls += [f"tls-{kind}-file /etc/redis/tls/{file}" for kind, file in files]
-        daemon = ["daemonize yes", f"pidfile /run/{name}/redis-{service}.pid", f"logfile /var/log/redis/{name}.log"]
+        flavor, unit = self.flavor, f"{self.flavor}-{service}"
+        daemon = ["daemonize yes", f"pidfile /run/{name}/{unit}.pid", f"logfile /var/log/{flavor}/{unit}.log"]
         text = "\n".join([*daemon, *(tls if self.tls else [f"port {port}"]), *lines, ""])
-        self.on(host, f"install -o redis -m 640 /dev/stdin /etc/redis/{name}.conf; service redis-{service} start", text)
+        self.on(host, f"install -o {flavor} -m 640 /dev/stdin /etc/{flavor}/{name}.conf; service {unit} start", text)
 
     def _write_inventory(self) -> None:
         groups = {
@@ -127,6 +157,7 @@ class ExampleSite:
         """Write the team's variables."""
         own = {"repl-diskless-sync-delay": 0, "appendonly": True, "save": "", "maxmemory": "1gb", **settings}
         variables: dict[str, Any] = {
+            "redis_flavor": self.flavor,
             "redis_settings": {**own, **({"aclfile": "/etc/redis/users.acl"} if self.tls else {})},
             "sentinel_settings": {"down-after-milliseconds": DOWN_AFTER_MS, "failover-timeout": failover_timeout_ms},
         }
@@ -143,10 +174,10 @@ class ExampleSite:
         vault.write_text(json.dumps({f"vault_{name}": text for name, text in texts.items()}))
         self.workspace.type(f"ansible-vault encrypt --vault-password-file ~/.vault-password {vault}")
 
-    def publish_package(self, version: int, hosts: Sequence[str] = ()) -> None:
+    def publish_package(self, version: int, hosts: Sequence[str] = (), has_kernel: bool = False) -> None:
         """Offer a version of a package to these hosts, or to all."""
         for host in hosts or self.addresses:
-            self.on(host, _PUBLISH.format(version=version))
+            self.on(host, _PUBLISH.format(version=version, has_kernel=has_kernel))
 
     def close(self) -> None:
         """End the SSH connections that Ansible keeps open."""
@@ -224,7 +255,7 @@ class ExampleSite:
         """Kill the master's process, and wait for Sentinel's failover. Return the host."""
         (old,) = self.masters()
         self._set_down_after(3000)
-        self.on(old, "kill -9 $(cat /run/redis/redis-server.pid)")
+        self.on(old, f"kill -9 $(cat /run/{self.flavor}/{self.flavor}-server.pid)")
 
         def has_failed_over() -> bool:
             named = {self.info(host, 26379)["master0"]["address"] for host in self.sentinels}
@@ -242,7 +273,7 @@ class ExampleSite:
     def start_as_replica(self, host: str) -> None:
         """Bring back a node that was killed."""
         line = f"replicaof {self.addresses[self.masters()[0]]} 6379"
-        self.on(host, f"echo {line} >>/etc/redis/redis.conf; service redis-server start")
+        self.on(host, f"echo {line} >>{self.conf}; service {self.flavor}-server start")
         self.wait_ready()
 
     @contextlib.contextmanager
@@ -264,7 +295,7 @@ class ExampleSite:
             yield
             recorder.wait_for_writes()
             recording = recorder.finish(f"{self.addresses[self.masters()[0]]}:6379")
-        copies = [self.on(host, "find /etc/redis -name '*.redis_ha_*'") for host in self.nodes]
+        copies = [self.on(host, f"find /etc/{self.flavor} -name '*.redis_ha_*'") for host in self.nodes]
         print(f"{recording.writes_acknowledged} writes, {recording.writes_lost} lost; two masters: {watch.seen}")
         if recording.writes_lost or recording.timed_out or watch.seen or any(copies):
             raise LabError(f"{recording.writes_lost} writes are lost; two masters: {watch.seen}; copies: {copies}")

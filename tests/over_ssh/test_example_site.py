@@ -93,7 +93,7 @@ class Chores:
             does_nothing(site, "configure.yml")
         assert site.processes() == before
         for host in site.sentinels:
-            site.on(host, "service redis-sentinel restart")
+            site.on(host, f"service {site.flavor}-sentinel restart")
         sentinel_fails_over(site)
         for host in site.nodes:
             with pytest.raises(redis.AuthenticationError), site.client(host, password=old) as client:
@@ -101,11 +101,13 @@ class Chores:
 
     def test_patch(self, site):
         site.publish_package(2)
+        site.publish_package(2, site.nodes[1:2], has_kernel=True)
         before = site.processes()
         with site.writer():
             assert re.search(r"Every host is done: .* 1 move\.", site.play("patch.yml"))
             assert not site.processes() & before
             assert {site.on(host, "dpkg-query -Wf '${Version}' chore") for host in site.addresses} == {"2"}
+            assert [host for host in site.addresses if "rebooted" in site.on(host, "cat /srv/boots")] == [site.nodes[1]]
             does_nothing(site, "patch.yml")
         sentinel_fails_over(site)
 
@@ -138,14 +140,14 @@ class TestSecure(Chores):
 
 
 class TestPlain(Chores):
-    """Each host has a node and a Sentinel, and the modules run on the controller."""
+    """Valkey on Debian 13. Each host has a node and a Sentinel, and the modules run on the controller."""
 
     LAYOUT = (("plain-1", "plain-2", "plain-3"), ("plain-1", "plain-2", "plain-3"), False)
 
-    def test_a_typo_stops_at_the_first_host_and_its_correction_finishes(self, site):
+    def test_a_node_that_cannot_start_stops_the_run_and_the_correction_finishes(self, site):
         with site.writer():
-            site.want(maxmemory="2 gigabytes")
-            assert "The node does not start" in site.play("configure.yml", 2)
+            site.want(aclfile="/etc/missing.acl")
+            assert "Error loading ACLs" in site.play("configure.yml", 2)
             assert sum(not site.info(host) for host in site.nodes) == 1
             before = site.processes()
             site.want()
@@ -173,7 +175,7 @@ class TestPlain(Chores):
             assert "The template lacks the users report." in site.play("configure.yml", 2)
             site.want(maxmemory="2gb", user=f"report on #{'ab' * 32} +ping")
             shown = site.play("configure.yml --check --diff")
-            assert "user report (hidden)" in shown
+            assert "user report on #(hidden) +ping" in shown
             assert "ab" * 32 not in shown
             client.acl_deluser("report")
         site.want(maxmemory="2gb")
@@ -188,13 +190,13 @@ class TestPlain(Chores):
     def test_patch_stops_at_a_host_that_cannot_start_and_repairs_a_dead_master(self, site):
         site.wait_ready()
         dead = site.kill_master()
-        site.on(dead, "echo 'a typo' >>/etc/redis/redis.conf")
+        site.on(dead, f"echo 'a typo' >>{site.conf}")
         site.publish_package(3, [dead, site.masters()[0]])
         before = site.processes()
         with site.writer():
-            assert "The node does not start" in site.play("patch.yml", 2)
+            assert "rejects the line 'a typo': Bad directive" in site.play("patch.yml", 2)
             assert site.processes() == before
-            site.on(dead, "sed -i '/^a typo/d' /etc/redis/redis.conf")
+            site.on(dead, f"sed -i '/^a typo/d' {site.conf}")
             site.play("patch.yml")
         site.wait_ready()
         assert site.on(dead, "dpkg-query -Wf '${Version}' chore") == "3"
@@ -203,7 +205,7 @@ class TestPlain(Chores):
         """Docker mounts /dev/shm with noexec."""
         for host in site.nodes:
             assert "noexec" in site.on(host, "grep ' /dev/shm ' /proc/mounts")
-            site.on(host, "echo 'timeout 777' >>/etc/redis/redis.conf")
+            site.on(host, f"echo 'timeout 777' >>{site.conf}")
         given = "-e rolling_maintenance_tasks=restart -e ansible_remote_tmp=/dev/shm/ansible"
         with site.writer():
             site.play(f"redis_ha.sentinel.rolling_maintenance {given}")

@@ -15,7 +15,7 @@ import redis
 import yaml
 
 from lab import Deployment, LabError
-from lab.local_example import LocalExample
+from lab.local_example import LocalExample, assert_nothing_is_lost
 from lab.maintenance import Away, Restarter, look_often, managed_inventory
 from lab.modules import CHECKOUT
 from lab.pages import blocks, with_addresses
@@ -23,18 +23,14 @@ from lab.playbooks import PlaybookRun, Workspace
 from lab.recorder import Access, Recorder
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
-SETTING, COMMAND = (block.text for block in blocks() if block.page == "docs/guides/configuration.md")
+SETTING, COMMAND = (
+    block.text for block in blocks() if block.page == "docs/guides/configuration.md" and block.language != "text"
+)
 OLD, NEW = "old-secret", "-new$ecret*%s"
 
 
 def writer(deployment: Deployment, access: Access | None = None) -> Recorder:
     return Recorder(deployment.sentinel_addresses, "mymaster", writers=1, pause_ms=20, max_s=900, access=access)
-
-
-def assert_nothing_is_lost(recorder: Recorder, deployment: Deployment) -> None:
-    recorder.wait_for_writes()
-    recording = recorder.finish(deployment.master().address)
-    assert (recording.writes_lost, recording.timed_out) == (0, False)
 
 
 def assert_sentinel_fails_over(deployment: Deployment, access: Access | None = None) -> None:

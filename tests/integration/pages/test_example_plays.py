@@ -6,14 +6,24 @@
 from __future__ import annotations
 
 import contextlib
+import json
+import re
+import shutil
 import socket
+import ssl
+import subprocess
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
 from lab import Deployment
-from lab.local_example import LocalExample
+from lab.certificates import make_certificates
+from lab.local_example import LocalExample, assert_nothing_is_lost
+from lab.maintenance import Away, Restarter, look_often
+from lab.modules import CHECKOUT
 from lab.playbooks import Workspace
+from lab.recorder import Access, Recorder
 
 pytestmark = pytest.mark.timeout(900)
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
@@ -49,3 +59,135 @@ def test_password_refuses_to_lock_out_a_sentinel_that_has_its_own_user(workspace
         assert "logs in to the nodes as watcher." in LocalExample(workspace, one).play("password.yml", 2, **passwords)
         assert node.command("ACL", "LIST") == users
         assert "auth-pass mymaster watching" in sentinel.config_path.read_text()
+
+
+def test_the_first_diff_compares_with_the_live_servers_and_hides_secrets(workspace: Workspace) -> None:
+    lines = [*LOGIN, 'rename-command FLUSHALL ""', "rename-command KEYS secret-name", "user app on >app-secret +get"]
+    with Deployment(
+        replicas=0,
+        sentinels=1,
+        node_config=lines,
+        sentinel_master_config=[f"sentinel auth-pass {{name}} {PASSWORD}"],
+        node_auth=("default", PASSWORD),
+    ) as one:
+        node = one.master()
+        node.command("CONFIG", "REWRITE")
+        project = LocalExample(workspace, one)
+        project.write_template(f'port {node.port}\ndir {workspace.folder}\nuser app on ">a +secret" +get')
+        given = {"vault_redis_password": PASSWORD, "sentinel_settings": {"quorum": 1, "failover-timeout": 70_000}}
+        output = project.run_tasks("redis-1", "review.yml sentinel.yml", **given)
+        assert "failover-timeout mymaster 70000" in one.sentinels[0].config_path.read_text()
+    added, removed = (json.loads(re.findall(rf'"{key}": (\[[^]]*\])', output)[0]) for key in ("added", "removed"))
+    # None of the sample settings is among them.
+    assert added == [f"dir {workspace.folder}", "user app on (hidden)"]
+    assert "rename-command FLUSHALL (hidden)" in removed
+    assert f"port {node.port}" not in removed
+    assert not re.search("secret|[0-9a-f]{64}", output)
+    assert re.findall(r'"(\S+ changes from .*)"', output) == ["failover-timeout changes from 60000 to 70000"]
+    assert "WARNING: dir changes from" in output
+
+
+@pytest.mark.parametrize(
+    "server",
+    ["redis-7.0", *(pytest.param(it, marks=pytest.mark.exhaustive) for it in ("redis-6.0", "redis-8.2", "valkey-9.1"))],
+)
+def test_a_typo_is_refused_with_the_servers_own_error(server: str, workspace: Workspace) -> None:
+    with Deployment(server, replicas=0, sentinels=1) as one:
+        project = LocalExample(workspace, one)
+        assert "WARNING: dir" not in project.run_tasks("redis-1", "review.yml")
+        output = project.run_tasks("redis-1", "review.yml", 2, redis_settings={"maxmemory": "2gigs"})
+    assert "rejects the line 'maxmemory 2gigs': argument must be a memory value" in output
+
+
+@pytest.mark.exhaustive
+def test_a_failed_restart_shows_the_servers_own_error(workspace: Workspace) -> None:
+    """The service manager fails without naming the cause, as systemd does."""
+    with Deployment(replicas=0, sentinels=1) as one, Away(one) as away, Restarter(one, away) as restarter:
+        node = one.master()
+        restarter.refuses.add(node.host)
+        node.config_path.write_text(f"{node.config_path.read_text()}\nmaxmemroy 1gb\n")
+        output = LocalExample(workspace, one, restarter.url).run_tasks("redis-1", "restart_node.yml", 2)
+    assert "it rejects the line 'maxmemroy 1gb': Bad directive" in output
+
+
+@pytest.mark.parametrize(("is_prepared", "keys"), [(True, 1000), (False, 0)])
+def test_a_node_keeps_its_data_when_appendonly_is_turned_on(is_prepared: bool, keys: int, workspace: Workspace) -> None:
+    with Deployment(replicas=0, sentinels=1) as one:
+        node = one.master()
+        node.command("DEBUG", "POPULATE", 1000)
+        node.command("SAVE")
+        node.command("CONFIG", "SET", "rdb-key-save-delay", 4000)
+        if is_prepared:
+            LocalExample(workspace, one).run_tasks("redis-1", "enable_aof.yml")
+        node.kill()
+        node.config_path.write_text(f"{node.config_path.read_text()}\nappendonly yes\n")
+        node.start()
+        one.wait_for(lambda: not node.command("INFO", "persistence")["loading"], 60, "the data")
+        assert node.command("DBSIZE") == keys
+
+
+@pytest.mark.parametrize("auth_clients", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
+def test_a_certificate_must_be_valid_for_clients_only_if_the_servers_ask_for_one(
+    auth_clients: bool, workspace: Workspace, tmp_path: Path
+) -> None:
+    request = (
+        "openssl req -x509 -newkey ed25519 -nodes -subj /CN=redis -keyout ca.key -out ca.crt"
+        " -addext extendedKeyUsage=serverAuth -addext subjectAltName=IP:127.0.0.1"
+    )
+    subprocess.run(request.split(), cwd=tmp_path, check=True)
+    # The new certificate is its own CA.
+    given = {"tls_folder": str(tmp_path), "files": str(tmp_path / "ca"), "certified_name": "127.0.0.1"}
+    with Deployment(replicas=0, sentinels=1, tls=make_certificates(tmp_path / "old", auth_clients=auth_clients)) as one:
+        status = 2 if auth_clients else 0
+        output = LocalExample(workspace, one).run_tasks("redis-1", "check_certificate.yml", status, **given)
+    assert ("certificate purpose" in output) == auth_clients
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("source", ["examples", "tests/lab/example_1_2_0"])
+def test_configure_resumes_when_other_hosts_are_due(source: str, workspace: Workspace) -> None:
+    """Users have copied the example of release 1.2.0, which edits the state file. Never update our copy of it."""
+    with (
+        Deployment(host=HOSTS, down_after_ms=30_000) as three,
+        Away(three) as away,
+        Restarter(three, away) as restarter,
+        Recorder(three.sentinel_addresses, "mymaster", writers=1, pause_ms=50, max_s=1800) as writer,
+    ):
+        look_often(three.sentinels)
+        project = LocalExample(workspace, three, restarter.url, CHECKOUT / source)
+        settings = {"hz": 11, "appendonly": True}
+        restarter.refuses.add(HOSTS[2])
+        assert "Done: redis-2." in project.play("configure.yml", 2, redis_settings=settings)
+        restarter.refuses.clear()
+        assert "Every host is done" in project.play("configure.yml", redis_settings=settings)
+        assert set(re.findall(r" changed=(\d+) ", project.play("configure.yml", redis_settings=settings))) == {"0"}
+        assert restarter.restarted == [HOSTS[1], HOSTS[2], HOSTS[0]]
+        assert [node.command("INFO")["configured_hz"] for node in three.nodes()] == [11] * 3
+        assert_nothing_is_lost(writer, three)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(1800)
+def test_certificate_loses_no_write_and_restarts_each_host_once(workspace: Workspace, tmp_path: Path) -> None:
+    tls = make_certificates(tmp_path, HOSTS, auth_clients=False)
+    given = {"tls_folder": str(tmp_path), "redis_ha_tls": True, "redis_ha_ca_certs": str(tls.ca)}
+    access = Access(tls=True, ca_certs=str(tls.ca))
+    (workspace.folder / "certificates").mkdir()
+    for number in (1, 2, 3):
+        shutil.copy(tls.ending.cert, workspace.folder / f"certificates/redis-{number}.crt")
+        shutil.copy(tls.ending.key, workspace.folder / f"certificates/redis-{number}.key")
+    with (
+        Deployment(host=HOSTS, down_after_ms=30_000, tls=tls) as three,
+        Away(three) as away,
+        Restarter(three, away) as restarter,
+        Recorder(three.sentinel_addresses, "mymaster", writers=1, pause_ms=50, max_s=1800, access=access) as writer,
+    ):
+        look_often(three.sentinels)
+        project = LocalExample(workspace, three, restarter.url)
+        for _run in range(2):
+            project.play("certificate.yml", **given)
+            assert sorted(restarter.restarted) == list(HOSTS)
+        served = {ssl.get_server_certificate((server.host, server.port)) for server in three.processes}
+        assert served == {tls.ending.cert.read_text()}
+        assert_nothing_is_lost(writer, three)

@@ -1,0 +1,30 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+# The package tasks for RHEL 9 and its relatives. UNTESTED: try them on a staging deployment first.
+# Installs all upgrades if `install_upgrades` is true, and otherwise only looks for them.
+# Sets `has_upgrades` and `needs_reboot`. The hosts need the package dnf-plugins-core.
+---
+- name: Find or install the upgrades
+  ansible.builtin.dnf:
+    name: "*"
+    state: latest
+    update_only: true
+    update_cache: "{{ not install_upgrades }}"
+  check_mode: "{{ ansible_check_mode or not install_upgrades }}"
+  register: upgrades
+
+# Exit status 1 means either "reboot" or an error, so the text decides.
+- name: Check whether the host needs a reboot
+  ansible.builtin.command: dnf needs-restarting --reboothint
+  environment:
+    LC_ALL: C
+  register: reboot_hint
+  check_mode: false
+  changed_when: false
+  failed_when: reboot_hint.rc != 0 and 'Reboot is required' not in reboot_hint.stdout
+
+- name: Record what is left to do
+  ansible.builtin.set_fact:
+    has_upgrades: "{{ upgrades is changed and not install_upgrades }}"
+    needs_reboot: "{{ reboot_hint.rc != 0 }}"
