@@ -12,10 +12,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._checks.eligibility import NEVER_LINKED_MS
 from .._model.replies import NEVER_MS, ReplicaEntry
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
+from .._state.eligibility import NEVER_LINKED_MS
 
 RECONNECT_WAIT_S = 2.5
 """Two attempts of a Sentinel to reconnect, and time for its first INFO."""
