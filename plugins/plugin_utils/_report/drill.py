@@ -31,7 +31,8 @@ AUTOMATIC_ONLY_PHASES = ("detected", "agreed", "elected")
 class Part:
     """One row of the timing table: a phase, and when it ended in the automatic failover and in the switchover.
 
-    Times of the drill count from the last answer of the old master, times of the switchover from the start of the write pause.
+    Times of the drill count from the last answer of the old master, times of the switchover from the start of the write
+    pause.
     """
 
     label: str
@@ -109,7 +110,7 @@ def _duration_or_default(ms: float | None, otherwise: str) -> str:
 
 
 def _switchover_timings_ms(run: ParsedRun) -> dict[str, float]:
-    """When each part of the switchover was over, in milliseconds from the start of the write pause; empty if there was no such move."""
+    """Return when each phase of the switchover ended, in ms since writes were paused; empty if nothing switched."""
     fenced = next((entry.at_ms for entry in run.entries(EntryKind.FENCE_RAISED)), None)
     if run.outcome != Outcome.SWITCHED or fenced is None:
         return {}

@@ -26,7 +26,10 @@ _FOLDER_MODE = 0o755
 
 
 def distinct(name: str) -> str:
-    """The name of a master or a host as a part of a file's name. Two names never give the same part, so no report overwrites another."""
+    """Make a master or host name safe for use in a file name.
+
+    A name that has to be altered gets a hash suffix, so that ``a/b`` and ``a:b`` do not overwrite each other's report.
+    """
     plain = re.sub(r"[^A-Za-z0-9._-]+", "_", name)
     if plain == name and len(name) <= LONGEST_PART:
         return name
@@ -34,16 +37,18 @@ def distinct(name: str) -> str:
 
 
 def file_name(wanted: str, master_name: str, made_at: datetime) -> str:
-    """The name of the files without their extension: the wanted name, or one made of the master's name and the time.
+    """Return the report's file name without extension: ``wanted``, or else the master's name and a timestamp.
 
-    It has no character that could lead out of the folder.
+    Characters that could lead out of the folder, such as slashes and leading dots, are replaced or removed.
     """
     name = wanted or f"{master_name or 'master'}-{made_at:%Y%m%dT%H%M%SZ}"
     return re.sub(r"^[._-]+", "", re.sub(r"[^A-Za-z0-9._-]+", "_", name))[:LONGEST_NAME] or "report"
 
 
 def write(folder: Path, name: str, texts: Mapping[str, str]) -> dict[str, str]:
-    """Write a file for each format, and return the path of each file by its format. The folder is made if it is missing.
+    """Write a file for each format, and return the path of each file by its format.
+
+    The folder is made if it is missing.
 
     An existing file is replaced as a whole, so nobody ever reads half of one.
 

@@ -1,9 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Many deployments in one run: the summary of their entries.
+"""Summarizes a fleet run, which covers many deployments.
 
-Pure: results of the roles go in, text for a person comes out. This module is private to the collection redis_ha.sentinel.
+Pure: results of the roles go in, text for a person comes out. This module is private to the collection
+redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
 
 @dataclass(frozen=True)
 class Deployment:
-    """What became of one deployment.
+    """The result of one deployment in a fleet run.
 
     Attributes:
         name: The inventory host that stands for the deployment.
@@ -51,7 +52,7 @@ class Deployment:
 
 @dataclass(frozen=True)
 class FleetSummary:
-    """The summary of all deployments: its tone (``good``, ``neutral``, ``attention`` or ``bad``), a word, a symbol, and a headline."""
+    """The banner of a fleet report. ``tone`` sets its colour: ``good``, ``neutral``, ``attention`` or ``bad``."""
 
     tone: str
     word: str
@@ -60,7 +61,7 @@ class FleetSummary:
 
 
 def read(entries: Iterable[Any], expected: Sequence[str] = ()) -> list[Deployment]:
-    """The deployments: first the expected ones in their order, then any others by name.
+    """Parse the result of each deployment: first the ``expected`` ones in their order, then any others by name.
 
     Args:
         entries: The entries that the deployments exported. Anything else in the list is ignored.
@@ -83,7 +84,7 @@ def _deployment(entry: Result) -> Deployment:
 
 
 def for_a_page(move: Move) -> Move:
-    """A move in which each text that a page shows is one clean line."""
+    """Return a copy of the move with each displayed string reduced to one printable line of limited length."""
     return replace(
         move,
         name=clean(move.name, 120),
@@ -132,7 +133,10 @@ def _sentences(deployments: Sequence[Deployment], masters: Sequence[Move]) -> li
     outcomes = ", ".join(f"{number} {outcome.replace('_', ' ')}" for outcome, number in _counted(masters))
     sentences = [
         loss_warning(lost),
-        f"{count(len(deployments), 'deployment')}, {count(len(masters), 'master')}{f': {outcomes}' if outcomes else ''}.",
+        (
+            f"{count(len(deployments), 'deployment')}, "
+            f"{count(len(masters), 'master')}{f': {outcomes}' if outcomes else ''}."
+        ),
         f"Failed: {', '.join(failed)}." if failed else "",
         f"Not begun: {', '.join(waiting)}." if waiting else "",
         *cost(masters, is_open_ended),
@@ -141,14 +145,14 @@ def _sentences(deployments: Sequence[Deployment], masters: Sequence[Move]) -> li
 
 
 def _counted(masters: Sequence[Move]) -> list[tuple[str, int]]:
-    """The number of masters for each outcome. Outcomes that leave nothing to do come first."""
+    """Return the number of masters for each outcome. Outcomes that leave nothing to do come first."""
     counts = Counter(master.outcome for master in masters)
     order = {outcome: place for place, outcome in enumerate(NOTHING_LEFT)}
     return sorted(counts.items(), key=lambda pair: (order.get(pair[0], len(order)), pair[0]))
 
 
 def lines(deployments: Sequence[Deployment]) -> list[str]:
-    """The lines for the terminal: the headline, then a line for each master with what is left to do."""
+    """Format a fleet run for the terminal: the headline, then each master's outcome and any error."""
     found = [summarize(deployments).headline]
     width = max((len(deployment.name) for deployment in deployments), default=0)
     for deployment in deployments:

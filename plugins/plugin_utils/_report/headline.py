@@ -29,7 +29,7 @@ MAY_BE_LOST = "Switched, writes may be lost"
 NOT_PROVEN = "Switched, loss not ruled out"
 
 LONGEST_CAUSE = 200
-"""The most characters of a cause that stands in the headline. A longer cause stands below it."""
+"""The maximum length of a cause in the headline. A longer cause is shown below the headline."""
 
 
 def outcome_word(run: ParsedRun) -> str:
@@ -39,7 +39,7 @@ def outcome_word(run: ParsedRun) -> str:
 
 
 def loss_sentence(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
-    """The tone and the sentence for a possible loss of writes; both empty if no write can be lost."""
+    """Return the severity and the text of the warning about lost writes; both empty if no write can be lost."""
     if run.lossless or not (run.moved or run.lossless is False):
         return "", ""
     if run.strategy == "coordinated":
@@ -82,7 +82,7 @@ def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
 
 
 def has_failed_around(run: ParsedRun) -> bool:
-    """Whether something around the run failed that neither its result nor the checks afterwards report."""
+    """Return whether the role failed although the module and the post-check did not, for example in a hook."""
     went_well = run.outcome in (Outcome.SWITCHED, Outcome.UNCHANGED, Outcome.PLANNED)
     return bool(run.failure) and went_well and not run.after.problems and not run.after.why_unchecked
 
@@ -160,7 +160,7 @@ def _refused(run: ParsedRun) -> tuple[str, str]:
 
 
 def short_cause(run: ParsedRun) -> str:
-    """Why nothing was tried; empty if that takes more than a few words."""
+    """Return why the switchover was not attempted, for the headline; empty if the reason is too long for that."""
     if run.seen.reasons:
         return run.seen.reasons[0].detail
     if run.before.problems and run.error in ("", "precheck_failed"):

@@ -64,7 +64,7 @@ STATES: dict[str, tuple[str, str]] = {
 
 
 def spoken(step: Step) -> str:
-    """The name of a step, for a person."""
+    """Return the display name of a step, such as ``catch up`` for ``catch_up``."""
     return step.name.replace("_", " ")
 
 
@@ -73,12 +73,15 @@ STAGES: dict[str, str] = {
     **{step.name: spoken(step) for step in (FENCE, CATCH_UP, DEMOTE, TRIGGER, PROMOTE, ANNOUNCE, AGREE, JOIN, FINISH)},
     **{step.name: "settle" for step in (FOLLOW, DISCONNECT, SETTLE)},
 }
-"""Step -> the stage that the SVG shows. Steps that may lie in the write pause have a stage each; the others share one."""
+"""Step -> the stage that the SVG shows.
+
+Steps that may lie in the write pause have a stage each; the others share one.
+"""
 
 
 @dataclass(frozen=True)
 class Segment:
-    """The state of a lane from one moment to another."""
+    """A time span during which a server, or the module, stayed in one state."""
 
     state: str
     start_ms: float
@@ -87,7 +90,7 @@ class Segment:
 
 @dataclass(frozen=True)
 class Lane:
-    """One server over time, or the module itself. The states of the module's lane are its stages.
+    """One row of the timeline chart: the states of a server over time, or the stages of the module itself.
 
     Attributes:
         kind: `program`, `node` or `sentinel`.
@@ -103,7 +106,7 @@ class Lane:
 
 @dataclass(frozen=True)
 class WriteStop:
-    """A write pause. `end_ms` is ``None`` if the run did not see them go on."""
+    """A write pause. ``end_ms`` is ``None`` if the run did not see writes resume."""
 
     start_ms: float
     end_ms: float | None
@@ -111,7 +114,7 @@ class WriteStop:
 
 @dataclass(frozen=True)
 class Mark:
-    """A moment that has a name."""
+    """A labelled point in time on the timeline chart."""
 
     at_ms: float
     label: str
@@ -119,10 +122,11 @@ class Mark:
 
 @dataclass(frozen=True)
 class Trace:
-    """A run over time.
+    """The data of the timeline chart: each server's states, the write pauses and the key moments of a run.
 
     Attributes:
-        zero_ms: The zero of the time axis: when writes stopped, else when Sentinel was told to fail over, else the start of the run.
+        zero_ms: The zero of the time axis: when writes stopped, else when Sentinel was told to fail over, else the
+            start of the run.
         focus_ms: The start and the end of the time that the SVG enlarges.
     """
 
@@ -138,7 +142,7 @@ class Trace:
 
     @property
     def two_masters_ms(self) -> float:
-        """How long a second master took writes."""
+        """Return how long the old master still accepted writes after the new one was promoted (split brain)."""
         segments = (segment for lane in self.lanes for segment in lane.segments if segment.state == STRAY)
         return sum(segment.end_ms - segment.start_ms for segment in segments)
 
@@ -173,7 +177,7 @@ class _Track:
 
 
 def trace(run: ParsedRun) -> Trace | None:
-    """Derive the lanes from the events of a run; ``None`` if no failover was tried."""
+    """Derive each server's states over time from the events of a run; ``None`` if no failover was attempted."""
     if not any(_tells_of_a_failover(it) for it in run.timeline):
         return None
     return _Walk(run).walk()
@@ -199,14 +203,15 @@ def _tells_of_a_failover(it: ParsedEntry) -> bool:
 
 
 class _Walk:
-    """One pass over the entries of a run."""
+    """Builds a ``Trace`` by replaying the timeline of a run, entry by entry."""
 
     def __init__(self, run: ParsedRun) -> None:
         self._run = run
         self._nodes = _node_tracks(run)
         self._sentinels = _sentinel_tracks(run)
         self._program = _Track("program", "")
-        # The module polls every few milliseconds, Sentinel once a second. If both report a change, the module's time counts.
+        # The module polls every few milliseconds, Sentinel once a second. If both report a change, the module's time
+        # counts.
         self._seen_promoted = bool(run.entries(EntryKind.PROMOTED))
         self._seen_triggered = bool(run.entries(EntryKind.TRIGGERED))
         self._stops: list[WriteStop] = []
@@ -423,7 +428,7 @@ DRAWN: dict[str, Callable[[_Walk, ParsedEntry], None]] = {
     EntryKind.SETTLED: _Walk.settle,
     EntryKind.NOT_SETTLED: _Walk.settle,
 }
-"""Kind of an entry of the module -> what it does to the lanes."""
+"""Kind of timeline entry -> the method that updates the chart for it."""
 
 
 def _turn(track: _Track | None, at_ms: float, state: str) -> None:

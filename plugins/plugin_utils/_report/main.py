@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make the report on one failover from the results of the modules, and the report on a fleet from the entries of its deployments.
+"""Entry points that render the report on one failover, and the report on a fleet.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -35,11 +35,11 @@ def report(
     drill: Any = None,
     names: HostNames = NO_NAMES,
 ) -> dict[str, str]:
-    """Both pages, the headline, and the name of the master.
+    """Render the report on one switchover or drill. Return ``html``, ``markdown``, ``headline`` and ``master_name``.
 
     Args:
-        drill: The result of the role drill; empty without a drill. The report is on that automatic failover then, and ``result`` is the planned
-            move that stands beside it.
+        drill: The result of the role drill; empty without a drill. The report is on that automatic failover then, and
+            ``result`` is the planned move that stands beside it.
     """
     run = read_run(result, before, after, master_name, failure, operator, job)
     pages = _pages(run, drill, clean(title, 200), clean(made_at, 60), names)
@@ -63,7 +63,10 @@ def fleet_report(
     job: str = "",
     names: HostNames = NO_NAMES,
 ) -> dict[str, Any]:
-    """Both pages, the headline, the lines for the terminal, and whether nothing is left to do.
+    """Render the report on a fleet run.
+
+    The result has ``html``, ``markdown``, ``headline``, the terminal ``lines``, and ``done``, which is true if no
+    deployment needs attention.
 
     Args:
         entries: The entry that each deployment exported.

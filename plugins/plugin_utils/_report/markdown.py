@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Text as Markdown that shows it as it is.
+"""Escapes text so that Markdown shows it literally.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -53,7 +53,10 @@ def code(value: object) -> Safe:
 
 
 def bounded(page: str, most_bytes: int) -> str:
-    """A page of at most this size. If it is longer, it ends after a whole line, outside a block of code, with a sentence that says so."""
+    """Truncate a Markdown page to the size limit, with a notice at the end if anything was cut.
+
+    The cut is made after a whole line, and never inside a code block.
+    """
     if len(page.encode()) <= most_bytes:
         return page
     ending = "\nThe rest of the report is left out, because it is too long.\n"
@@ -63,6 +66,6 @@ def bounded(page: str, most_bytes: int) -> str:
 
 
 def block(value: str, language: str = "") -> Safe:
-    """Lines as a block of code."""
+    """Wrap text in a fenced Markdown code block."""
     fence = "`" * max(3, max((len(run) for run in re.findall("`+", value)), default=0) + 1)
     return Safe(f"{fence}{language}\n{value.rstrip()}\n{fence}")

@@ -25,7 +25,7 @@ def _mermaid_text(value: str) -> str:
 
 
 def mermaid_sequence(sequence: SequenceDiagram) -> Safe:
-    """The sequence as a Mermaid sequence diagram, in a block of code."""
+    """Return the sequence as a Mermaid sequence diagram, in a block of code."""
     numbers = {it.key: f"p{number}" for number, it in enumerate(sequence.participants)}
     lines = ["sequenceDiagram"]
     for it in sequence.participants:
@@ -43,7 +43,7 @@ def mermaid_sequence(sequence: SequenceDiagram) -> Safe:
 
 
 def mermaid_states(diagram: StateDiagram) -> Safe:
-    """The states of the deployment as a Mermaid state diagram, in a block of code."""
+    """Return the states of the deployment as a Mermaid state diagram, in a block of code."""
     lines = ["stateDiagram-v2"]
     for state in diagram.outer_states:
         lines.append(f'    state "{_mermaid_text(f"{state.title}: {state.detail}")}" as {state.key}')

@@ -38,7 +38,10 @@ _WORDS = {
 
 @dataclass(frozen=True)
 class Visit:
-    """The time in which some hosts were away, and its bar in the timeline. ``took_ms`` is ``None`` if it is not known."""
+    """One batch of a rolling maintenance, with the position of its bar in the chart.
+
+    ``took_ms`` is ``None`` if the duration is unknown.
+    """
 
     hosts: str
     outcome: str
@@ -49,7 +52,7 @@ class Visit:
 
     @property
     def word(self) -> str:
-        """The outcome without the stage at which the maintenance has stopped."""
+        """Return the outcome without the stage at which the maintenance has stopped."""
         return "stopped" if self.outcome.startswith("stopped") else self.outcome
 
     @property
@@ -58,7 +61,7 @@ class Visit:
 
 
 def visits(rows: Sequence[Mapping[str, Any]]) -> list[Visit]:
-    """The rows of the timeline of the hosts."""
+    """Convert the batch timings of a rolling maintenance into chart bars, scaled to the total duration."""
     spans = [(time_s(row.get("began_at")), time_s(row.get("ended_at"))) for row in rows]
     known = [moment for span in spans for moment in span if moment is not None]
     first_s, whole_s = min(known, default=0.0), max(max(known, default=0.0) - min(known, default=0.0), 1.0)
@@ -75,7 +78,10 @@ def visits(rows: Sequence[Mapping[str, Any]]) -> list[Visit]:
 
 
 def _left(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
-    """What is left to do, each with its remedy. The message of the failure comes first, unless it only repeats those of the masters."""
+    """Return (problem, remedy) pairs for the report's to-do list.
+
+    The role's ``failure`` comes first, unless it only repeats the message of a master.
+    """
     if not failure:
         return [(f"{move.name}:", move.remedy) for move in masters if move.remedy and not move.needs_attention]
     # A rolling maintenance that was resumed may have a later row for the same master.
@@ -94,10 +100,10 @@ def moves_report(
     host: str = "",
     names: HostNames = NO_NAMES,
 ) -> dict[str, str]:
-    """Both pages and the headline.
+    """Render the report on a run with several masters. Return its ``html``, ``markdown`` and ``headline``.
 
     Args:
-        verdict: The verdict on the window.
+        verdict: The overall result of the role's run.
         host: The host that stands for the deployment; empty unless it is one of a fleet.
     """
     masters = [for_a_page(move) for move in verdict.moves]

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parses the result of a switchover, its timeline and its checks for the report. Every string is sanitized to one printable line.
+"""Parses the result of a switchover, its timeline and its checks for the report.
+
+Every string is sanitized to one printable line.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -25,7 +27,7 @@ NOT_RUN = "not_run"
 """There is no result: the failover was never called."""
 
 MOST_ENTRIES = 800
-"""The most entries of a timeline that a report shows. The middle of a longer one is left out, and the report says so."""
+"""The maximum number of timeline entries in a report. A longer timeline loses its middle, with a notice."""
 
 REQUEST = (
     "target",
@@ -42,7 +44,10 @@ REQUEST = (
     "catch_up_timeout",
     "timeout",
 )
-"""The options of a request that a report shows. Others may be secret: the new name of a renamed command is as good as a password."""
+"""The options of a request that a report shows.
+
+Others may be secret: the new name of a renamed command is as good as a password.
+"""
 NO_REWRITE = ("rewrite_config", "false")
 """The one option that is shown if it is false, because it is true by default."""
 
@@ -71,12 +76,12 @@ class ParsedEntry:
 
     @property
     def sentinel(self) -> str:
-        """The Sentinel that reported the entry, as `host:port`; empty for an entry of the module."""
+        """Return the Sentinel that reported the entry, as `host:port`; empty for an entry of the module."""
         return self.who.removeprefix("sentinel ") if self.who.startswith("sentinel ") else ""
 
     @property
     def event(self) -> Event:
-        """The entry of a Sentinel, parsed as an event."""
+        """Return the entry of a Sentinel, parsed as an event."""
         try:
             return parse_event(self.kind, self.detail)
         except ValueError:  # not in the form of an event: a hostile or damaged line
@@ -89,14 +94,15 @@ class ParsedRun(Switchover):
 
     Attributes:
         lossless: Whether no acknowledged write was lost; ``None`` if nothing was moved.
-        write_gap_ms: How long clients could not write: from the fence until every Sentinel reports the new master and it takes writes.
+        write_gap_ms: How long clients could not write: from the fence until every Sentinel reports the new master and
+            it takes writes.
         promotion: Who makes the replica a master: `program` or `sentinel`.
         started_at: When the run began, in UTC, as text for a person. `fenced_at` and `ended_at` have the same form.
         server_versions: Address -> product and version of the server.
         way_back: A command that moves the master back.
         operator: Who ran it.
         job: The job of an automation controller in which it ran.
-        failure: What went wrong around the run, for example a hook that refused it.
+        failure: The error of a task other than the module, for example a hook that refused it.
         left_out: How many entries of a very long timeline are missing here.
     """
 
@@ -115,14 +121,14 @@ class ParsedRun(Switchover):
 
     @property
     def options(self) -> tuple[tuple[str, str], ...]:
-        """The options of the request that a report may show, each with its value."""
+        """Return the options of the request that a report may show, each with its value."""
         asked = ((name, format_option(self.request.get(name))) for name in REQUEST)
         switched_off = [NO_REWRITE] if self.request.get("rewrite_config") is False else []
         return (*((name, value) for name, value in asked if value), *switched_off)
 
     @property
     def phases(self) -> list[tuple[str, float]]:
-        """Each step with its duration in milliseconds, without the names that only earlier releases used."""
+        """Return each step with its duration in milliseconds, without the names that only earlier releases used."""
         return [
             (name, spent_ms)
             for name, spent_ms in self.phases_ms.items()
@@ -131,7 +137,7 @@ class ParsedRun(Switchover):
 
     @property
     def moved(self) -> bool:
-        """Whether the master was moved, by this run or by somebody else."""
+        """Return whether the master was moved, by this run or by somebody else."""
         joined = self.plan.action == "join" and self.outcome == Outcome.INCOMPLETE
         # The hello comes before the promotion, so it shows a move only in a run that ended with a new master.
         announced = self.outcome == Outcome.INCOMPLETE and any(self.entries(EntryKind.ANNOUNCED))
@@ -144,14 +150,14 @@ class ParsedRun(Switchover):
 
     @property
     def master_after(self) -> str:
-        """The master now; empty where it is not known."""
+        """Return the address of the master after the run; empty if it is unknown."""
         if self.moved:
             return self.new_master
         return self.old_master if self.outcome in (Outcome.UNCHANGED, Outcome.PLANNED) else ""
 
     @property
     def sentinels(self) -> tuple[str, ...]:
-        """Every Sentinel that the result names, the leading one first."""
+        """Return every Sentinel that the result names, the leading one first."""
         told = {
             entry.subject
             for entry in self.entries(
@@ -163,7 +169,7 @@ class ParsedRun(Switchover):
         return tuple(sorted(known | ({self.leader} - {""}), key=lambda address: (address != self.leader, address)))
 
     def entries(self, *kinds: str) -> tuple[ParsedEntry, ...]:
-        """The module's own entries of these kinds."""
+        """Return the timeline entries of these kinds that the module logged, as opposed to Sentinel events."""
         return tuple(entry for entry in self.timeline if not entry.sentinel and entry.kind in kinds)
 
 
@@ -183,7 +189,7 @@ def read_run(
         before: What `health_check` returned before the failover.
         after: What `health_check` returned after it.
         master_name: The name of the master. If it is empty, the request or else the events of the Sentinels tell it.
-        failure: What went wrong around the run.
+        failure: The error of a task other than the module.
         operator: Who ran it.
         job: The job of an automation controller in which it ran.
     """
@@ -220,7 +226,7 @@ def _master_name(run: ParsedRun, timeline: Sequence[ParsedEntry]) -> str:
 
 
 def format_option(value: object) -> str:
-    """An option's value as it would be written in a playbook; empty if it is unset or false."""
+    """Return an option's value as it would be written in a playbook; empty if it is unset or false."""
     if isinstance(value, bool):
         return "true" if value else ""
     number = read_number(value)
@@ -235,13 +241,16 @@ def _format_utc(moment: str) -> str:
 
 
 def _error_message(run: ParsedRun) -> str:
-    """The module's error message without the remedy; empty if the run succeeded."""
+    """Return the module's error message without the remedy; empty if the run succeeded."""
     has_failed = run.needs_attention or run.error or run.failed
     return clean(run.raw.get("msg"), 1200).removesuffix(run.remedy).rstrip() if has_failed else ""
 
 
 def _timeline(rows: object) -> tuple[tuple[ParsedEntry, ...], int]:
-    """The entries that have a time and a kind, in the order of time, and how many were left out of the middle."""
+    """Parse and sort the timeline. Return the entries, and how many were cut from the middle of an overlong one.
+
+    Rows without a time or a kind are ignored.
+    """
     listed = map(unless_skipped, rows if isinstance(rows, Sequence) else ())
     timed = (parse(ParsedEntry, row, clean) for row in listed if read_number(row.get("at_ms")) is not None)
     entries = sorted((entry for entry in timed if entry.kind), key=lambda entry: entry.at_ms)
@@ -253,5 +262,5 @@ def _timeline(rows: object) -> tuple[tuple[ParsedEntry, ...], int]:
 
 
 def command(value: object) -> str:
-    """A command with its control characters escaped. It is not truncated and keeps its spaces, so that it can be pasted."""
+    """Escape the control characters in a shell command, keeping its length and spaces so that it can be pasted."""
     return escaped(value) if isinstance(value, str) else ""

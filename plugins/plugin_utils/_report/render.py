@@ -3,9 +3,9 @@
 
 """Render a report as one HTML page that loads nothing else, and as one Markdown page.
 
-Every value from a result is escaped, even if a template does not ask for it. In HTML, Jinja2 does that. In Markdown, every expression goes
-through `escape_markdown`, unless a filter has already made it safe. Pure, except that it reads the templates.
-This module is private to the collection redis_ha.sentinel.
+Every value from a result is escaped, even if a template does not ask for it. In HTML, Jinja2 does that. In Markdown,
+every expression goes through `escape_markdown`, unless a filter has already made it safe. Pure, except that it reads
+the templates. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ class Pages:
 
 
 def render(run: ParsedRun, title: str = "", made_at: str = "", names: HostNames = NO_NAMES) -> Pages:
-    """Make both pages.
+    """Render the report on one switchover as HTML and as Markdown.
 
     Args:
         run: The run.
@@ -111,7 +111,7 @@ def _html() -> jinja2.Environment:
 
 
 def _px(value: float) -> str:
-    """A coordinate with one decimal at most."""
+    """Format an SVG coordinate with at most one decimal."""
     return f"{value:.1f}".rstrip("0").rstrip(".")
 
 
@@ -143,7 +143,7 @@ def _markdown() -> jinja2.Environment:
 
 
 def what_happened(entry: ParsedEntry) -> str:
-    """The kind of an entry as text for a person; for an entry of a Sentinel, the name of its event."""
+    """Return the display label of a timeline entry, such as ``step catch up`` or ``+switch-master``."""
     if entry.sentinel:
         return entry.kind
     return (
@@ -152,7 +152,7 @@ def what_happened(entry: ParsedEntry) -> str:
 
 
 def event_lines(timeline: tuple[ParsedEntry, ...]) -> Safe:
-    """The timeline as a block of code, one line for each event."""
+    """Return the timeline as a block of code, one line for each event."""
     lines = [
         "  ".join(
             filter(
@@ -172,7 +172,7 @@ def event_lines(timeline: tuple[ParsedEntry, ...]) -> Safe:
 
 
 def lane_text(lane: Lane, traced: Trace) -> str:
-    """The states of a server in the order of time, as one line."""
+    """Return the states of a server in the order of time, as one line."""
     parts = []
     for number, segment in enumerate(lane.segments):
         since = f"{moment(segment.start_ms - traced.zero_ms)}: " if number else ""
@@ -181,5 +181,5 @@ def lane_text(lane: Lane, traced: Trace) -> str:
 
 
 def moments(traced: Trace) -> str:
-    """All named moments and their times, as one line."""
+    """List the key moments of a run, such as the promotion, with their times on one line."""
     return ", ".join(f"{mark.label} {moment(mark.at_ms - traced.zero_ms)}" for mark in traced.marks)

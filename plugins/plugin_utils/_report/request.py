@@ -33,13 +33,13 @@ PHRASES = {
     "disconnect_clients": "disconnecting clients {}",
     "client_libraries": "with clients that use {}",
 }
-"""How each option is said. No other option is shown, because it may be secret."""
+"""Option -> its phrase in the sentence. Other options are never shown, because they may be secret."""
 
 _PLACES = ("target", "avoid", "prefer")
 
 
 def request_sentence(run: ParsedRun, names: HostNames) -> str:
-    """What was asked for; empty if the result does not have the request."""
+    """Describe the user's options in a sentence ("You asked to move ..."); empty if the result has no request."""
     if not run.request:
         return ""
     phrases = {name: phrase for name in PHRASES if (phrase := _phrase(name, run.request.get(name), names))}

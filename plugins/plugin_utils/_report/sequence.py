@@ -63,14 +63,14 @@ _GIVES_UP = "-failover-abort-"
 
 @dataclass(frozen=True)
 class Participant:
-    """Who sends and receives: one server, or several that share a column."""
+    """A column of the sequence diagram: one server, or several that share the column."""
 
     key: str
     role: str
     name: str
 
     def called(self, among: Iterable[Participant]) -> str:
-        """Its role, with its name if several participants have that role."""
+        """Return this participant's label: its role, plus its name if another one in ``among`` has the same role."""
         alone = sum(1 for it in among if it.role == self.role) == 1
         return self.role if alone else f"{self.role} {self.name}"
 
@@ -108,7 +108,7 @@ class SequenceDiagram:
         return moment(message.at_ms - self.zero_ms)
 
     def between(self, message: Message) -> str:
-        """Who told whom, in words."""
+        """Return ``sender → receiver`` for a message, or only the participant's label for a note."""
         columns = {it.key: it.called(self.participants) for it in self.participants}
         if message.kind == NOTE:
             return columns[message.source]
@@ -116,7 +116,7 @@ class SequenceDiagram:
 
 
 def sequence_diagram(run: ParsedRun, traced: Trace) -> SequenceDiagram:
-    """Derive the messages from the events of a run."""
+    """Build the sequence diagram of the commands and replies between the servers from the events of a run."""
     columns = _Participants(run)
     said = list(_merged(_messages(run, columns)))
     left_out = max(0, len(said) - MOST_MESSAGES)
@@ -167,7 +167,10 @@ class _Participants:
 
 
 def _merged(messages: Iterator[Message]) -> Iterator[Message]:
-    """Merge equal messages that follow each other within 100 ms. They went to replicas or Sentinels that share a column."""
+    """Merge equal messages that follow each other within 100 ms.
+
+    They went to replicas or Sentinels that share a column.
+    """
     last: Message | None = None
     for message in messages:
         same = last is not None and replace(message, at_ms=last.at_ms, times=last.times) == last
@@ -188,18 +191,20 @@ def _messages(run: ParsedRun, columns: _Participants) -> Iterator[Message]:
         if it.kind == "+sdown":
             missed.add((it.sentinel, it.subject))
         elif it.kind == "-sdown" and (it.sentinel, it.subject) not in missed:
-            continue  # when told to fail over, Valkey 9 marks the master as down without a +sdown, so this -sdown says nothing
+            # When told to fail over, Valkey 9 marks the master as down without a +sdown. Ignore the matching -sdown.
+            continue
         if not it.sentinel:
             spoken = MESSAGES.get(it.kind)
             yield from spoken(_ModuleEntry(run, columns, it)) if spoken else ()
         elif it.kind != "+config-update-from" or it.sentinel not in told:
-            # +config-update-from is left out if the module told this Sentinel: the event names another Sentinel, which sent nothing.
+            # +config-update-from is left out if the module told this Sentinel: the event names another Sentinel, which
+            # sent nothing.
             yield from _event_messages(run, columns, it)
 
 
 @dataclass(frozen=True)
 class _ModuleEntry:
-    """An entry of the module, with what it takes to turn it into messages."""
+    """A timeline entry that the module logged, with helpers that turn it into arrows and notes of the diagram."""
 
     run: ParsedRun
     columns: _Participants
@@ -207,7 +212,7 @@ class _ModuleEntry:
 
     @property
     def subject(self) -> str:
-        """The column of the server that the entry is about; the module's own column if that server has none."""
+        """Return the column of the server that the entry is about; the module's own column if that server has none."""
         return self.columns.key(self.it.subject) or PROGRAM
 
     @property
@@ -354,7 +359,7 @@ def _event_messages(run: ParsedRun, columns: _Participants, it: ParsedEntry) -> 
 
 
 def _event_note(columns: _Participants, it: ParsedEntry) -> str:
-    """The note for an event that is no message to another server; empty if it is one."""
+    """Return the text for a Sentinel event that is drawn as a note, not an arrow; empty for any other event."""
     if it.kind.startswith(_GIVES_UP):
         return f"gives up: {it.kind[len(_GIVES_UP) :].replace('-', ' ')}"
     if it.kind in _SEEN_BY_SENTINEL:

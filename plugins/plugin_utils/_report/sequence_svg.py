@@ -52,14 +52,14 @@ class Arrow:
 
 @dataclass(frozen=True)
 class Silence:
-    """A time without messages."""
+    """A gap in the sequence diagram that marks a long time without messages."""
 
     y: float
     label: str
 
     @property
     def width(self) -> float:
-        """The width of the label with the space around it."""
+        """Return the width of the label with the space around it."""
         return (len(self.label) + 4) * CHARACTER_PX * PRINTED
 
 

@@ -61,7 +61,7 @@ class StateDiagram:
 
     @property
     def inner_steps(self) -> tuple[Transition, ...]:
-        """The steps within Promoting."""
+        """Return the steps within Promoting."""
         inside = {state.key for state in self.inner_states}
         return tuple(step for step in self.steps if step.source in inside and step.target in inside)
 
@@ -75,7 +75,7 @@ _INNER: dict[str, tuple[str, str, str]] = {
 
 
 def state_diagram(run: ParsedRun, traced: Trace) -> StateDiagram:
-    """The states that the deployment went through."""
+    """Build the diagram of the states that the deployment went through during the switchover."""
     states = [State("Ready", "Ready", f"{run.old_master or 'the old master'} is the master")]
     entered: list[tuple[str, float]] = []
     for it in run.entries(*_INNER):

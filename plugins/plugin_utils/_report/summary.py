@@ -88,7 +88,7 @@ class Summary:
 
 
 def summarize(run: ParsedRun, traced: Trace | None) -> Summary:
-    """Summarize a run."""
+    """Build the text of a switchover report: the headline, key figures, to-do list and steps."""
     tone, headline = headline_of(run, traced)
     troubled = tone in (ATTENTION, BAD)
     return Summary(
@@ -184,7 +184,7 @@ def _promoted_by(run: ParsedRun) -> str:
 
 
 def _versions(run: ParsedRun) -> str:
-    """The versions that the servers run. The addresses are named only if the versions differ."""
+    """Return the versions that the servers run. The addresses are named only if the versions differ."""
     where: dict[str, list[str]] = {}
     for address, version in run.server_versions.items():
         where.setdefault(version, []).append(address)

@@ -3,8 +3,9 @@
 
 """Compute the position of everything in the SVG of the timeline.
 
-The milliseconds that matter are a hundredth of a run. So the axis has up to three panels (before, close up and after), each with
-its own scale. Pure. Its colours are in roles/report/templates/report.css. This module is private to the collection redis_ha.sentinel.
+The milliseconds that matter are a hundredth of a run. So the axis has up to three panels (before, close up and after),
+each with its own scale. Pure. Its colours are in roles/report/templates/report.css. This module is private to the
+collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ _STEPS_MS = tuple(base * 10.0**power for power in range(-1, 7) for base in (1, 2
 
 @dataclass(frozen=True)
 class Style:
-    """The measures of one variant of the SVG. The name of a lane stands beside it, or above it on a narrow page."""
+    """The dimensions of the wide or the narrow chart. Row labels go beside the rows, or above them if narrow."""
 
     name: str
     width: int
@@ -54,13 +55,13 @@ class Bar:
 
     @property
     def label_width(self) -> float:
-        """The width of the label with a little space around it."""
+        """Return the width of the label with a little space around it."""
         return min(self.width, len(self.label) * CHARACTER_PX + 4)
 
 
 @dataclass(frozen=True)
 class LaneRow:
-    """One lane."""
+    """The position, label and bars of one row of the chart."""
 
     y: float
     kind: str
@@ -155,7 +156,7 @@ AXIS_ROW = 24.0
 
 
 def draw(trace: Trace, style: Style) -> TimelineSvg:
-    """Compute the timeline of a run."""
+    """Compute the layout of the timeline chart: the position of every panel, bar and label."""
     panels = _panels(trace, style, 0.0)
     spare, sticks_out = 0.0, 1.0
     while sticks_out > 0 and spare < style.width / 3:
@@ -188,7 +189,7 @@ def draw(trace: Trace, style: Style) -> TimelineSvg:
 
 
 def relative(ms: float) -> str:
-    """The label of a tick: its time, counted from the zero of the axis."""
+    """Format the label of an axis tick, such as ``+20 ms``."""
     if ms == 0:
         return "0"
     sign = "+" if ms > 0 else MINUS
@@ -196,13 +197,13 @@ def relative(ms: float) -> str:
 
 
 def moment(ms: float) -> str:
-    """A time counted from the zero of the axis, rounded for a person."""
+    """Format an offset from the zero of the time axis as a signed, rounded duration."""
     sign = "+" if ms > 0 else MINUS
     return f"{sign}{duration(abs(ms))}" if abs(ms) >= 0.05 else "0"
 
 
 def short_names(addresses: Iterable[str]) -> dict[str, str]:
-    """Address -> its name without the domain. If two hosts would get the same name, every address keeps its full name."""
+    """Map each address to ``host:port`` without the domain, unless that would make two hosts look the same."""
     wanted = unique(addresses)
     hosts = {address: address.rpartition(":")[0] for address in wanted}
     labels = {host: host.split(".")[0] if host[:1].isalpha() else host for host in hosts.values()}
@@ -301,7 +302,7 @@ def _bar(lane: Lane, panel: Panel, state: str, start_ms: float, end_ms: float) -
 
 
 def _colour(lane: Lane, state: str) -> str:
-    """The colour of a state. The steps of the module alternate between two colours, whatever they are called."""
+    """Return the colour of a state. The steps of the module alternate between two colours, whatever they are called."""
     if lane.kind != "program":
         return state
     felt = [segment.state for segment in lane.segments if segment.state not in _QUIET_STAGES]
@@ -330,7 +331,7 @@ def _stop(trace: Trace, panels: tuple[Panel, ...], y: float) -> Stop | None:
 
 
 def _flags(trace: Trace, panels: tuple[Panel, ...], top: float) -> tuple[Flag, ...]:
-    """Place the names of the moments like stairs: no name covers another one, and no line of a moment crosses a name."""
+    """Position the labels of the key moments, staggered so that none overlaps another label or a marker line."""
     panel = _close_up(panels)
     flags: list[Flag] = []
     row, taken_to = -1, 0.0

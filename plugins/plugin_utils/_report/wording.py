@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The tones of a report, and its forms for durations and counts.
+"""The tones (severity levels) of a report, and the formatting of durations and counts.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -18,7 +18,7 @@ BAD = "bad"
 
 
 def duration(ms: float | None) -> str:
-    """A duration for a person."""
+    """Format milliseconds in a suitable unit, such as ``12 ms`` or ``1.50 s``. ``None`` gives ``not known``."""
     if ms is None:
         return "not known"
     if ms < 9.95:
@@ -34,5 +34,5 @@ def duration(ms: float | None) -> str:
 
 
 def count(number: int, one: str, many: str = "") -> str:
-    """A number and its noun."""
+    """Format a number with the singular or plural of its noun, such as ``2 replicas``."""
     return f"{number} {one if number == 1 else many or one + 's'}"

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Groups the hosts that have reached a role by their deployment, so that the role acts once for each, and every host learns the outcome.
+"""Groups the hosts of a play by Redis deployment, so that a role runs only once for each deployment.
+
+The first host of a group, its leader, runs the role. The other hosts receive its results.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -25,7 +27,7 @@ _TIME_LIMITS = ("timeout", "patience", "dead_for")
 _WHERE_TO_ACT = ("_target", "_targets", "_expected_master", "_old", "_new", "_host", "_nodes")
 """Options that say which master is meant, or where it goes. One host may give them for all."""
 _NARROWING = ("_master_names", "_ports", "_state")
-"""Options by which the first host would leave masters on the other hosts, or undo their cordon."""
+"""Options that limit or reverse a run. The leader's value could leave masters on other hosts, or uncordon them."""
 _JOINED = (*JOINED_OPTIONS, "not_after", *_TIME_LIMITS)
 _OF_NO_CONSEQUENCE = ("report", "set_stats", "history_file", "align")
 _RISKS = {"accept_loss": True, "strategy": "plain", "keep_diverged": False, "allowed": True, "plan_only": False}
@@ -38,10 +40,11 @@ class Member:
     """A host that has reached the role, as the action ``guard`` describes it.
 
     Attributes:
-        route: A digest of how it reaches its deployment. Two routes may lead to the same one.
+        route: A digest of its connection settings. Two routes may lead to the same deployment.
         addresses: Its name and its addresses.
         settings: Variable -> value, for the options of the role and of its checks.
-        sentinels: The Sentinels that it names, as ``host:port``, by each name and address that the inventory has for them.
+        sentinels: The Sentinels that it names, as ``host:port``, by each name and address that the inventory has for
+            them.
         nameless: Why it cannot run the role by itself, if it names no master.
     """
 
@@ -57,15 +60,20 @@ class Member:
 
     @property
     def is_complete(self) -> bool:
-        """Whether it names a deployment. A host that does not is not expected to have its options."""
+        """Return whether this host's variables name both Sentinels and a master.
+
+        A host that lacks either is not expected to have the deployment's other options.
+        """
         return self.names_sentinels and not self.nameless
 
 
 def plan(hostvars: HostVars, batch: Sequence[str], own: Result, has_identified: bool = False) -> dict[str, Any]:
-    """Decide which host acts for which others. ``own`` is the result of the action ``guard`` on one of them.
+    """Group the hosts of a play's batch by deployment, and choose the leader that runs the role for each group.
 
-    The result has the hosts ``to_identify``, which must ask their servers before there is a plan; for each host that acts, the options that
-    are ``joined``, with ``warnings``; the ``leaders`` and the ``refusals`` by host; and whether the role ``is_once`` for the whole batch.
+    ``own`` is the current host's result of the action ``guard``. If the returned ``to_identify`` lists hosts, they must
+    query their Sentinels, and this function is called again with ``has_identified``. Otherwise the result has each
+    leader's merged options and warnings (``joined``), each host's leader or error (``leaders``, ``refusals``), and
+    whether one run covers the whole batch (``is_once``).
     """
     role, task = own["role"], own["task"]
     guards = _collect_guard_results(hostvars, batch, role, task)
@@ -127,7 +135,10 @@ def _instruct_leader(role: str, group: Sequence[Member], is_once: bool) -> dict[
 
 
 def _by_route(members: Sequence[Member]) -> list[list[Member]]:
-    """The hosts by their route. One that names neither Sentinels nor a delegate of its own goes with the first host that does."""
+    """Group the hosts that have the same connection settings (their route).
+
+    A host with neither Sentinels nor a delegate of its own joins the first host that names a deployment.
+    """
     named = [member for member in members if member.is_complete]
     routes: dict[str, list[Member]] = {}
     for member in sorted(members, key=lambda member: (bool(member.nameless), not member.names_sentinels)):
@@ -138,9 +149,12 @@ def _by_route(members: Sequence[Member]) -> list[list[Member]]:
 
 
 def _by_servers(routes: Sequence[list[Member]], hostvars: HostVars) -> list[list[Member]]:
-    """Join the routes that lead to the same masters. A route without an answer counts as that of the servers on its host.
+    """Merge groups of hosts whose different connection settings turn out to reach the same masters.
 
-    Sentinels that reject the login are running, and may be those of a second deployment on that host. So their addresses must match, too.
+    A group whose Sentinels did not answer joins the deployment that has a server on its first host.
+
+    Sentinels that reject the login are running, and may be those of a second deployment on that host. So their
+    addresses must match, too.
     """
     seen = [(hostvars[route[0].host]["__window_topology"].get("masters") or {}, route) for route in routes]
     groups: list[tuple[Result, list[Member]]] = []
@@ -169,7 +183,7 @@ def _is_same(known: Result, masters: Result, member: Member) -> bool:
 
 
 def _by_settings(group: Sequence[Member]) -> list[list[Member]]:
-    """Split the hosts of a deployment where they want different checks."""
+    """Split the hosts of one deployment into groups that have the same check options."""
     parts: list[list[Member]] = []
     for member in group:
         if (same := next((part for part in parts if not _differences(part[0], member)), None)) is None:
@@ -180,7 +194,7 @@ def _by_settings(group: Sequence[Member]) -> list[list[Member]]:
 
 
 def _differences(leader: Member, other: Member) -> list[str]:
-    """The variables in which two hosts differ, and that are not joined."""
+    """Return the variables in which two hosts differ, except those that are merged across hosts or harmless."""
     if other not in _heard((leader, other)):
         return []
     return [
@@ -191,7 +205,11 @@ def _differences(leader: Member, other: Member) -> list[str]:
 
 
 def _conflicts(group: Sequence[Member]) -> Iterator[tuple[Member, Member, list[str]]]:
-    """Two hosts, and the variables in which following one could cost the other its data or take its master down."""
+    """Yield (host, other host, variable names) for each disagreement that makes a shared run unsafe.
+
+    For example, the leader sets ``accept_loss`` and another host does not. Following the leader could lose writes that
+    the other host wants kept. Different targets conflict too.
+    """
     leader = group[0]
     for other in group[1:]:
         names = [name for name in _differences(leader, other) if name == "check_mode" or _is_risk(name, leader)]
@@ -205,7 +223,10 @@ def _conflicts(group: Sequence[Member]) -> Iterator[tuple[Member, Member, list[s
 
 
 def _heard(group: Sequence[Member]) -> list[Member]:
-    """The hosts whose options count, beyond what they want to leave."""
+    """Return the hosts whose options must be compared with the leader's.
+
+    If the leader names a deployment, hosts that do not are left out. They only add to merged options such as ``avoid``.
+    """
     return [member for member in group if member.is_complete == group[0].is_complete and not member.nameless]
 
 
@@ -216,7 +237,7 @@ def _is_risk(variable: str, member: Member) -> bool:
 
 
 def _overruled(group: Sequence[Member]) -> Iterator[str]:
-    """A warning if other hosts have options that the role does not follow."""
+    """Yield a warning if the leader's options override different values on other hosts of the group."""
     leader, *others = group
     names = {it.host: [name for name in _differences(leader, it) if not name.endswith(_WHERE_TO_ACT)] for it in others}
     if hosts := [host for host in names if names[host]]:
@@ -225,22 +246,28 @@ def _overruled(group: Sequence[Member]) -> Iterator[str]:
 
 
 def _refusal(role: str, groups: Sequence[Sequence[Member]]) -> tuple[str, str] | None:
-    """The error code and the message if the role cannot follow all hosts."""
+    """Return (error code, message) if the hosts' deployments or options rule out a shared run; else ``None``."""
     if len(groups) > 1 and role not in CHECK_ROLES and any(member.run_once for group in groups for member in group):
         return "several_deployments", (
-            f"Nothing was changed: {abridged([group[0].host for group in groups])} differ in their master, or their Sentinels do not show "
-            "that they are one deployment. To act on each deployment, set redis_ha_run_once: false. Otherwise run the play for the hosts of one."
+            f"Nothing was changed: {abridged([group[0].host for group in groups])} differ in their master, "
+            "or their Sentinels do not show "
+            "that they are one deployment. To act on each deployment, set redis_ha_run_once: false. "
+            "Otherwise run the play for the hosts of one."
         )
     for one, other, names in chain(*map(_conflicts, groups)):
         return "hosts_disagree", (
-            f"Nothing was changed: {one.host} and {other.host} belong to one deployment, but differ in {', '.join(names)}. "
+            f"Nothing was changed: {one.host} and {other.host} belong to one deployment, "
+            f"but differ in {', '.join(names)}. "
             "Give all its hosts the same value, or let them take turns with serial: 1."
         )
     return None
 
 
 def _joined(role: str, group: Sequence[Member]) -> dict[str, dict[str, Any]]:
-    """The options that are made of those of all hosts: those of the role as ``options``, and those of its checks by their names."""
+    """Merge the options of all hosts in a group.
+
+    The role's own options are returned under ``options``, and those of its checks under each check role's name.
+    """
     joined: dict[str, dict[str, Any]] = {}
     for variable in group[0].settings:
         members = _heard(group) if variable.endswith(_WHERE_TO_ACT) else group
@@ -253,7 +280,10 @@ def _joined(role: str, group: Sequence[Member]) -> dict[str, dict[str, Any]]:
 
 
 def _of_all(option: str, given: Sequence[Any]) -> Any:
-    """All that a host wants to leave, the earliest deadline, the longest time limit, or the only target; ``None`` for another option."""
+    """Merge the values that several hosts give for one option; ``None`` if this option is not merged.
+
+    Lists such as ``avoid`` are combined. The earliest deadline wins, as does the longest timeout, or the only target.
+    """
     if option in JOINED_OPTIONS:
         return list(dict.fromkeys(chain(*given)))
     if option == "not_after":
@@ -268,31 +298,34 @@ def _has_hooks(member: Member) -> bool:
 
 
 def result_variable(role: str) -> str:
-    """The variable that says whether a role has failed; empty if it has none. The keys of ``recover_result`` are names of masters."""
+    """Return the name of the variable that records a role's failure, such as ``drain_result``; empty if none does.
+
+    ``recover_result`` does not qualify, because its keys are master names.
+    """
     return name if (name := f"{role}_result") in ROLE_RESULTS and role != "recover" else ""
 
 
 def refused(role: str, error: str, message: str) -> dict[str, Any]:
-    """What tasks/fail.yml of the role window needs for a host on which a role has not run."""
+    """Build the error and the ``refused`` result with which roles/window/tasks/fail.yml fails a host."""
     result = {"changed": False, "failed": True, "outcome": "refused", "error": error, "msg": message}
     return {"error": error, "msg": message, "variable": result_variable(role), "result": result}
 
 
 def giver(batch: Result, host: str) -> str:
-    """The host from which a host takes the results, and what the hooks have set; empty if it takes none."""
+    """Return the leader from which ``host`` copies the role's results and hook variables; empty if it copies none."""
     leader = batch["leaders"].get(host, "")
     return "" if leader == host and not batch["is_once"] else str(leader)
 
 
 def results(batch: Result, variables: Result) -> dict[str, Any]:
-    """The results of the role among the variables of the host that has acted."""
+    """Pick the role's result variables, including those of its checks and report, from the leader's variables."""
     role = batch["role"]
     prefixes = (role,) if role in CHECK_ROLES else (role, *CHECK_ROLES, "report")
     return {name: variables[name] for name in sorted(ROLE_RESULTS) if name in variables and name.startswith(prefixes)}
 
 
 def failure(hostvars: HostVars, batch: Result, host: str, alive: Sequence[str]) -> dict[str, Any]:
-    """Why the role has failed for a host; empty if it has not."""
+    """Return the error that ``host`` must fail with: its own refusal or its leader's failure; empty on success."""
     if host in batch["refusals"]:
         return dict(batch["refusals"][host])
     leader = batch["leaders"][host]

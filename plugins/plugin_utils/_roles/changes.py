@@ -3,8 +3,8 @@
 
 """The changes that a role plans, and whether they are the ones that the operator has approved.
 
-A change is a short text, such as ``forget 192.0.2.21:6379``. AWX stores these texts between two jobs, so their wording is part of
-``PLAN_FORMAT``. Pure. This module is private to the collection redis_ha.sentinel.
+A change is a short text, such as ``forget 192.0.2.21:6379``. AWX stores these texts between two jobs, so their wording
+is part of ``PLAN_FORMAT``. Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from .._records.move import Move, read_moves
 from .recover import outgrown, write_limits
 
 _WRITE_LIMIT = "lose no more writes than "
-"""Begins an entry that narrows an approval. Unlike a change, it may be absent from the approved plan."""
+"""The prefix of an entry that caps the approved write loss. Unlike a change, it need not be in the approved plan."""
 _OPTIONS_NEEDING_APPROVAL = ("maintenance_tasks", "stop_sentinel_tasks", "give_back", "move_accept_loss")
 """Options that are part of an approved plan, because they change what a run does to the same servers."""
 
@@ -74,11 +74,17 @@ _PLAN_DESCRIBER_BY_ROLE: dict[str, Callable[[Result], Iterator[str]]] = {
     "replace_host": _describe_replace_host_plan,
     "rolling": _describe_rolling_plan,
 }
-"""Role -> the function that lists its planned changes. failover and drill need none: ``expected_master`` and ``target`` enforce their plan."""
+"""Role -> the function that lists its planned changes.
+
+failover and drill need none: ``expected_master`` and ``target`` enforce their plan.
+"""
 
 
 def planned_changes(window: Result) -> list[str]:
-    """The changes that a role plans, one string each. ``window`` has the ``role``, the result of its ``guard`` task, and its ``plan``."""
+    """Return the changes that a role plans, one string each.
+
+    ``window`` has the ``role``, the result of its ``guard`` task, and its ``plan``.
+    """
     if window["role"] not in _PLAN_DESCRIBER_BY_ROLE:
         return []
     options = window["guard"]["options"]
@@ -87,9 +93,10 @@ def planned_changes(window: Result) -> list[str]:
 
 
 def pinned_moves(plan: Result) -> dict[str, Any]:
-    """The current and the planned address of each master, as ``masters`` and ``targets``, so that the real run follows the dry run.
+    """Return each master's current and planned address (``masters``, ``targets``), to bind a run to its dry run.
 
-    Only the strategy ``fenced`` gets a target. With the others Sentinel chooses the replica, and a target may be refused.
+    Only the strategy ``fenced`` gets a target. With the others Sentinel chooses the replica, and a target may be
+    refused.
     """
     moves = [move for move in _planned_moves(plan) if move.destination not in ("", move.old_master)]
     return {
@@ -103,10 +110,12 @@ def review(window: Result, confirmed: Result) -> dict[str, Any]:
 
     Args:
         window: As for :func:`planned_changes`.
-        confirmed: What this function returned before the operator typed yes. If empty, the plan of an earlier job counts.
+        confirmed: What this function returned before the operator typed yes. If empty, the plan of an earlier job
+            counts.
 
     Returns:
-        The ``changes``, the ``targets`` of a drain, and the ``refusal`` with its ``error``; ``refusal`` is empty if the run may go on.
+        The ``changes``, the ``targets`` of a drain, and the ``refusal`` with its ``error``; ``refusal`` is empty if the
+        run may go on.
     """
     changes, is_drain = planned_changes(window), window["role"] == "drain"
     approved = confirmed["changes"] if confirmed else _approved_changes(window["guard"]["approval"], is_drain)
@@ -135,7 +144,10 @@ def _beyond_write_limits(window: Result, approved: list[str]) -> list[str]:
 
 
 def _approved_changes(approval: Result, is_drain: bool) -> list[str] | None:
-    """The changes approved in an earlier AWX job; ``None`` if none are known. Plans of older releases list only moves."""
+    """Return the changes approved in an earlier AWX job; ``None`` if none are known.
+
+    Plans of older releases list only moves.
+    """
     if is_drain and "masters" in approval:
         return list(_describe_moves(approval["masters"]))
     return approval.get("changes")

@@ -22,18 +22,18 @@ CURED_BY_A_MOVE = ("master_writable",)
 
 
 def waivers_for_a_move(health: Health, waivers: Sequence[str]) -> list[str]:
-    """The user's waivers, plus the failed checks that the switchover itself will fix."""
+    """Return the user's waivers, plus the failed checks that the switchover itself will fix."""
     failed = {check.name for check in health.problems}
     return [*waivers, *(name for name in CURED_BY_A_MOVE if name in failed and name not in waivers)]
 
 
 def waived_for_a_move(health: Health, waivers: Sequence[str]) -> dict[str, Any]:
-    """The result of the pre-check before a move, with the status ``waived`` where a failed check does not count."""
+    """Return the pre-check result, marking as ``waived`` the failures that are waived or that a switchover fixes."""
     return waive(health.raw, waivers_for_a_move(health, waivers))
 
 
 def precheck(result: Result, options: Result, before_a_move: bool = False, is_verbose: bool = False) -> dict[str, Any]:
-    """The ``lines`` to show, and the message of the ``failure``, which is empty if the pre-check has passed.
+    """Evaluate a health_check result as a pre-check. Return terminal ``lines`` and a ``failure`` (empty on a pass).
 
     ``cause`` is that message without the remedies.
     """
@@ -56,7 +56,7 @@ def _ready_line(found: Result) -> str:
 
 
 def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:
-    """What the pre-check exports to the next job of a workflow."""
+    """Build the artifacts that the pre-check exports to the next job of an AWX workflow."""
 
     def names(status: str) -> list[str]:
         return list(dict.fromkeys(check.name for check in health.of_status(status)))
@@ -82,7 +82,10 @@ def precheck_artifacts(health: Health, options: Result) -> dict[str, Any]:
 def postcheck(
     health: Result, options: Result, wait: Result, marker: Result, is_verbose: bool = False
 ) -> dict[str, Any]:
-    """The ``lines`` and the ``failure`` message of the post-check. The wait for replicas and the test write count as checks, and can be waived."""
+    """Evaluate the post-check. Return terminal ``lines`` and a ``failure`` message, which is empty on a pass.
+
+    The wait for replicas (``wait``) and the test write (``marker``) count as checks, and can be waived.
+    """
     if "checks" not in health:
         return {"lines": [], "failure": f"The post-check did not run: {health.get('msg') or NOT_KNOWN_WHY}"}
     checks = [*(wait.get("unsettled") or ()), *_marker_checks(unless_skipped(marker)), *health["checks"]]

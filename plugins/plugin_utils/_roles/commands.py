@@ -56,7 +56,8 @@ class PlaybookVariables:
     """The names of the variables that one playbook accepts.
 
     Attributes:
-        spellings: Option -> the variables that set it, the preferred one first. It has every option that the playbook follows.
+        spellings: Option -> the variables that set it, the preferred one first. It has every option that the playbook
+            follows.
         all_variables: The variables of all playbooks.
     """
 
@@ -64,25 +65,27 @@ class PlaybookVariables:
     all_variables: Collection[str]
 
     def option_of(self, variable: str) -> str:
-        """The option that a variable sets; empty if the playbook does not use the variable."""
+        """Return the option that a variable sets; empty if the playbook does not use the variable."""
         return next((option for option, names in self.spellings.items() if variable in names), "")
 
 
 @dataclass(frozen=True)
 class Invocation:
-    """How a run was started.
+    """The Ansible command line of the current run, from which follow-up commands are built.
 
     Attributes:
         names_of: Gives the variables of a playbook of this collection.
         playbooks: The playbooks on the command line. Empty in AWX, whose jobs cannot be repeated from a shell.
-        arguments: The command-line arguments for the inventory, the files of variables, the vault and the connection to hosts.
+        arguments: The command-line arguments for the inventory, the files of variables, the vault and the connection to
+            hosts.
         scope: The command-line arguments for check mode and tags.
         limit: The value of ``--limit``.
         deployment_limit: The limit with which a playbook of this collection selects the same deployment.
         in_files: The names of the variables in the ``-e @file`` files.
         inline: The other extra variables, if they belong to this collection and are not secret.
         withheld: The names of the remaining extra variables, and the options of Ansible, whose values may be secret.
-        inherited: Option -> value, for the options that a further command needs as this run did. A secret is a reference.
+        inherited: Option -> value, for the options that a further command needs as this run did. A secret is a
+            reference.
         hooks: The variables that name task files.
         ad_hoc_host: The host of the module, if the user has called it directly. Then commands are ad-hoc calls.
     """
@@ -102,7 +105,10 @@ class Invocation:
 
     @property
     def has_one_deployment(self) -> bool:
-        """Whether the run is known to reach one deployment. A fleet, or the user's own playbook, may reach several."""
+        """Return whether the run is known to reach one deployment.
+
+        A fleet, or the user's own playbook, may reach several.
+        """
         return (
             len(self.playbooks) == 1
             and self.playbooks[0].startswith(f"{COLLECTION}.")
@@ -111,13 +117,16 @@ class Invocation:
 
 
 def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_host: str = "") -> dict[str, Any]:
-    """Adapt the commands in a module's result to how Ansible was started, and list those of each remedy in ``remedy_commands``.
+    """Rewrite the suggested commands in a module's result to use this run's inventory and connection options.
+
+    The commands of each remedy are also listed in ``remedy_commands``.
 
     Args:
         result: What the module has returned.
         commands: The commands in it.
         run: How the run was started.
-        remote_host: Where the module ran, unless on the controller. A command of another program has that host's addresses and files.
+        remote_host: Where the module ran, unless on the controller. A command of another program has that host's
+            addresses and files.
     """
     by_line = {command["line"]: command for command in commands}
     steps = {
@@ -148,12 +157,15 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
 
 
 def advice_of(result: Result) -> str:
-    """What is left for the operator to do: the remedy or, after a recovery that has kept nodes, the last part of the message."""
+    """Return a result's remedy, or else the part of a recovery's message about nodes that stay held; or ``""``."""
     return str(result.get("remedy") or "".join(str(result.get("msg")).partition(KEPT)[1:]))
 
 
 def workflow_advice(commands: Sequence[str], is_again: bool = False) -> str:
-    """How to follow commands for an outage in AWX, where none can be pasted. Empty if none of them recovers or replaces a dead master."""
+    """Translate recovery commands into advice on which AWX workflow to launch, since AWX users have no shell.
+
+    Return an empty string if no command recovers or replaces a dead master.
+    """
     recoveries = [line for line in commands if f"{COLLECTION}.recover " in line]
     if not recoveries and not any("strategy=plain" in line for line in commands):
         return ""
@@ -163,7 +175,7 @@ def workflow_advice(commands: Sequence[str], is_again: bool = False) -> str:
 
 
 def _render_command(command: Result, run: Invocation) -> tuple[str, Sequence[str]]:
-    """The command line to print, and the names of the possibly secret values that were left out of it."""
+    """Return the command line to print, and the names of the possibly secret values that were left out of it."""
     if "module" not in command or is_masked(command["line"]):
         return command["line"], command.get("secrets", ())
     module, options = command["module"], command["options"]
@@ -178,7 +190,7 @@ def _render_command(command: Result, run: Invocation) -> tuple[str, Sequence[str
 
 
 def origins(moves: Sequence[Move]) -> dict[str, tuple[str, str]]:
-    """Master name -> (original address, current address), for each master that has moved and can be failed back."""
+    """Map the name of each moved master that can be failed back to (original address, current address)."""
     made = [move for move in moves if move.moved]
     was = {move.name: move.old_master for move in reversed(made)}
     now = {move.name: move.new_master for move in made}
@@ -187,12 +199,13 @@ def origins(moves: Sequence[Move]) -> dict[str, tuple[str, str]]:
 
 
 def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> str:
-    """The command that moves each master to where it was before its first move; empty if none is elsewhere.
+    """Build the command that moves each master back to its original node; empty if there is none to move back.
 
     Args:
         moves: The moves, in the order of time.
         run: How the run was started.
-        has_one_master: Whether the run was about one master. Then the playbook ``failover`` moves it back, with its checks and hooks.
+        has_one_master: Whether the run was about one master. Then the playbook ``failover`` moves it back, with its
+            checks and hooks.
     """
     places = origins(moves)
     # Nobody could run a command in which Ansible has masked a part.
@@ -213,7 +226,7 @@ def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> st
 
 
 def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: str = "") -> str:
-    """The command that repeats a run; empty if it was not started from a shell.
+    """Return the command that repeats a run; empty if it was not started from a shell.
 
     Args:
         run: How the run was started.
@@ -250,9 +263,10 @@ def _limit_arguments(pattern: str) -> list[str]:
 
 
 def _extra_var_requiring_omitted_secrets(run: Invocation) -> dict[str, str]:
-    """The extra variable that makes a pasted command fail until the variables omitted as possible secrets are added again.
+    """Return an extra variable that makes a pasted command fail until omitted secret variables are added again.
 
-    Hooks may depend on them. Passwords are exempt: they may come from elsewhere, and the login fails without them anyway.
+    Hooks may depend on them. Passwords are exempt: they may come from elsewhere, and the login fails without them
+    anyway.
     """
     names = [
         name for name in run.withheld if name.isidentifier() and name.removeprefix("redis_ha_") not in SECRET_OPTIONS
@@ -261,7 +275,7 @@ def _extra_var_requiring_omitted_secrets(run: Invocation) -> dict[str, str]:
 
 
 def _extra_variables_for(run: Invocation, names: PlaybookVariables, wanted: Mapping[str, Any]) -> dict[str, Any]:
-    """The ``-e`` variables that set the ``wanted`` options, and override conflicting values in the run's ``-e @file`` files."""
+    """Return the ``-e`` variables that set the ``wanted`` options and override conflicts in ``-e @file`` files."""
 
     def applies(variable: str) -> bool:
         option = names.option_of(variable)
@@ -284,5 +298,8 @@ def _extra_variables_for(run: Invocation, names: PlaybookVariables, wanted: Mapp
 
 
 def _is_connection_option(spellings: Sequence[str]) -> bool:
-    """Whether these variable names belong to a connection option. No role has its own variable for such an option."""
+    """Return whether these variable names belong to a connection option.
+
+    No role has its own variable for such an option.
+    """
     return tuple(spellings) == (spellings[0], f"redis_ha_{spellings[0]}")

@@ -28,9 +28,10 @@ def flow(
     all_masters: Result | None = None,
     error: str = "",
 ) -> dict[str, Any]:
-    """Whether to stop, why the role has failed, and the summary for the next job.
+    """Evaluate a drain so far: whether to ``stop`` before moving, any ``failure``, and the ``summary`` for AWX.
 
-    ``all_masters`` is a plan without ``master_names``, if these limit the drain. ``cause`` and ``error`` are of a task that has failed.
+    ``all_masters`` is a plan made without ``master_names``, if that option limits the drain. ``cause`` and ``error``
+    are the message and the error code of a failed task.
     """
     plan, moved, after = parse(Drain, plan_result), parse(Drain, move_result), parse(Drain, after_result)
     stay = unselected_masters(plan, parse(Drain, all_masters))
@@ -50,14 +51,14 @@ def flow(
 
 
 def unselected_masters(plan: Drain, all_masters: Drain) -> list[str]:
-    """The masters that stay on the hosts because ``master_names`` leaves them out."""
+    """Return the masters that stay on the hosts because ``master_names`` leaves them out."""
     asked_for = {move.name for move in plan.masters}
     on_the_hosts = (move for move in all_masters.masters if move.outcome != "unchanged")
     return [move.name for move in on_the_hosts if move.name not in asked_for]
 
 
 def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
-    """Why the role fails; empty if it does not.
+    """Return the error message of the role drain, or an empty string on success.
 
     Args:
         plan: The result of the module in check mode, before the move.
@@ -66,9 +67,13 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
     """
     last = moved or plan
     if moved and "masters" not in moved.raw and not moved.error:
-        # The module was killed or lost its connection. Ansible's message does not say what to do next, so this one does.
+        # The module was killed or lost its connection. Ansible's message does not say what to do next, so this one
+        # does.
         reason = moved.reason.strip().partition("\n")[0].rstrip(".")
-        return f"The drain ended without a result ({reason}). Run it again: the run finishes what was begun, and moves the rest."
+        return (
+            f"The drain ended without a result ({reason}). Run it again: "
+            "the run finishes what was begun, and moves the rest."
+        )
     if last.has_failed:
         return f"{_without_remedies(last) or 'The module ended without a result.'} {last.remedy}".strip()
     left_hosts = {host_part(move.old_master) for move in moved.masters if move.outcome == "switched"}
@@ -79,14 +84,17 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
         if move.outcome == "planned" or (move.outcome == "refused" and host_part(move.old_master) in left_hosts)
     ]
     if left:
-        return f"These masters are still, or again, on the hosts to drain: {', '.join(left)}. Check with topology_info and run again."
+        return (
+            f"These masters are still, or again, on the hosts to drain: {', '.join(left)}. "
+            "Check with topology_info and run again."
+        )
     if after and after.has_failed and after.error != "masters_left":
         return f"The post-check failed: {after.msg or 'no result'}"
     return ""
 
 
 def _without_remedies(result: Drain) -> str:
-    """The message without the remedy of each master, which the role has just shown with its commands on lines of their own."""
+    """Return the drain's message without the remedies, which the role has already printed for each master."""
     text = result.msg
     for move in result.masters:
         text = text.replace(move.msg, move.problem)
@@ -94,12 +102,12 @@ def _without_remedies(result: Drain) -> str:
 
 
 def must_stop(plan: Drain, stop_on_failure: bool) -> bool:
-    """Whether the role must stop before it moves a master: the plan failed, or one master cannot be moved and ``stop_on_failure`` is set."""
+    """Return whether to stop before any move: planning failed, or a master is stuck and ``stop_on_failure`` is set."""
     return plan.has_failed and (stop_on_failure or plan.error != "masters_left")
 
 
 def drain_summary(result: Drain, stay: Sequence[str] = ()) -> dict[str, Any]:
-    """The artifact that a drain exports to the next job of an AWX workflow."""
+    """Return the artifact that a drain exports to the next job of an AWX workflow."""
     return {
         "changed": result.changed,
         "counts": dict(result.counts),

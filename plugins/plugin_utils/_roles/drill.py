@@ -3,7 +3,8 @@
 
 """The drill of an automatic failover: whether it may begin, and its result.
 
-Pure: results of the modules go in, decisions and text come out. This module is private to the collection redis_ha.sentinel.
+Pure: results of the modules go in, decisions and text come out. This module is private to the collection
+redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -67,22 +68,24 @@ class DrillRun:
 
     @property
     def old_master(self) -> str:
-        """``expected_master`` as Sentinel shows it, if the operator has named a host of the inventory."""
+        """Return ``expected_master``, translated to the address that Sentinel lists if it names an inventory host."""
         return as_listed(self.expected_master, [self.precheck.snapshot.master], self.hosts)
 
     @property
     def host_to_stop(self) -> str:
-        """The inventory host on which the master is stopped; empty if none is known."""
+        """Return the inventory host on which the master is stopped; empty if none is known."""
         return self.host or host_of(self.expected_master, self.hosts)
 
 
 def refusal(run: DrillRun) -> str:
-    """Why the drill may not begin; empty if it may."""
+    """Return why the drill may not begin; empty if it may."""
     expected = run.expected_master
     if not run.allowed:
         return (
-            "A drill stops the master of a deployment and waits until Sentinel has moved it: writes pause for seconds, and writes that were not "
-            "replicated are lost. Set drill: true (drill_allowed in a role or a survey) if this deployment may be disrupted. Nothing was done."
+            "A drill stops the master of a deployment and waits until Sentinel has moved it: "
+            "writes pause for seconds, and writes that were not "
+            "replicated are lost. Set drill: true (drill_allowed in a role or a survey) if this deployment may be "
+            "disrupted. Nothing was done."
         )
     if not expected:
         return "Set expected_master, so that the drill stops the right server and no other. Nothing was done."
@@ -97,23 +100,27 @@ def refusal(run: DrillRun) -> str:
             )
         return f"The master is {master}, not {expected} as expected. Find out what moved it. Nothing was done."
     if not run.host and len(names := hosts_of(expected, run.hosts)) > 1:
-        return f"In the inventory {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. Nothing was done."
+        return (
+            f"In the inventory {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. "
+            "Nothing was done."
+        )
     if not run.host_to_stop:
         return (
-            f"No host of the inventory is known to have the address of {expected}. Name it in drill_host, or give that host the variable "
+            f"No host of the inventory is known to have the address of {expected}. "
+            "Name it in drill_host, or give that host the variable "
             "redis_ha_address. Nothing was done."
         )
     return ""
 
 
 def _may_be_the_same(one: str, other: str) -> bool:
-    """Whether only DNS can tell two ``host:port`` apart."""
+    """Return whether two addresses could be one server: the ports match, and at least one host is a DNS name."""
     has_name = any(is_name(Address(host_part(address), 0)) for address in (one, other))
     return has_name and one.rpartition(":")[2] == other.rpartition(":")[2]
 
 
 def plan_lines(run: DrillRun) -> list[str]:
-    """The drill's plan for the terminal: the stop and start commands, the expected write pause, and the writes at risk."""
+    """Format the drill's plan: the stop and start commands, the expected write pause, and the writes at risk."""
     down_after_s = max((sentinel.down_after_ms / 1000 for sentinel in run.precheck.snapshot.sentinels), default=0)
     lines = [
         f"{run.master_name}: a drill of the automatic failover",
@@ -125,14 +132,18 @@ def plan_lines(run: DrillRun) -> list[str]:
         longer = ", and until min-replicas-to-write is met" if demands else ""
         lines.append(f"writes    pause for some {down_after_s + 1:.0f} to {down_after_s + 4:.0f} s{longer}")
     lines.append(
-        "loss      writes that the master has not replicated when it stops, and writes that still reach it after its restart"
+        "loss      writes that the master has not replicated when it stops, "
+        "and writes that still reach it after its restart"
     )
     return lines
 
 
 def step_failure(run: DrillRun) -> str:
-    """Why stopping, watching or restarting the master has failed; empty if none has. These tasks ignore errors, so that the restart always runs."""
-    # The watch comes first, because only it knows why another task has waited in vain.
+    """Return why stopping, watching or restarting the master has failed; empty if none has.
+
+    These tasks ignore errors, so that the restart always runs.
+    """
+    # The watch's error comes first, because only it explains why another task timed out.
     steps = (run.watch, run.start, run.stop, *run.other_steps)
     # An asynchronous task that has crashed may have the number 1 in ``failed``.
     faults = [step for step in steps if step.unreachable] or [step for step in steps if step.raw.get("failed")]
@@ -140,7 +151,7 @@ def step_failure(run: DrillRun) -> str:
 
 
 def conclude(run: DrillRun) -> dict[str, Any]:
-    """The role's result: the timings from watch_failover, whether the failback succeeded, and a switchover to compare with."""
+    """Build the drill's result: the failover timings, the failback's success, and a switchover to compare with."""
     watch, back = run.watch, run.back
     return {
         "changed": bool(run.stop),
@@ -189,7 +200,7 @@ def _failure_message(run: DrillRun) -> str:
 
 
 def _switchover_to_compare_with(run: DrillRun) -> dict[str, Any] | None:
-    """The switchover to compare the drill with: its failback, else this master's latest switchover in the history file."""
+    """Return the figures of the drill's failback, else of this master's latest recorded switchover, else ``None``."""
     lines = (line for line in read_history(run.history).moves if line.get("role") != "recover")
     stored = (read_move(line) for line in lines if line.get("master_name") == run.master_name)
     # Deployments that share a history file may share a master's name, too.
@@ -202,13 +213,13 @@ def _switchover_to_compare_with(run: DrillRun) -> dict[str, Any] | None:
 
 
 def history_moves(result: Result, back: Result) -> list[dict[str, Any]]:
-    """The history entries of a drill: the automatic failover, which never counts as lossless, and the failback."""
+    """Return a drill's history entries: the automatic failover, which never counts as lossless, and the failback."""
     drilled = {**result, "outcome": "drilled" if result["proven"] else "not_proven", "lossless": False}
     return [{**move, "name": result["master_name"]} for move in (drilled, back) if move.get("outcome")]
 
 
 def window(run: DrillRun, result: Result) -> dict[str, Any]:
-    """The input of the action ``close_window``, which writes the drill's report and history."""
+    """Return the input of the action ``close_window``, which writes the drill's report and history."""
     ended = {"failure": result["msg"], **({} if run.check_mode else {"artifact": result})}
     if not result["changed"]:
         dry_run = {"lines": ["Nothing was stopped."], "skips_report": True}
@@ -225,7 +236,7 @@ def window(run: DrillRun, result: Result) -> dict[str, Any]:
 
 
 def flow(results: Result) -> dict[str, Any]:
-    """The variables that drive the role's tasks: any refusal, the host to stop, the plan, and the result so far."""
+    """Compute the variables of the role drill: any refusal, the host to stop, the plan, and the result so far."""
     mask = Mask(results.get("secrets") or ())
     run = parse(DrillRun, {**results, **{task: mask(results.get(task)) for task in ("stop", "start")}})
     result = conclude(run)

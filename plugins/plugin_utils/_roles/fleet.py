@@ -48,12 +48,15 @@ class DeploymentRun:
 
 
 def fleet_entry(results: Mapping[str, Any]) -> dict[str, Any]:
-    """One deployment's summary for the fleet report, and the name of the artifact that exports it."""
+    """Return one deployment's summary for the fleet report, and the name of the artifact that exports it."""
     return {"entry": entry(results), "handed_on_as": artifact_name(str(results["deployment"]))}
 
 
 def entry(results: Result) -> dict[str, Any]:
-    """One deployment's summary: its failure, a row for each master, and the path of its report. The keys are the same for every role."""
+    """Return one deployment's summary: its failure, a row for each master, and the path of its report.
+
+    The keys are the same for every role.
+    """
     run = parse(DeploymentRun, results)
     return {
         "deployment": run.deployment,
@@ -65,7 +68,7 @@ def entry(results: Result) -> dict[str, Any]:
 
 
 def artifact_name(deployment: str) -> str:
-    """The name of the variable that exports the entry of a deployment.
+    """Return the name of the variable that exports the entry of a deployment.
 
     Each deployment needs a name of its own, because AWX keeps only one value for each name.
     """
@@ -75,7 +78,7 @@ def artifact_name(deployment: str) -> str:
 
 
 def _master_moves_of(run: DeploymentRun) -> list[Move]:
-    """What the role has done with each master. A pre-check has the outcome ``fit`` or ``not_fit``."""
+    """Return the outcome for each master of a deployment. A pre-check gives ``fit`` or ``not_fit``."""
     if run.role == "failover":
         return [replace(run.failover, name=run.master_name)] if run.failover.outcome else []
     if run.role == "drain":
@@ -105,5 +108,5 @@ def _fleet_report_row(move: Move) -> dict[str, Any]:
 
 
 def _template_safe_line(text: Any) -> str:
-    """The text as one line with Jinja delimiters broken up, so that a later AWX job cannot evaluate it."""
+    """Return the text as one line with Jinja delimiters broken up, so that a later AWX job cannot evaluate it."""
     return inert(clean(text, LONGEST_MESSAGE))

@@ -27,7 +27,7 @@ _LOSSLESS = {"true": True, "yes": True, "false": False, "no": False}
 
 @dataclass
 class History:
-    """What could be read of a history.
+    """The parsed content of a history file, and the problems found in it.
 
     Attributes:
         moves: The records, the oldest first.
@@ -42,7 +42,7 @@ class History:
 
 @dataclass(frozen=True)
 class Author:
-    """Who has made a move: the role, the host that stands for the deployment in a fleet, the user, and the number of the job in AWX."""
+    """The origin of a move: the role, the deployment's inventory host in a fleet, the user, and the AWX job id."""
 
     role: str
     deployment: str = ""
@@ -51,13 +51,13 @@ class Author:
 
 
 def summary(move: Move, report_files: Mapping[str, str]) -> dict[str, Any]:
-    """What the history and the next job of a workflow get of a move."""
+    """Return the fields of a move that are stored in the history and exported to the next AWX job."""
     whole = move.as_result()
     return {"master_name": whole["name"], **{key: whole[key] for key in _SUMMARY}, "report_files": dict(report_files)}
 
 
 def record(move: Move, author: Author, report_files: Mapping[str, str], now: str) -> dict[str, Any]:
-    """The line of the history for a move. ``now`` is its time if it has none."""
+    """Build the history record of a move. ``now`` is used if the move has no end time."""
     return {
         "format": HISTORY_FORMAT,
         **summary(move, report_files),
@@ -72,7 +72,7 @@ def record(move: Move, author: Author, report_files: Mapping[str, str], now: str
 
 
 def read_history(text: str) -> History:
-    """Read every line that can be read."""
+    """Parse a history file. Damaged lines and unsupported formats are reported in the result, not raised."""
     found = History()
     # Files that were joined may each have brought a byte order mark.
     for number, line in enumerate(re.split(r"\r\n|\r|\n", text.replace("\ufeff", "")), 1):
@@ -90,7 +90,10 @@ def read_history(text: str) -> History:
 
 
 def _records(line: str) -> tuple[list[dict[str, Any]], bool]:
-    """The records in a line, and whether it holds nothing else. Earlier releases appended their record right behind a torn one."""
+    """Return the JSON records in one line of the history, and whether the line is free of damage.
+
+    A line may have several, because earlier releases appended a record directly after a truncated one.
+    """
     moves, is_whole, rest = [], True, line.strip()
     while rest:
         move, length = _first_record(rest)
@@ -104,7 +107,7 @@ def _records(line: str) -> tuple[list[dict[str, Any]], bool]:
 
 
 def _first_record(text: str) -> tuple[dict[str, Any], int]:
-    """The record with which a text begins, and its length. It is empty if there is none."""
+    """Parse the history record at the start of ``text``. Return it with its length, or ``({}, 0)`` if there is none."""
     try:
         found, length = json.JSONDecoder().raw_decode(text)
     except (ValueError, RecursionError):
@@ -115,7 +118,10 @@ def _first_record(text: str) -> tuple[dict[str, Any], int]:
 
 
 def _typed(move: Mapping[str, Any]) -> dict[str, Any]:
-    """A record as it was written, if another program has turned its values into texts. What cannot be understood stays as it is."""
+    """Restore the numbers, booleans and nulls of a history record that another program has turned into strings.
+
+    Unrecognized values are kept.
+    """
     typed = {key: value.strip() or None if isinstance(value, str) else value for key, value in move.items()}
     gap_ms, lossless = typed.get("write_gap_ms"), typed.get("lossless")
     if isinstance(gap_ms, str) and re.fullmatch(r"\d+(\.\d+)?", gap_ms):
@@ -126,7 +132,7 @@ def _typed(move: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def table(text: str, master_name: str = "", is_whole: bool = True) -> list[str]:
-    """A header and a row for each move, the newest first; then a warning for each line that could not be read.
+    """Format a history file as a table, newest move first, followed by warnings about unreadable lines.
 
     Args:
         text: One JSON object per line.

@@ -18,12 +18,12 @@ from typing import Any
 
 
 def full_path(given: str) -> str:
-    """A relative path begins in the folder in which Ansible was started."""
+    """Resolve ``~`` and symlinks in a path. A relative path starts at the folder in which Ansible was started."""
     return os.path.realpath(os.path.expanduser(given))
 
 
 def read_text(given: str) -> str:
-    """The text of the file. Bytes that are no text spoil only their own line.
+    """Read the history file as UTF-8. Invalid bytes are replaced, so they damage only their own line.
 
     Raises:
         ValueError: No file is named, or it cannot be read.
@@ -44,7 +44,9 @@ def read_text(given: str) -> str:
 
 
 def append(given: str, records: Sequence[Mapping[str, Any]]) -> None:
-    """Add records in one write, so that two runs in parallel do not lose each other's lines. They begin on a new line, even after a torn one.
+    """Append records to the history file in one write, so that parallel runs do not lose each other's lines.
+
+    They start on a new line, even if the last line is truncated.
 
     A record whose ``id`` the file has already is left out.
 
@@ -64,7 +66,7 @@ def append(given: str, records: Sequence[Mapping[str, Any]]) -> None:
 
 
 def _ids(path: str) -> set[str]:
-    """The ids of the whole lines of the file. It has none if it cannot be read, or is a pipe."""
+    """Return the ids of the complete records in the history file; none if it is unreadable or a pipe."""
     try:
         content = Path(path).read_bytes() if os.path.isfile(path) else b""
     except OSError:
@@ -73,7 +75,10 @@ def _ids(path: str) -> set[str]:
 
 
 def _last_byte(path: str) -> bytes:
-    """The last byte of the file. It is empty if the file is, or if it cannot be read: then the attempt to write tells what is wrong."""
+    """Return the last byte of a file, or ``b""`` if it is empty or unreadable.
+
+    The write that follows reports errors.
+    """
     try:
         with open(path, "rb", opener=lambda name, flags: os.open(name, flags | os.O_NONBLOCK)) as file:
             file.seek(-1, os.SEEK_END)

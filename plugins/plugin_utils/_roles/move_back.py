@@ -20,14 +20,14 @@ from .rolling.state_file import read_record
 
 
 def plan_failback(seen: Result) -> dict[str, Any]:
-    """The masters that are not where they should be, and the runs of ``drain`` that move them there.
+    """Plan a failback: find the masters that are not on their target, and the ``drain`` calls that move them there.
 
     Each host is drained by a run of its own, because a master from another host may have to move to it.
     A master whose target is on its own host is among the moves ``within_hosts``.
 
     Args:
-        seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets), ``masters`` of topology_info,
-            ``hosts`` (inventory host -> its addresses).
+        seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets),
+            ``masters`` of topology_info, ``hosts`` (inventory host -> its addresses).
     """
     nothing: dict[str, Any] = {"refusal": "", "drains": [], "within_hosts": [], "planned": [], "lines": []}
     masters = seen.get("masters") or {}
@@ -39,7 +39,8 @@ def plan_failback(seen: Result) -> dict[str, Any]:
         wanted = wanted or dict(read_record(seen.get("state")).masters)
         if not wanted:
             raise RefusalError(
-                "Set move_back_targets to the node for each master, or move_back_state_file to the state file of a rolling maintenance."
+                "Set move_back_targets to the node for each master, "
+                "or move_back_state_file to the state file of a rolling maintenance."
             )
         for name, address in wanted.items():
             _refuse_unknown_target(name, str(address), masters)
@@ -70,7 +71,7 @@ def plan_failback(seen: Result) -> dict[str, Any]:
 
 
 def with_moves_within_hosts(drains: Result, within: Result) -> dict[str, Any]:
-    """The results of the two loops of the role, as that of one."""
+    """Merge the loop results of the drains and of the same-host switchovers into one Ansible loop result."""
     results = [*drains.get("results", ()), *within["results"]]
     changed = any(result.get("changed") for result in results)
     return {"changed": changed, "failed": bool(within.get("failed")), "msg": within.get("msg", ""), "results": results}

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The moves of a run that the history does not have yet. They wait in a hidden file beside it, which the run removes when it ends.
+"""Journals the moves that are not in the history yet, in a hidden file beside it that the run removes at its end.
 
-If the run is interrupted, the next run with the same history finds the file, and completes the record. This module is private to the collection
-redis_ha.sentinel.
+If the run is interrupted, the next run with the same history finds the file, and completes the record. This module is
+private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _ENDING = ".pending"
 
 @dataclass(frozen=True)
 class Pending:
-    """The moves of one run.
+    """The moves of one run that are not in the history file yet.
 
     Attributes:
         run: The id of the run.
@@ -44,7 +44,7 @@ class Pending:
     moves: tuple[Move, ...]
 
     def with_results(self, results: Iterable[Move]) -> Pending:
-        """Replace each intent whose result is known."""
+        """Return a copy in which the moves noted as begun are replaced by their results, where the outcome is known."""
         known = [move.with_run_id(self.run) for move in results if move.outcome != "unknown"]
         names = {move.name for move in known}
         kept = [move for move in self.moves if move.name not in names]
@@ -53,12 +53,12 @@ class Pending:
     def settle(
         self, seen: Sequence[Move], servers: Iterable[str], recorded: Sequence[Move] = ()
     ) -> tuple[list[Move], Pending]:
-        """The moves that a later run can put on record, and what stays pending.
+        """Work out how an interrupted run's moves ended. Return those ready for the history, and the rest as pending.
 
         Args:
             seen: What the later run has done with each master. Its ``old_master`` is where it found the master.
             servers: The Sentinels and nodes that the later run knows.
-            recorded: The moves in the history. The first after the interruption knows best where that left the master.
+            recorded: The moves in the history. The first one after the interruption shows where the master ended up.
         """
         is_ours = bool(set(self.servers) & set(servers))
         first = {move.name: move for move in reversed(seen)} if is_ours else {}
@@ -76,7 +76,7 @@ class Pending:
         return (found, replace(self, moves=tuple(left))) if is_ours else ([], self)
 
     def _is_later_move(self, other: Move, begun: Move) -> bool:
-        """Whether a recorded move is a later one of the same master."""
+        """Return whether ``other`` moved the same master as the interrupted move ``begun``, at a later time."""
         is_later = (time_s(other.started_at) or 0.0) > (
             time_s(begun.started_at) or 0.0
         ) + 1.0  # An intent has whole seconds.
@@ -84,7 +84,7 @@ class Pending:
 
 
 def recorded_moves(history_file: str) -> list[Move]:
-    """The moves in the history; none if it cannot be read, or is a pipe."""
+    """Return the moves in the history; none if it cannot be read, or is a pipe."""
     try:
         text = read_text(history_file) if os.path.isfile(full_path(history_file)) else ""
     except ValueError:
@@ -93,7 +93,7 @@ def recorded_moves(history_file: str) -> list[Move]:
 
 
 def this_process() -> str:
-    """The value of ``Pending.process`` for this run. A task runs in a child of Ansible's process."""
+    """Return ``host:pid`` of the main Ansible process, which is the parent of the worker that runs this task."""
     return f"{socket.gethostname()}:{os.getppid()}"
 
 
@@ -116,7 +116,7 @@ def _path(history_file: str, run: str) -> Path:
 
 
 def store(history_file: str, pending: Pending) -> None:
-    """Write the file of a run, or remove it if no move is pending.
+    """Save a run's pending moves beside the history file, or remove that journal if no move is pending.
 
     Raises:
         OSError: The folder of the history cannot be written.
@@ -130,7 +130,7 @@ def store(history_file: str, pending: Pending) -> None:
 
 
 def load(history_file: str) -> dict[str, Pending]:
-    """The pending moves of this process and of those that have ended, by the id of their run. A file that cannot be read is left alone."""
+    """Load the journals of pending moves, keyed by run id. Skip unreadable ones, and those of other live processes."""
     history = Path(full_path(history_file))
     found = {}
     for path in sorted(glob.glob(glob.escape(f"{history.parent}/.{history.name}.") + f"*{_ENDING}")):

@@ -21,15 +21,15 @@ _ANSIBLE_RESULT_KEYS = ("item", "ansible_loop_var", "invocation", "diff")
 
 
 def flow(seen: Result) -> dict[str, Any]:
-    """The variables that drive the role's tasks: the masters to recover, their plans, and the input of ``close_window``.
+    """Compute the variables of the role recover: the masters to recover, their plans, and ``close_window``'s input.
 
     Args:
-        seen: The role's ``options``; the ``status`` of all masters, unless one is named; the results of the loops ``plans`` and ``runs``;
-            the ``failure`` of a task; ``check_mode``; ``is_job``, which is true in AWX.
+        seen: The role's ``options``; the ``status`` of all masters, unless one is named; the results of the loops
+            ``plans`` and ``runs``; the ``failure`` of a task; ``check_mode``; ``is_job``, which is true in AWX.
     """
     options, masters = seen["options"], (seen.get("status") or {}).get("masters") or {}
     unhealthy = _unhealthy_masters(masters)
-    # Nothing says to which of several healthy masters a named node belongs, so it is examined, but not held or recovered.
+    # With several healthy masters, a named node could belong to any. So it is examined, but not held or recovered.
     only_examines = bool(options["nodes"]) and len(masters) > 1 and not unhealthy
     plans = _loop_results_by_master(seen.get("plans"))
     rows = list({**plans, **_loop_results_by_master(seen.get("runs"))}.values())
@@ -54,7 +54,10 @@ def flow(seen: Result) -> dict[str, Any]:
 
 
 def _unhealthy_masters(masters: Result) -> list[str]:
-    """The masters to look at more closely. A warning counts: replicas that an interrupted run has detached cause no more."""
+    """Return the names of the masters whose status is not ``ok``.
+
+    Warnings count too, because replicas that an interrupted recovery has detached cause only a warning.
+    """
     return [name for name, master in masters.items() if master["status"] != "ok"]
 
 
@@ -71,7 +74,7 @@ def _all_plan_lines(plans: Iterable[Result]) -> list[str]:
 
 
 def _approvals(planned: Sequence[Result]) -> dict[str, list[str]]:
-    """The module's option ``_approved`` for each master, which binds the real run to the plan that was shown."""
+    """Return the module's option ``_approved`` for each master, which binds the real run to the plan that was shown."""
     return {row["name"]: [address(row["new_master"]), *row["discarded"], *write_limits(row)] for row in planned}
 
 
@@ -81,7 +84,7 @@ def _holds_after_plan_message(rows: Sequence[Result]) -> str:
 
 
 def _window_summary(seen: Result, rows: Sequence[Result], refusal: str) -> dict[str, Any]:
-    """The input of ``close_window`` that describes how the recovery of each master went."""
+    """Return the input of ``close_window`` that describes how the recovery of each master went."""
     is_job = bool(seen.get("is_job"))
     return {
         "results": [{**row, **_way_on(row, is_job), "notes": _notes_with_unreachable_nodes(row)} for row in rows],
@@ -94,13 +97,17 @@ def _window_summary(seen: Result, rows: Sequence[Result], refusal: str) -> dict[
 
 
 def write_limits(plan: Result) -> list[str]:
-    """``ADDRESS=COUNT`` for each idle node that a plan overwrites, with the writes that it has run. The approval covers no more."""
+    """Return ``ADDRESS=COUNT`` with the write count of each idle node that a recovery plan would overwrite.
+
+    The approval covers only these writes. If a client writes to such a node while the plan awaits approval, the count
+    rises, and the recovery is refused instead of discarding the new data.
+    """
     counts = _write_counts(plan)
     return [f"{node}={count}" for node, count in counts.items() if node not in plan.get("growing", ())]
 
 
 def outgrown(plan: Result, limits: Sequence[str]) -> list[str]:
-    """The nodes that a plan overwrites, and that have run more writes than these results of :func:`write_limits` say."""
+    """Return the nodes to be overwritten that have accepted more writes than the approved ``ADDRESS=COUNT`` limits."""
     counts = _write_counts(plan)
     return [
         node for node, _sign, count in (limit.partition("=") for limit in limits) if counts.get(node, 0) > int(count)
@@ -112,15 +119,19 @@ def _write_counts(plan: Result) -> dict[str, int]:
 
 
 def _way_on(row: Result, is_job: bool) -> dict[str, Any]:
-    """The remedy of a row. A recovery that has kept nodes has succeeded, and has one all the same."""
+    """Return the ``remedy`` key for one master's recovery, with advice for AWX if ``is_job`` is set.
+
+    Even a successful recovery has a remedy if some nodes stay held.
+    """
     in_awx = workflow_advice(row.get("remedy_commands") or ()) if is_job and not row.get("error") else ""
     return {"remedy": f"{advice_of(row)} {in_awx}".strip() or None}
 
 
 def _masters_to_plan(options: Result, masters: list[str], unhealthy: list[str]) -> list[str]:
-    """The names of the masters to plan a recovery for: ``master_name`` if set, otherwise the unhealthy ones.
+    """Return the names of the masters to plan a recovery for: ``master_name`` if set, otherwise the unhealthy ones.
 
-    If all look healthy but ``target`` or ``nodes`` is set, all are returned: Sentinel cannot see a split brain with an unlisted node.
+    If all look healthy but ``target`` or ``nodes`` is set, all are returned: Sentinel cannot see a split brain with an
+    unlisted node.
     """
     if options["master_name"]:
         return [options["master_name"]]
@@ -128,7 +139,7 @@ def _masters_to_plan(options: Result, masters: list[str], unhealthy: list[str]) 
 
 
 def _missing_master_name_error(options: Result, masters: Result, examined: Sequence[Result]) -> str:
-    """The error message if ``target`` or ``nodes`` is ambiguous without ``master_name``; otherwise empty."""
+    """Return the error message if ``target`` or ``nodes`` is ambiguous without ``master_name``; otherwise empty."""
     if options["target"] and len(masters) > 1:
         return "target needs master_name, because the Sentinels monitor several masters."
     if names := ", ".join(row["name"] for row in examined if row.get("outcome") != "unchanged"):
@@ -146,7 +157,10 @@ def _skipped_masters_notes(options: Result, masters: Result, unhealthy: list[str
 
 
 def _plan_lines(row: Result) -> list[str]:
-    """The terminal lines for one master's plan. They include the notes of an unchanged master, which the final summary omits."""
+    """Return the terminal lines for one master's plan.
+
+    They include the notes of an unchanged master, which the final summary omits.
+    """
     notes = row.get("notes") or () if row.get("outcome") == "unchanged" else ()
     summary = (
         f"{row['name']} is not recovered. The end of the run says why." if row.get("error") else read_move(row).problem
@@ -155,7 +169,10 @@ def _plan_lines(row: Result) -> list[str]:
 
 
 def _write_loss_warning(row: Result) -> str:
-    return f"The plan for {row['name']} may lose writes: with {address(row['new_master'])} as the master, {row['lossless_reason']}."
+    return (
+        f"The plan for {row['name']} may lose writes: "
+        f"with {address(row['new_master'])} as the master, {row['lossless_reason']}."
+    )
 
 
 def _held_nodes_message(rows: Sequence[Result]) -> str:
@@ -164,7 +181,7 @@ def _held_nodes_message(rows: Sequence[Result]) -> str:
 
 
 def _failure_message(seen: Result, rows: Sequence[Result]) -> str:
-    """The role's error message: the error of each master without its remedy, and that of any other failed task; empty on success."""
+    """Join the errors of all masters, without remedies, and of any other failed task; empty on success."""
     failures = [f"{row['name']}: {read_move(row).problem}" for row in rows if row.get("error") or "outcome" not in row]
     is_in_workflow = bool(seen["options"].get("plan_only"))
     if is_in_workflow or seen.get("is_job"):

@@ -32,10 +32,11 @@ class Replacement(TaskResult):
 
 
 def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) -> dict[str, Any]:
-    """Sum up the results of the role's tasks so far.
+    """Build the plan of the role replace_host and the input of ``close_window`` from its task results so far.
 
     Args:
-        results: ``plan``, ``finished``, ``attached``, ``compared``, ``drained``, ``detached``, ``forgotten`` and ``failure``. One that has not run is empty.
+        results: ``plan``, ``finished``, ``attached``, ``compared``, ``drained``, ``detached``, ``forgotten`` and
+            ``failure``. One that has not run is empty.
         options: The options of the role.
         check_mode: Whether the role only plans.
     """
@@ -95,7 +96,7 @@ def _planned_steps(plan: Replacement, options: Result) -> list[str]:
 
 
 def _steps_taken(tasks: Mapping[str, TaskResult]) -> list[str]:
-    """The messages of the steps that have succeeded."""
+    """Return the messages of the steps that have succeeded."""
     comparison = replace(tasks["compared"], msg="Each new server passed the comparison with its master.")
     steps = [tasks["finished"], *tasks["attached"].results, comparison]
     steps += [tasks[name] for name in ("drained", "detached", "forgotten")]

@@ -15,9 +15,10 @@ from .._common.results import Result
 
 
 def artifact(results: Mapping[str, Result]) -> dict[str, Any]:
-    """The masters and their health, from the result of ``status_info`` on each host of the play.
+    """Return the masters and their health, from the result of ``status_info`` on each host of the play.
 
-    With several deployments, masters are keyed as ``host/name``. An unreachable deployment is listed as unhealthy under its host's name.
+    With several deployments, masters are keyed as ``host/name``. An unreachable deployment is listed as unhealthy under
+    its host's name.
     """
     rows = {
         f"{host}/{name}" if len(results) > 1 else name: row

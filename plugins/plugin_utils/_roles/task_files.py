@@ -30,7 +30,8 @@ def find(options: Result, role: str, search_path: Sequence[str], playbooks: Sequ
         playbooks: The playbooks on the command line.
 
     Returns:
-        ``files``: option -> the file to include, empty if the option is. ``missing``: option -> a sentence if the file does not exist, else empty.
+        ``files``: option -> the file to include, empty if the option is. ``missing``: option -> a sentence if the file
+        does not exist, else empty.
     """
     own = [folder for folder in map(str, search_path) if not _is_of_the_collection(folder)]
     beside = [os.path.dirname(os.path.abspath(path)) for path in playbooks if os.path.isfile(path)]

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A maintenance window that has ended: what a role says of it, and its verdict.
+"""Derives the outcome, headline and history records of a maintenance window, which is one run of a role.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -26,7 +26,7 @@ NO_MESSAGE = "The task failed without a message."
 
 @dataclass(frozen=True)
 class Window:
-    """What a role says of its run. The option ``window`` of the action ``close_window`` describes each field.
+    """A role's description of its run. The option ``window`` of the action ``close_window`` documents each field.
 
     Attributes:
         moves: What this run has done with each master, including those that it left unchanged.
@@ -57,10 +57,11 @@ class Window:
 
 @dataclass(frozen=True)
 class Verdict:
-    """What a window comes to.
+    """The overall result of a role's run, as the terminal, the report and the history show it.
 
     Attributes:
-        outcome: ``done``, ``planned`` or ``unchanged``; after a failure ``stopped``, or ``refused`` if nothing was touched.
+        outcome: ``done``, ``planned`` or ``unchanged``; after a failure ``stopped``, or ``refused`` if nothing was
+            touched.
         earlier: The moves of interrupted runs, which this run has found.
         own: The moves of this window.
         failback: The command that moves the masters back; empty if there is none.
@@ -75,18 +76,21 @@ class Verdict:
 
     @property
     def moves(self) -> tuple[Move, ...]:
-        """Every move, in the order of time."""
+        """Return every move, in the order of time."""
         return (*self.earlier, *self.own)
 
     @property
     def moves_to_fail_back(self) -> list[Move]:
-        """The moves that a failback undoes. One of an interrupted run counts only if this window has not moved that master on."""
+        """Return the moves that a failback undoes.
+
+        The move of an interrupted run counts only if this run has not moved the same master again.
+        """
         moved = {move.name for move in self.own if move.moved}
         return [*(move for move in self.earlier if move.name not in moved), *self.own]
 
     @property
     def visits(self) -> list[Result]:
-        """The hosts in the order in which they were maintained, and then those that are left."""
+        """Return a row for each maintained batch of hosts, in order, followed by a row for each other host."""
         begun = {host for visit in self.window.visits for host in visit["hosts"]}
         others = [host for host in self.window.hosts if host not in begun]
         rest = ({"hosts": [host], "outcome": "done" if host in self.window.done else "not begun"} for host in others)
@@ -94,7 +98,10 @@ class Verdict:
 
 
 def read_window(description: Result, master_name: str = "", check_mode: bool = False) -> Window:
-    """Parse the option ``window`` of the action ``close_window``. ``master_name`` is used for results that name no master."""
+    """Parse the option ``window`` of the action ``close_window``.
+
+    ``master_name`` is used for results that name no master.
+    """
     results = [result for result in map(unless_skipped, description.get("results") or ()) if result]
     moves = read_moves(results, master_name)
     state = description.get("state") or {}
@@ -114,7 +121,10 @@ def read_window(description: Result, master_name: str = "", check_mode: bool = F
 
 
 def failure_of(cause: Any) -> str:
-    """Why a task has failed, from its result or from a text; empty if ``cause`` is. Of a loop, Ansible itself says only that an item has failed."""
+    """Extract the error message from a failed task's result or from a string; empty if ``cause`` is empty.
+
+    For a loop, join the messages of the failed items, because Ansible's own message only says that one has failed.
+    """
     if not cause or not isinstance(cause, Mapping):
         return str(cause or "")
     return " ".join(str(item.get("msg") or NO_MESSAGE) for item in _failed_items(cause) or [cause])
@@ -127,12 +137,13 @@ def _failed_items(result: Result) -> list[Result]:
 
 
 def hook_cause(failed: Result, has_no_log: object, action: str = "") -> dict[str, Any]:
-    """What a role may keep of a failed task of the user. The message goes into the report, so ``no_log`` hides it.
+    """Return the result of a user's failed task for the report, or a generic message if the task has ``no_log``.
 
     Args:
         failed: The result of the task.
         has_no_log: Its keyword ``no_log``.
-        action: Its action, if it may be the role's own task. That inherits ``no_log`` from a play, and its error code is needed.
+        action: Its action, if it may be the role's own task. That inherits ``no_log`` from a play, and its error code
+            is needed.
     """
     if has_no_log and not action.startswith("redis_ha.sentinel."):
         return {"msg": "a task with no_log has failed"}
@@ -140,7 +151,7 @@ def hook_cause(failed: Result, has_no_log: object, action: str = "") -> dict[str
 
 
 def _not_begun(move: Move) -> Move:
-    """A plan that was not carried out."""
+    """Return a copy of a planned move marked ``not_begun``, for a run that ended before starting it."""
     return replace(
         move,
         outcome="not_begun",
@@ -151,12 +162,12 @@ def _not_begun(move: Move) -> Move:
 
 
 def concerned(moves: Sequence[Move]) -> list[Move]:
-    """The masters that were moved, or were to be moved."""
+    """Return the moves that were made, attempted or planned: all whose outcome is not ``unchanged``."""
     return [move for move in moves if move.outcome != "unchanged"]
 
 
 def judge(window: Window, earlier: Sequence[Move] = ()) -> Verdict:
-    """The verdict on a window. ``earlier`` are the moves of interrupted runs, which this run has found."""
+    """Derive the overall outcome and headline of a role's run. ``earlier`` has the moves of interrupted runs."""
     own = [*window.recorded, *concerned(window.moves)]
     moves = (*earlier, *own)
     second_masters = _second_masters(window)
@@ -185,13 +196,16 @@ def _outcome(moves: Sequence[Move], window: Window) -> str:
 
 
 def _was_turned_down(window: Window, moves: Sequence[Move]) -> bool:
-    """Whether the run has ended between its plan and its first move. Then the reason is the news, not the plan."""
+    """Return whether the run failed after planning but before its first move, as when the operator answers no.
+
+    The headline then gives the reason instead of the plan.
+    """
     is_untouched = all(move.outcome == "not_begun" or move.error == "plan_changed" for move in moves)
     return bool(window.failure and moves) and is_untouched and not window.is_open_ended
 
 
 def _reason(window: Window) -> str:
-    """Why a run has ended before it came to a master."""
+    """Return the first line of the run's error message as a sentence, for the headline."""
     return clean(window.failure.partition("\n")[0]).rstrip(".:") + "."
 
 
@@ -211,7 +225,10 @@ def _hosts(window: Window) -> str:
 
 
 def _counted_as(move: Move, role: str) -> str:
-    """The outcome under which the headline counts a master. A recovery that keeps the same master is not a move."""
+    """Return the outcome under which the headline counts a master.
+
+    A recovery that keeps the same master is not a move.
+    """
     if role != "recover" or not move.old_master or move.destination != move.old_master:
         return move.outcome
     return {"switched": "recovered in place", "planned": "to recover in place"}.get(move.outcome, move.outcome)
@@ -231,7 +248,10 @@ def _count(moves: Sequence[Move], window: Window) -> str:
 
 
 def history_of(verdict: Verdict, has_one_master: bool) -> list[Move]:
-    """What the history keeps of this run: its moves, and a line without a master if they do not stand for the whole run."""
+    """Return the history entries of a run: its moves, plus a nameless entry for the run as a whole if needed.
+
+    That entry is added if there are no moves, or if the run did more than move masters, such as maintaining hosts.
+    """
     window = verdict.window
     own = list(window.moves) if has_one_master else concerned(window.moves)
     changed = verdict.outcome in TOUCHED if window.changed is None else window.changed
@@ -240,14 +260,14 @@ def history_of(verdict: Verdict, has_one_master: bool) -> list[Move]:
 
 
 def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
-    """The verdict for the terminal: a line for each master, the headline, and the notes."""
+    """Return the verdict for the terminal: a line for each master, the headline, and the notes."""
     shown = [move for move in verdict.moves if with_masters or move.interrupted]
     rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
     return [*rows, verdict.headline, *(labelled("note", note) for note in shared_notes(verdict.moves))]
 
 
 def failed_outcome(verdict: Verdict, description: Result) -> str:
-    """The outcome and the error codes of a failed run, by which the manual is indexed. Empty if it has not failed."""
+    """Format a failed run's outcome and error codes, for looking up in the manual; empty if it did not fail."""
     window = verdict.window
     if not window.failure:
         return ""
@@ -261,5 +281,5 @@ def failed_outcome(verdict: Verdict, description: Result) -> str:
 
 
 def labelled(label: str, text: str) -> str:
-    """A line of the summary on the terminal."""
+    """Format a line of the terminal summary, with the label in a fixed-width column."""
     return f"{label:<9} {text}"

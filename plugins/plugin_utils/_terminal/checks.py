@@ -54,19 +54,22 @@ def _group(check: Check, waived: set[str]) -> str:
 
 
 def root_causes(failed: Sequence[Check]) -> list[Check]:
-    """The failed checks that are not merely symptoms of another one among them."""
+    """Return the failed checks that are not merely symptoms of another one among them."""
     symptoms = _symptoms(failed)
     return [check for check in failed if check not in symptoms]
 
 
 def _symptoms(failed: Sequence[Check], warnings: Sequence[Check] = ()) -> list[Check]:
-    """The findings whose root cause is among ``failed``. If that was waived, they must speak for themselves."""
+    """Return the findings whose root cause is among ``failed``.
+
+    A waived cause is not in ``failed``, so its symptoms are reported as findings in their own right.
+    """
     causes = {check.name for check in failed if not check.caused_by}
     return [check for check in (*failed, *warnings) if check.caused_by in causes]
 
 
 def _findings(labelled: Iterable[tuple[str, Check]], symptoms: Sequence[Check]) -> list[str]:
-    """Each finding with its remedy. Findings that differ only in their server are printed once."""
+    """Format each finding with its remedy. Findings that differ only in their server are printed once."""
     alike: dict[tuple[str, str], list[Check]] = {}
     for label, check in labelled:
         alike.setdefault((label, _without_server(check)), []).append(check)
@@ -86,13 +89,13 @@ def _findings(labelled: Iterable[tuple[str, Check]], symptoms: Sequence[Check]) 
 
 
 def _without_server(check: Check) -> str:
-    """A key that is equal for findings that differ only in their server, unless each has its own command to paste."""
+    """Return a key that groups findings which differ only in their server, and have no command to paste."""
     text = repr((check.name, check.detail, check.remedy, check.difference_rows))
     return text.replace(check.servers[0], "") if len(check.servers) == 1 and not check.remedy_commands else text
 
 
 def remedy_lines(remedy: str, commands: Sequence[str]) -> list[str]:
-    """The remedy of a check or a result. A command gets a line of its own, however long, so that it can be pasted."""
+    """Wrap a remedy for the terminal. Each command gets one unbroken line, so that it can be pasted."""
     parts = steps_of(f"What to do: {remedy}", commands)
     return [line for part, is_command in parts for line in ([" " * 11 + part] if is_command else _wrapped("", part))]
 

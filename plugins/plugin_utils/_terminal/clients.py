@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Who is connected to a master, as a table for the terminal and the reports. Clients choose their own names, so each cell is cleaned.
+"""Who is connected to a master, as a table for the terminal and the reports.
+
+Clients choose their own names, so each cell is cleaned.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -25,7 +27,10 @@ _REACHED = {True: "yes", False: "not yet"}
 
 
 def client_table(clients: Iterable[Mapping[str, Any]], most_rows: int = MOST_ROWS) -> list[Cells]:
-    """The header and the rows, the largest group first; empty without clients. Equal rows of several masters are added up."""
+    """Build the table of connected clients: the header, then the rows with the most connections first.
+
+    Equal rows of several masters are added up. Without clients the list is empty.
+    """
     groups: dict[Cells, Counter[str]] = {}
     for row in clients:
         texts = (inert(clean(row.get(key), 200)) for key in ("host", "user", "library", "effect"))
@@ -41,13 +46,16 @@ def client_table(clients: Iterable[Mapping[str, Any]], most_rows: int = MOST_ROW
 
 
 def client_lines(clients: Iterable[Mapping[str, Any]]) -> list[str]:
-    """The table before a move."""
+    """Format the table of connected clients that the terminal shows before a switchover; empty without clients."""
     header, *rows = client_table(clients, MOST_LINES) or [()]
     return table([title.upper() for title in header], rows, indent="") if rows else []
 
 
 def arrival_line(clients: Sequence[Mapping[str, Any]]) -> str:
-    """How many hosts have reached the new master with all their clients, and which have not. Empty if that is known of none."""
+    """Report how many client hosts have fully reconnected to the new master, and name those that have not.
+
+    Return an empty string if this is unknown for every host.
+    """
     hosts: dict[str, list[object]] = {}
     for row in clients:
         hosts.setdefault(clean(row.get("host"), 60), []).append(row.get("reached_new_master"))

@@ -22,18 +22,25 @@ MOST_ROWS = 80
 
 
 def history_lines(moves: Sequence[Result], damage: Sequence[str], is_whole: bool) -> list[str]:
-    """A header and a row for each move; then a warning for each line of the file that could not be read."""
+    """Format the history as a table, followed by warnings about the unreadable lines in ``damage``.
+
+    Only the newest moves are shown unless ``is_whole`` is set.
+    """
     header, *rows = _without_empty_ends([HEADER, *map(_row, moves if is_whole else moves[:MOST_ROWS])])
     lines = table(header, rows, indent="") if rows else ["No switchover was recorded."]
     if len(rows) < len(moves):
         lines.append(
-            f"These are the newest {len(rows)} of {len(moves):,} rows. Add -v to see all, or choose a master with -e master_name=NAME."
+            f"These are the newest {len(rows)} of {len(moves):,} rows. "
+            "Add -v to see all, or choose a master with -e master_name=NAME."
         )
     return lines + _warnings(damage)
 
 
 def _without_empty_ends(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
-    """Leave out the last columns if no line has them. Lines of earlier releases have no role, and only those of a fleet have a deployment."""
+    """Drop the trailing ROLE and DEPLOYMENT columns if they are empty in every row.
+
+    Earlier releases recorded no role, and only fleet runs record a deployment.
+    """
     while len(rows[0]) > HEADER.index("ROLE") and all(row[-1] == NO_VALUE for row in rows[1:]):
         rows = [row[:-1] for row in rows]
     return rows

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Put the inventory's name beside each address in a text for a person. Commands keep their addresses, so that they can be pasted.
+"""Put the inventory's name beside each address in a text for a person.
+
+Commands keep their addresses, so that they can be pasted.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -20,7 +22,10 @@ _SHELL_COMMAND_START_REGEX = re.compile(r"\b(?:ansible|ansible-playbook|redis-cl
 _HOST_PORT_REGEX = re.compile(r"(?<![^\s(])(?<! -\w )(\[[\w:.%]+\]|[\w.-]+):\d{1,5}(?=[.,;:)]*(?:\s|$))")
 """``host:port`` as a word of a sentence, and not as the value of an option or a part of a URL."""
 _HOST_AT_LINE_START_REGEX = re.compile(r"^([\w-]*[.:][\w.:-]*\w)(?=: |$)")
-"""Matches a host without a port, but only as a line's label or a whole table cell. Within a sentence it may be part of a setting."""
+"""Matches a host without a port, but only as a line's label or a whole table cell.
+
+Within a sentence it may be part of a setting.
+"""
 _TABLE_HEADER_REGEX = re.compile(r"( *)[A-Z]+(?: [A-Z]+)*  +(?=[A-Z][A-Z ]*$)")
 """The indent and the first column of the header of a table."""
 
@@ -45,7 +50,10 @@ class HostNames:
         }
 
     def in_text(self, line: str) -> str:
-        """The line with ``192.0.2.21:6379 (redis-a)`` for ``192.0.2.21:6379``. From the start of a command on, nothing is changed."""
+        """Add the inventory hostname to each address in a line, as in ``192.0.2.21:6379 (redis-a)``.
+
+        A shell command, and everything after it, stays unchanged.
+        """
         command = _SHELL_COMMAND_START_REGEX.search(line)
         end = command.start() if command else len(line)
         return (

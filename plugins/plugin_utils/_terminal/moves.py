@@ -22,7 +22,7 @@ from .clients import arrival_line, client_lines
 
 
 def failover_lines(result: Switchover, master_name: str, headline: str = "") -> list[str]:
-    """The summary of a switchover for the terminal: the headline, then one labelled line for each fact."""
+    """Return the summary of a switchover for the terminal: the headline, then one labelled line for each fact."""
     facts = [
         ("loss", _write_loss_text(result)),
         ("writes", _write_pause_text(result)),
@@ -77,7 +77,10 @@ def _plan_lines(result: Switchover) -> Sequence[str]:
 
 
 def drain_lines(result: Drain) -> list[str]:
-    """The lines for a drain: the headline, each master that is not unchanged, what was restored, and the number of masters on each host."""
+    """Format the result of a drain for the terminal.
+
+    It shows the headline, each affected master, any restored settings, and the number of masters on each host.
+    """
     masters = result.masters
     actions = {row["name"]: row["action"] for row in result.plan}
     lines = [_drain_headline(result)]
@@ -98,7 +101,7 @@ def _drain_headline(result: Drain) -> str:
 
 
 def master_lines(master: Move, action: str = "") -> list[str]:
-    """The terminal lines for one master: the outcome of its move, and the remedy if something is left.
+    """Return the terminal lines for one master: the outcome of its move, and the remedy if something is left.
 
     Args:
         master: Its row in the result.
@@ -131,7 +134,7 @@ def _host_master_count_line(host: Result, masters: Iterable[Move]) -> str:
 
 
 def _master_count_change_on_host(master: Move, host: str) -> int:
-    """By how much the move of this master changes the number of masters on a host: 1, 0 or -1."""
+    """Return 1 if the master moved to ``host``, -1 if it moved away from it, and 0 otherwise."""
     return int(host_part(master.new_master) == host) - int(host_part(master.old_master) == host)
 
 
@@ -139,7 +142,7 @@ def _master_count_change_on_host(master: Move, host: str) -> int:
 
 
 def drill_lines(drill: Drill) -> list[str]:
-    """The summary of a drill for the terminal: the headline, the time of each phase, lost writes and the failback."""
+    """Summarize a drill for the terminal: the headline, the time of each phase, lost writes and the failback."""
     moved = f"Sentinel moved the master by itself from {drill.old_master} to {drill.new_master}"
     headline = f"{drill.master_name}: {moved if drill.new_master else 'not proven'}"
     rows = [(text, _format_ms(at_ms)) for part, text in PARTS if (at_ms := drill.figures_ms.get(part)) is not None]

@@ -24,7 +24,7 @@ _REPLICA_RANKING_EXPLANATION_TEXT = (
 
 
 def status_lines(masters: Mapping[str, Mapping[str, Any]], is_verbose: bool = False) -> list[str]:
-    """One table row for each master, followed by the topology and the checks of those that have details."""
+    """Format the status: a table row for each master, then the topology and checks of those with details."""
     if not masters:
         return ["The Sentinels monitor no master."]
     lines = table(HEADER, [_master_row(name, row) for name, row in masters.items()], indent="")
@@ -64,7 +64,7 @@ def _topology_and_check_lines(name: str, details: Mapping[str, Any], is_verbose:
 
 
 def candidate_lines(plan: MovePlan, refusal: str, candidates: Sequence[Mapping[str, Any]]) -> list[str]:
-    """The lines: which replica would be promoted, how long the write pause would be, and why each other replica would not be promoted."""
+    """Explain which replica would be promoted, the expected write pause, and why the others were passed over."""
     chosen = plan.new_master if plan.action == "move" else ""
     reason = refusal or f"a run would {plan.action} first"
     lines = [
@@ -94,7 +94,7 @@ def _write_pause_forecast(plan: MovePlan) -> str:
 
 
 def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Tables of nodes and Sentinels, master by master."""
+    """Format a table of nodes and a table of Sentinels for each master."""
     lines: list[str] = []
     for name, view in masters.items():
         replicas = sum(1 for node in view["nodes"] if node["role"] == "replica")

@@ -14,12 +14,12 @@ NO_VALUE = "-"
 
 
 def number(value: int | None) -> str:
-    """A number with separators, or a dash."""
+    """Format a number with thousands separators, or ``None`` as a dash."""
     return NO_VALUE if value is None else f"{value:,}"
 
 
 def table(header: Sequence[str], rows: Sequence[Sequence[str]], indent: str = "  ") -> list[str]:
-    """The lines of a table whose columns are as wide as their longest cells."""
+    """Return the lines of a table whose columns are as wide as their longest cells."""
     whole = [row for row in rows if len(row) == len(header)]
     # The error text of a server that cannot be asked does not make the columns wider.
     widths = [

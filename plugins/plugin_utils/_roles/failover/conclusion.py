@@ -72,7 +72,10 @@ def conclude(results: TaskResults, failed: bool) -> Conclusion:
 
 
 def stage_of(results: TaskResults) -> str:
-    """The stage in which the role failed: ``precheck``, ``plan``, ``confirm``, ``before``, ``failover``, ``postcheck`` or ``after``."""
+    """Return the name of the stage in which the role failed.
+
+    It is ``precheck``, ``plan``, ``confirm``, ``before``, ``failover``, ``postcheck`` or ``after``.
+    """
     if results.hook_failed:
         return "after"
     if results.move:
@@ -100,7 +103,10 @@ def _message_of(cause: TaskResult, results: TaskResults) -> str:
 
 
 def _failure_overrides(stage: str, results: TaskResults, result: Switchover) -> dict[str, Any]:
-    """The result keys to override after a failure in this stage. An outcome that the module itself has returned is kept."""
+    """Return the result keys to override after a failure in this stage.
+
+    An outcome that the module itself has returned is kept.
+    """
     return {
         "precheck": _refusal_result(
             "precheck",
@@ -124,13 +130,16 @@ def _failure_overrides(stage: str, results: TaskResults, result: Switchover) -> 
         "after": {
             "phase": "after",
             "error": "after_tasks_failed",
-            "remedy": "The master is where it should be. Check the output of failover_after_tasks, and complete those tasks by hand.",
+            "remedy": (
+                "The master is where it should be. Check the output of failover_after_tasks, "
+                "and complete those tasks by hand."
+            ),
         },
     }[stage]
 
 
 def _missing_hook_error(results: TaskResults) -> str:
-    """The error code if a hook's task file was not found; empty after any other failure."""
+    """Return ``option_invalid`` if a hook's task file was not found; empty after any other failure."""
     return "option_invalid" if results.error.cause.error == "option_invalid" else ""
 
 
@@ -139,9 +148,9 @@ def _refusal_result(phase: str, error: str, remedy: str) -> dict[str, Any]:
 
 
 def _late_sync_overrides(results: TaskResults) -> dict[str, Any]:
-    """The result keys that turn ``incomplete`` into ``switched`` when the post-check has passed after the module's timeout.
+    """Return the keys that turn ``incomplete`` into ``switched`` if the module timed out but the post-check passed.
 
-    It may have passed only because of waivers. Then the result names what is still missing.
+    If the post-check passed only because of waivers, the result names the replicas that are still missing.
     """
     result = results.move
     failed = [row["name"] for row in results.wait.raw.get("unsettled") or ()]
@@ -179,7 +188,7 @@ def _late_sync_overrides(results: TaskResults) -> dict[str, Any]:
 
 
 def without_masked_failback(result: Result) -> dict[str, Any]:
-    """The result keys that drop the failback command if ``no_log`` has masked a part of it; otherwise empty."""
+    """Return the result keys that drop the failback command if ``no_log`` has masked a part of it; otherwise empty."""
     if not is_masked(result.get("way_back")):
         return {}
     note = "the failback command is not shown, because Ansible masks a part of it that looks like a password"

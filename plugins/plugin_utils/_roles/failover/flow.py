@@ -22,7 +22,7 @@ from .results import DONE, RETRIED, Failure, TaskResults
 
 
 def after_move(move: Result, wants_postcheck: bool, check_mode: bool) -> dict[str, Any]:
-    """Which steps follow this result of the module, and their arguments."""
+    """Decide from the failover module's result which tasks run next, such as the wait and the post-check."""
     now = parse(Switchover, move)
     checks = bool(wants_postcheck and not check_mode and (now.outcome in DONE or now.awaits_replicas))
     # If the module has returned "switched" at once, it has just seen every replica follow.
@@ -30,7 +30,8 @@ def after_move(move: Result, wants_postcheck: bool, check_mode: bool) -> dict[st
     looks = not (checks or check_mode) and now.outcome in ("", "incomplete", "unknown")
     return {
         "wait_for_replicas": waits,
-        # The module restores the settings of replicas that have come late. It needs an address that Ansible has not masked.
+        # The module restores the settings of replicas that have come late. It needs an address that Ansible has not
+        # masked.
         "restores": now.outcome == "incomplete" and not is_masked(now.new_master),
         "postcheck": checks,
         "snapshot_after": looks,
@@ -42,7 +43,10 @@ def after_move(move: Result, wants_postcheck: bool, check_mode: bool) -> dict[st
 
 
 def flow(registered: Result) -> dict[str, Any]:
-    """The ``window`` for the action ``close_window``, with the role's result, and the message of a ``hook_failure``."""
+    """Build the role's final result from its registered task results.
+
+    Return ``window``, the input of the action ``close_window``, and ``hook_failure``, the message of a failed hook.
+    """
     results = parse(TaskResults, registered)
     checked = _postcheck_verdict(results)
     if results.hook_failed:
@@ -69,7 +73,7 @@ def flow(registered: Result) -> dict[str, Any]:
 
 
 def _error_said_at_the_end(results: TaskResults) -> Failure:
-    """The refusal of the plan or else of the pre-check, whose task has given only the cause."""
+    """Rebuild the full error of a refused plan or pre-check, whose task left the remedy for the final summary."""
     cause = results.plan.raw or results.before.raw
     if not results.plan and "checks" in cause:
         options = {"master_name": results.master_name, "waivers": results.precheck_waivers}
@@ -94,5 +98,5 @@ def _postcheck_verdict(results: TaskResults) -> dict[str, Any]:
 
 
 def _precheck_warnings(results: TaskResults) -> tuple[Check, ...]:
-    """The warnings that the pre-check has printed. The summary does not repeat them."""
+    """Return the warnings that the pre-check has printed. The summary does not repeat them."""
     return results.before.of_status(WARNING) if results.has_precheck else ()

@@ -107,10 +107,10 @@ class TaskResults:
 
     @property
     def postcheck_started(self) -> bool:
-        """Whether the post-check was begun."""
+        """Return whether the post-check was begun."""
         return bool(self.wait or self.postcheck)
 
     @property
     def hook_failed(self) -> bool:
-        """Whether ``failover_after_tasks`` have failed."""
+        """Return whether ``failover_after_tasks`` have failed."""
         return self.hook_error.hook == "after_tasks"

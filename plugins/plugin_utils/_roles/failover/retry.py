@@ -44,7 +44,10 @@ class Request:
 def finish(
     first: Result, asked: Result, before: Result, look: Callable[[], Result], move: Callable[[Result, bool], Result]
 ) -> dict[str, Any]:
-    """Run the module once more, so that it finishes what its first run began and never moves the master again. Return the result of both runs.
+    """Rerun the failover module to finish an interrupted switchover, and return the merged result of both runs.
+
+    If the first run was killed after the promotion, a plain rerun would move the master a second time. So the rerun is
+    pinned to the master that the Sentinels report now.
 
     Args:
         first: The result of the first run.
@@ -65,13 +68,13 @@ def finish(
         place = parse(Switchover, move({"expected_master": "", "prefer": [], "not_after": ""}, True))
         result = result.updated(**_result_keys_if_target_unverified(request, place, result))
     if interrupted.lossless is False:
-        # The second run sees only what is left. It cannot take back what the first one has seen.
+        # The second run cannot rule out a write loss that the first run has already reported.
         result = result.updated(lossless=False, lossless_reason=interrupted.lossless_reason)
     return {**result.raw, RETRIED: True}
 
 
 def _master_reported_by_sentinels(health: Health) -> str:
-    """The ``host:port`` of the master that the Sentinels report, or ``RUN_ID:port`` if ``no_log`` has masked the address."""
+    """Return the master's ``host:port`` according to Sentinel, or ``RUN_ID:port`` if ``no_log`` has masked it."""
     reported = health.snapshot.master
     if not is_masked(reported):
         return reported
@@ -87,11 +90,15 @@ def _merged(interrupted: Switchover, second: Switchover, before: Health) -> Swit
     note = f"the first run ended without a known outcome ({first}); this is the result of the second run"
     retry = parse(Switchover, {**EMPTY_RESULT, **second.raw, "notes": [*second.notes, note]})
     if retry.outcome == "refused" and retry.plan.action != "move":
-        # A plan for a move shows that the first run had left nothing half done. Without it, nobody knows what the first run has done.
+        # A plan for a move shows that the first run had left nothing half done. Without it, nobody knows what the first
+        # run has done.
         return retry.updated(
             changed=True,
             outcome="unknown",
-            msg=f"the run was interrupted ({first}), and a second run, which was to finish the move, was refused: {retry.msg}",
+            msg=(
+                f"the run was interrupted ({first}), and a second run, which was to finish the move, was refused: "
+                f"{retry.msg}"
+            ),
             lossless_reason="it is not known what the first run has done",
         )
     old, new = _master_reported_by_sentinels(before), retry.new_master
@@ -106,14 +113,17 @@ def _merged(interrupted: Switchover, second: Switchover, before: Health) -> Swit
             old_master=address_parts(before.snapshot.master),
             interrupted=True,
             lossless=False,
-            lossless_reason="the run that moved the master ended without a result, and left no proof; the post-check compares with the earlier snapshot",
+            lossless_reason=(
+                "the run that moved the master ended without a result, and left no proof; "
+                "the post-check compares with the earlier snapshot"
+            ),
         )
         return moved.updated(**_result_keys_if_config_rewrite_failed(moved))
     return retry
 
 
 def _result_keys_if_config_rewrite_failed(retry: Switchover) -> dict[str, Any]:
-    """The result keys that mark the move ``incomplete`` if a node could not save its role; otherwise empty."""
+    """Return the result keys that mark the move ``incomplete`` if a node could not save its role; otherwise empty."""
     if not retry.seen.unwritable:
         return {}
     return {
@@ -125,7 +135,10 @@ def _result_keys_if_config_rewrite_failed(retry: Switchover) -> dict[str, Any]:
 
 
 def _result_keys_if_target_unverified(request: Request, place: Switchover, result: Switchover) -> dict[str, Any]:
-    """The result keys that mark the retry ``incomplete`` unless the master was verified to satisfy ``target`` and ``avoid``."""
+    """Return keys that mark the retry ``incomplete``, unless the new master satisfies ``target`` and ``avoid``.
+
+    ``place`` is a dry run of the original request. If it finds nothing to move, the result is empty.
+    """
     if place.plan.action in ACTIONS_WITHOUT_MOVE:
         return {}
     hosts = ", ".join(request.avoid)

@@ -44,7 +44,7 @@ class Repair:
 
 
 def read_blockers(health: Iterable[Health], waivers: Collection[str]) -> list[Blocker]:
-    """Read the blockers from some pre-checks, except those that are waived."""
+    """Return the reasons why replicas cannot be promoted, from pre-check results. Waived ones are left out."""
     rows = (parse(Blocker, row) for result in health for row in result.raw.get("promotion_blockers") or ())
     return [row for row in rows if row.error not in waivers]
 
@@ -52,7 +52,10 @@ def read_blockers(health: Iterable[Health], waivers: Collection[str]) -> list[Bl
 def plan_repairs(
     groups: Sequence[MasterGroup], health: Iterable[Health], waivers: Collection[str], hosts: Sequence[str]
 ) -> list[Repair]:
-    """Find the masters whose pre-check fails because of replicas that are on ``hosts``, away from their master."""
+    """Find the masters whose pre-check fails because of unpromotable replicas that maintaining ``hosts`` may fix.
+
+    Replicas on the master's own host do not count.
+    """
     repairs, by_name = [], {result.item: result for result in health}
     for group in (group for group in groups if group.name in by_name):
         nodes = {node.address: node.host for node in group.on(hosts) if not group.master_on([node.host])}
@@ -68,7 +71,10 @@ def plan_repairs(
 
 
 def reopen_hosts(record: Record, repairs: Sequence[Repair]) -> Record:
-    """Mark the hosts to repair as not done. A master's host that an earlier run could not drain waits for them."""
+    """Return the state with the hosts of unpromotable replicas marked as not done, so they are maintained again.
+
+    If an earlier run could not drain the master's host, that host is no longer in progress, and waits for them.
+    """
     done = tuple(host for host in record.done if not any(host in repair.hosts for repair in repairs))
     is_untouched = not (record.is_drained or record.pending)
     must_wait = is_untouched and any(repair.group.master_on(record.in_hand) for repair in repairs)

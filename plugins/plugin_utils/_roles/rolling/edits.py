@@ -1,7 +1,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Pending edits of the nodes' files: the calls of roles/rolling/files/pending_edits.sh, and what it has answered.
+"""Builds the calls of roles/rolling/files/pending_edits.sh, and parses their output.
+
+A pending edit is a change to redis.conf that the server has not loaded yet. A switchover runs CONFIG REWRITE, which
+would erase it, so the script copies the file first and restores it afterwards.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -21,7 +24,7 @@ from .order import MasterGroup, Node
 
 @dataclass(frozen=True)
 class Call:
-    """One call of the script."""
+    """The host and the arguments of one call of pending_edits.sh."""
 
     host: str
     arguments: str
@@ -29,7 +32,7 @@ class Call:
 
 @dataclass(frozen=True)
 class Answer:
-    """The result of a call. It has no ``rc`` if Ansible could not reach the host, or not become root there."""
+    """The result of pending_edits.sh on one host. ``rc`` is ``None`` if the host was unreachable or become failed."""
 
     item: Call
     rc: int | None
@@ -39,15 +42,15 @@ class Answer:
 
     @property
     def where(self) -> str:
-        """The host, for a message. An answer without one is that of all calls together."""
+        """Return the host's name for a message, or ``all hosts`` if the whole loop failed."""
         return self.item.host or "all hosts"
 
     def files(self, word: str) -> list[str]:
-        """The files of which the script has said this word."""
+        """Return the paths from the script's output lines of the form ``WORD PATH``."""
         return [line.partition(" ")[2] for line in self.stdout.splitlines() if line.startswith(f"{word} ")]
 
     def pairs(self, word: str) -> list[tuple[str, str]]:
-        """The same for a line with a second word before the file: that word, and the file."""
+        """Return (value, path) from the script's output lines of the form ``WORD VALUE PATH``."""
         return [rest.partition(" ")[::2] for rest in self.files(word)]
 
     @property
@@ -59,7 +62,10 @@ class Answer:
 def calls(
     action: str, nodes: Iterable[Node], hosts: Collection[str], with_role: Collection[str] = ()
 ) -> list[dict[str, str]]:
-    """One call for each of the hosts that has some of the nodes. The files on the hosts ``with_role`` get the role that their nodes have now."""
+    """Build one call of pending_edits.sh for each of ``hosts``, covering the config files of its ``nodes``.
+
+    On the hosts in ``with_role``, the script also writes each node's current replication role into its file.
+    """
     words: dict[str, list[str]] = {}
     for node in nodes:
         if node.host in hosts and node.config_file:
@@ -74,12 +80,15 @@ def failures(answers: Iterable[Answer]) -> str:
 
 
 def checksums(answers: Iterable[Answer]) -> dict[str, str]:
-    """``HOST:FILE`` -> the checksum of the settings in that file and in those that it includes."""
+    """Map ``HOST:FILE`` to the checksum of the settings in that config file and in the files that it includes."""
     return {f"{answer.item.host}:{file}": checksum for answer in answers for checksum, file in answer.pairs("kept")}
 
 
 def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
-    """What the plan has found on the hosts, and its lines for that."""
+    """Summarize the inspection of the config files by pending_edits.sh. Return the findings and the plan's lines.
+
+    The findings are the ``hosts`` whose edits can be kept, and whether a killed run has left copies (``are_copied``).
+    """
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.pairs("kept")}
     return {
         "hosts": [host for host in hosts if out_of_reach.isdisjoint((host, ""))],
@@ -93,7 +102,8 @@ def _findings(answer: Answer) -> Iterator[str]:
     for file in kept:
         if names := [name for name, where in answer.pairs("overridden") if where == file]:
             yield (
-                f"the included files have no effect on {', '.join(names)}, which an earlier rewrite has saved at the end of {file}. "
+                f"the included files have no effect on {', '.join(names)}, "
+                f"which an earlier rewrite has saved at the end of {file}. "
                 "Delete those lines there."
             )
     if answer.failure or answer.files("unreachable"):
@@ -102,7 +112,7 @@ def _findings(answer: Answer) -> Iterator[str]:
 
 
 def left_out(groups: Iterable[MasterGroup], hosts: Sequence[str], moving: Sequence[str]) -> list[str]:
-    """The plan's lines for the hosts that are not among ``hosts``, and whose files are rewritten when the masters leave ``moving``."""
+    """Warn about hosts outside ``hosts`` whose redis.conf edits are erased when the masters leave ``moving``."""
     files: dict[str, list[str]] = {}
     for node in (node for group in groups if group.master_on(moving) for node in group.nodes):
         if node.host not in hosts and node.config_file:

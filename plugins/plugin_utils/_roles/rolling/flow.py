@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decides for each batch of the role rolling whether its hosts may be taken down, and computes the next content of the state file.
+"""Decides whether each batch of the role rolling may be taken down, and computes the next state to store.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -54,7 +54,7 @@ class Batch:
         takeover_failure: Why a replica that cannot take over after its maintenance stops the run.
         blocked_before: The replicas that could not take over before the maintenance began.
         edits: The hosts whose pending edits are kept, and whether a killed run has left copies.
-        edits_failure: Why they could not be kept.
+        edits_failure: Why the pending edits could not be kept.
         task_failures: The messages of the user's failed tasks, by host and stage.
     """
 
@@ -85,7 +85,7 @@ class Batch:
 
 
 def step(progress: Batch) -> dict[str, Any]:
-    """Plan one batch: the masters to move off its hosts, their targets and the servers to wait for, or the reason to refuse it."""
+    """Plan one batch: the masters to move, their targets and the servers to wait for, or the reason to refuse it."""
     batch = progress.batch
     found: dict[str, Any] = {
         "refusal": "",
@@ -117,10 +117,12 @@ def step(progress: Batch) -> dict[str, Any]:
         "master_names": [group.name for group in leaving],
         "targets": chosen,
         "expected": back,
-        # A master that has only Sentinels on these hosts needs no check: the role has already waited for these Sentinels.
+        # A master that has only Sentinels on these hosts needs no check: the role has already waited for these
+        # Sentinels.
         "touched": [group.name for group in groups if group.on(batch)],
         "places": {group.name: group.master for group in leaving},
-        # An earlier run has drained these hosts and stopped their servers, which can be neither cordoned nor drained again.
+        # An earlier run has drained these hosts and stopped their servers, which can be neither cordoned nor drained
+        # again.
         "is_down": record.is_drained and not leaving and any(group.is_down_on(batch) for group in groups),
         "lines": [
             f"{', '.join(batch)}: {len(record.done)} of {len(record.hosts)} hosts are done",
@@ -130,7 +132,7 @@ def step(progress: Batch) -> dict[str, Any]:
 
 
 def _lacking_users(health: Health) -> list[tuple[str, str]]:
-    """Each replica that lacks an enabled user of its master, with that user."""
+    """Return (replica address, ACL user) for each enabled user of the master that a replica lacks."""
     return [
         (check.detail.partition(" ")[0], row["setting"])
         for check in health.checks
@@ -140,9 +142,10 @@ def _lacking_users(health: Health) -> list[tuple[str, str]]:
 
 
 def _users_left_behind(progress: Batch, leaving: list[MasterGroup], chosen: Mapping[str, str]) -> str:
-    """Why a master must stay: a restart drops the users that were never saved, so its node may be the last to have one.
+    """Return an error if a master would move to a replica that lacks one of its ACL users; otherwise empty.
 
-    The move itself refuses only while such a user has a connection.
+    For example, a user was created with ACL SETUSER and never saved. The replicas lost it when they restarted, so
+    restarting the master would drop the last copy. The switchover itself refuses only while that user is connected.
     """
     for group, health in zip(leaving, progress.takeover):
         if "checks" not in health.raw:
@@ -154,8 +157,10 @@ def _users_left_behind(progress: Batch, leaving: list[MasterGroup], chosen: Mapp
         if lacking and set(heirs) <= {node for node, _user in lacking}:
             lost = sorted({user for node, user in lacking if node in heirs or not heirs})
             return (
-                f"{group.name} would move to a node that lacks the ACL {', '.join(lost)}. A restart drops a user that was never saved. "
-                f"Create it on every node as ACL LIST shows it on {group.master}. Then send ACL SAVE to all nodes, or without an aclfile "
+                f"{group.name} would move to a node that lacks the ACL {', '.join(lost)}. "
+                "A restart drops a user that was never saved. "
+                f"Create it on every node as ACL LIST shows it on {group.master}. "
+                "Then send ACL SAVE to all nodes, or without an aclfile "
                 f"add it to their configuration files. To go on without it, add {USERS} to waivers."
             )
     return ""
@@ -184,7 +189,7 @@ STAGES = {
 
 
 def stop(progress: Batch) -> dict[str, str]:
-    """Where the maintenance has stopped (``stage``) and why (``msg``); both are empty if it has not."""
+    """Return the ``stage`` and the ``msg`` of the batch's first failure; both empty if nothing has failed."""
     found = [
         ("late", too_late(progress.not_after, progress.began_at)),
         ("drain", "; ".join(filter(None, map(_drain_failures, progress.finished)))),
@@ -222,23 +227,23 @@ def _postcheck_failures(progress: Batch) -> str:
 
 
 def hook_failure(failed: Result, stage: str, has_no_log: object) -> dict[str, Any]:
-    """A host's entry in ``task_failures``, from the result of the user's task."""
+    """Return ``{stage: message}`` for a failed task of the user. The message is hidden if the task has ``no_log``."""
     return {stage: failure_of(hook_cause(failed, has_no_log) or {"failed": True})}
 
 
 def _task_failures(progress: Batch, stage: str) -> str:
-    """The messages of the failed tasks of a stage, host by host."""
+    """Return the messages of the failed tasks of a stage, host by host."""
     return "; ".join(f"{host}: {failed[stage]}" for host, failed in progress.task_failures.items() if failed.get(stage))
 
 
 def _drain_failures(drain: Drain) -> str:
-    """Which masters could not be moved, and why."""
+    """Return a message that names the masters which could not be moved, and why; empty on success."""
     left = [f"{move.name}: {move.outcome}: {move.msg}" for move in drain.masters if move.needs_attention]
     return "; ".join(left) or drain.failure(final_key="masters")
 
 
 def conclude(progress: Batch) -> dict[str, Any]:
-    """The content of the state file after this batch, the hosts done and remaining, and the error message if the batch failed."""
+    """Return the state to store after this batch, the hosts done and left, and any failure's stage and message."""
     try:
         record = with_moves(read_record(progress.state), progress)
     except RefusalError as refusal:
@@ -252,13 +257,14 @@ def conclude(progress: Batch) -> dict[str, Any]:
         message = (
             f"Stopped at {', '.join(batch)}, {STAGES[where['stage']]}: {where['msg'].rstrip('.')}. "
             f"Done: {', '.join(after.done) or 'none'}. Left: {', '.join(left)}. "
-            f"{'Rerun in the next window' if where['stage'] == 'late' else 'Fix the error and rerun'} to resume at this host."
+            f"{'Rerun in the next window' if where['stage'] == 'late' else 'Fix the error and rerun'} to resume at "
+            "this host."
         )
     return {"state": after.as_result(), "done": list(after.done), "left": left, "stage": where["stage"], "msg": message}
 
 
 def _with_batch_timing(record: Record, progress: Batch, stage: str) -> Record:
-    """Add the start time, end time and outcome of this batch to the state, unless it stopped before touching its hosts."""
+    """Add this batch's start, end and outcome to the state, unless it stopped before touching its hosts."""
     if stage in ("late", "look") or not progress.began_at:
         return record
     visit = {
@@ -290,7 +296,7 @@ def with_moves(record: Record, progress: Batch) -> Record:
 
 
 def _with_batch_started(record: Record, progress: Batch, to_do: Result) -> Record:
-    """Mark the batch's hosts as in progress in the state, and store the moves that are about to be made as pending."""
+    """Mark the batch's hosts as in progress in the state, and store its upcoming moves as pending."""
     began_at, run = progress.began_at, progress.run
     intents = (
         intent(name, old, began_at, to_do["targets"].get(name, ""), progress.topology.masters[name].server_versions)
@@ -305,7 +311,7 @@ def _with_batch_started(record: Record, progress: Batch, to_do: Result) -> Recor
 
 
 def flow(results: Result) -> dict[str, Any]:
-    """The plan of a batch, its failure if any, and the content of the state file before the drain, after it, and at the end."""
+    """Return a batch's plan, any failure, and the state to store before the drain, after it, and at the end."""
     progress = parse(Batch, results)
     to_do, ended = step(progress), conclude(progress)
     found = {"step": to_do, "stop": stop(progress), "end": ended, "finish": [], "begun": {}, "drained": {}}
@@ -322,12 +328,15 @@ def flow(results: Result) -> dict[str, Any]:
 
 
 def end(state: object, now: str, has_failed: bool = False) -> dict[str, Any]:
-    """The content of the state file at the end of the run. The maintenance is marked as finished only if all hosts are done.
+    """Return the content of the state file at the end of the run.
+
+    The maintenance is marked as finished only if all hosts are done.
 
     Args:
         state: The state file, as ``read_record`` takes it.
         now: The time, in UTC.
-        has_failed: Whether the masters could not be moved back. Then the next run with ``rolling_give_back`` does that, and maintains no host.
+        has_failed: Whether the masters could not be moved back. Then the next run with ``rolling_give_back`` does that,
+            and maintains no host.
     """
     record = read_record(state)
     if record.hosts_are_done:

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The moves in the state file: each is stored as an intent before it is made, and completed by that run or by the next one.
+"""Tracks switchovers in the state file.
+
+Each is stored as pending (an intent) before it starts. That run, or the next one, replaces it with the result.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -25,7 +27,7 @@ from .state_file import Record, read_record
 
 
 def finishing_drains(pending: Iterable[Move]) -> list[dict[str, Any]]:
-    """The options of the drains that finish the moves of an interrupted run, one for each host that was being left."""
+    """Return the options of the drains that finish an interrupted run's moves, one for each old master's host."""
     by_host: dict[str, list[Move]] = {}
     for move in pending:
         by_host.setdefault(host_part(move.old_master), []).append(move)
@@ -40,14 +42,15 @@ def finishing_drains(pending: Iterable[Move]) -> list[dict[str, Any]]:
 
 
 def with_results(record: Record, intents: Sequence[Move], rows: Sequence[Move], run: str, is_later: bool) -> Record:
-    """The record in which the results of a drain stand for its intents. Applying the same results again changes nothing.
+    """Return the state with pending moves replaced by a drain's results. Applying them twice changes nothing.
 
     Args:
-        record: The record.
+        record: The state so far.
         intents: The pending moves that the results are about.
         rows: What the drain has done with each master.
-        run: What tells this drain from all others. If it is empty, the moves get no id, and so no line in the history.
-        is_later: Whether the intents are those of an earlier run. If the drain is refused then, the move may still be half done.
+        run: A unique id of this drain. If it is empty, the moves get no id, and so no line in the history.
+        is_later: Whether the intents are those of an earlier run. If the drain is refused then, the move may still be
+            half done.
     """
     by_name = {row.name: row for row in rows if row.outcome != "unknown"}
     found, settled = [], []
@@ -66,17 +69,21 @@ def with_results(record: Record, intents: Sequence[Move], rows: Sequence[Move], 
 
 
 def _with_dated_notes(move: Move) -> Move:
-    """The notes are read at the end of the maintenance, when the old master may have got the settings of the others."""
+    """Mark a move's notes about differing settings as dating from before the old master's maintenance.
+
+    They are shown at the end of the run, when the difference may be gone.
+    """
     dated = (f"as it was before the old master's maintenance: {it}" if DIFFERS in it else it for it in move.notes)
     return replace(move, notes=tuple(dated))
 
 
 def give_back(seen: Result) -> dict[str, Any]:
-    """What the tasks need that move the masters back at the end. The role ``move_back`` writes the history of these moves.
+    """Compute the variables for the failback that ends a rolling maintenance. ``move_back`` writes its history.
 
     Args:
-        seen: ``state`` (the text of the state file), ``now``, ``masters`` (of topology_info), and as soon as they exist the results
-            ``finished`` and ``moved``. For pending edits: ``hosts``, ``edits`` of the plan, and the ``answers`` to the last calls.
+        seen: ``state`` (the text of the state file), ``now``, ``masters`` (of topology_info), and as soon as they exist
+            the results ``finished`` and ``moved``. For pending edits: ``hosts``, ``edits`` of the plan, and the
+            ``answers`` to the last calls.
 
     Returns:
         ``finish``: the drains for an interrupted run. ``begun`` and ``ended``: the state before and after the moves.

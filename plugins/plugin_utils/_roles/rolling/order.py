@@ -20,7 +20,10 @@ from ..._records.health import MasterView, NodeRow
 
 @dataclass(frozen=True)
 class Node:
-    """A data node: its address, the inventory host that it is on (empty if none), whether it could take over, and its ``replica-priority``."""
+    """A Redis data node. ``host`` is its inventory host (empty if none), and ``priority`` its ``replica-priority``.
+
+    ``is_eligible`` says whether it could take over as the master.
+    """
 
     address: str
     host: str
@@ -60,30 +63,30 @@ class MasterGroup:
     needed: int
 
     def on(self, hosts: Iterable[str]) -> list[Node]:
-        """The nodes that are on these hosts."""
+        """Return the nodes that are on these hosts."""
         away = set(hosts)
         return [node for node in self.nodes if node.host in away]
 
     def touched_by(self, hosts: Iterable[str]) -> bool:
-        """Whether a server of this master is on one of these hosts."""
+        """Return whether a server of this master is on one of these hosts."""
         away = set(hosts)
         return bool(away & {*(node.host for node in self.nodes), *(sentinel.host for sentinel in self.sentinels)})
 
     def without_sentinel(self, hosts: Iterable[str]) -> list[str]:
-        """Those of these hosts that no Sentinel matches."""
+        """Return those of ``hosts`` that are not known to run a Sentinel of this master."""
         return [host for host in hosts if all(sentinel.host != host for sentinel in self.sentinels)]
 
     def master_on(self, hosts: Iterable[str]) -> bool:
-        """Whether the master is on one of these hosts."""
+        """Return whether the master is on one of these hosts."""
         return any(node.address == self.master for node in self.on(hosts))
 
     def is_down_on(self, hosts: Sequence[str]) -> bool:
-        """Whether a server on these hosts is stopped, or not in sync yet."""
+        """Return whether a server on these hosts is stopped, or not in sync yet."""
         is_silent = any(not sentinel.is_reachable for sentinel in self.sentinels if sentinel.host in hosts)
         return is_silent or not all(node.is_eligible for node in self.on(hosts))
 
     def restored(self, hosts: Sequence[str], old_master: str = "") -> MasterGroup:
-        """The group as it will be when these hosts are back, and when an interrupted move away from ``old_master`` is finished."""
+        """Return the group as it will be once ``hosts`` are back and an interrupted move off ``old_master`` is done."""
         return replace(
             self,
             master=self.master or old_master,
@@ -101,7 +104,7 @@ class RefusalError(Exception):
 
 
 def read_groups(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> list[MasterGroup]:
-    """The masters that ``topology_info`` returned, with the inventory host of each server.
+    """Return the masters that ``topology_info`` returned, with the inventory host of each server.
 
     Args:
         masters: The value ``masters`` that ``topology_info`` returned.
@@ -120,7 +123,10 @@ def _group(name: str, view: MasterView, hosts: Mapping[str, Iterable[str]]) -> M
 
 
 def with_stopped_sentinels(groups: Sequence[MasterGroup], in_hand: Sequence[str]) -> list[MasterGroup]:
-    """The masters as a resumed run takes them: a silent Sentinel that matches no host was stopped with the host that is still down."""
+    """Assign unreachable Sentinels without an inventory host to the hosts that an interrupted run left down.
+
+    ``in_hand`` lists the hosts that run was working on. A resumed run assumes that those Sentinels stopped with them.
+    """
     down = [host for host in in_hand if any(group.is_down_on([host]) for group in groups)]
     found = []
     for group in groups:
@@ -131,7 +137,7 @@ def with_stopped_sentinels(groups: Sequence[MasterGroup], in_hand: Sequence[str]
 
 
 def _node(row: NodeRow, hosts: Mapping[str, Iterable[str]]) -> Node:
-    # Lag passes: the move and the wait judge it, by the user's max_lag_bytes.
+    # A lagging replica is eligible here. The switchover and the wait check its lag against max_lag_bytes.
     is_eligible = row.in_sync or row.state in (Condition.MASTER, Condition.CANNOT_SAVE, Condition.BEHIND)
     priority = 100 if row.replication.priority is None else row.replication.priority
     server = (row.config_file, row.process_id, row.replication.master)
@@ -139,7 +145,7 @@ def _node(row: NodeRow, hosts: Mapping[str, Iterable[str]]) -> Node:
 
 
 def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequence[str]) -> list[str]:
-    """The inventory hosts that somebody has named, in the order of the inventory.
+    """Expand host and group names into a list of hosts, in inventory order.
 
     Args:
         asked: Names of hosts and groups.
@@ -158,7 +164,10 @@ def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequ
 
 
 def named_hosts_first(names: Iterable[str], hosts: Mapping[str, Iterable[str]]) -> dict[str, Iterable[str]]:
-    """The hosts with the named ones first. If a machine has several names in the inventory, a server belongs to the first one."""
+    """Reorder ``hosts`` so that those in ``names`` come first.
+
+    If a machine has several inventory names, its servers are assigned to the first one.
+    """
     return {**{name: hosts[name] for name in names if name in hosts}, **hosts}
 
 
@@ -177,13 +186,14 @@ def refuse_duplicate_addresses(masters: Mapping[str, MasterView], hosts: Mapping
             names = hosts_of(address, hosts)
             if len(names) > 1:
                 raise RefusalError(
-                    f"In the inventory {' and '.join(names)} have the address of {address}. Correct the address that is wrong. "
+                    f"In the inventory {' and '.join(names)} have the address of {address}. "
+                    "Correct the address that is wrong. "
                     "If they are one machine, name the hosts to maintain in rolling_hosts, each by one name."
                 )
 
 
 def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], found: Sequence[MasterGroup]) -> list[str]:
-    """The inventory hosts to maintain, in the order of the inventory.
+    """Return the inventory hosts to maintain, in the order of the inventory.
 
     Args:
         asked: Names of hosts and groups; empty for every host that carries a server.
@@ -209,7 +219,7 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
 
 
 def why_not(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> str:
-    """Why these hosts may not be taken away together now, in one sentence; empty if they may.
+    """Return the reason why these hosts cannot safely be taken down together now; empty if they can.
 
     Args:
         groups: The masters.
@@ -250,10 +260,11 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
 
 
 def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
-    """A Sentinel that matches no host may be on any host that has no other one.
+    """Return an error if Sentinels on unknown hosts could go down with the batch and break the quorum; else empty.
 
-    That is assumed only while a Sentinel is dead, and only if another one is known to share a host with a node.
-    Sentinels on their own machines, outside the inventory, are an ordinary set-up.
+    A Sentinel that matches no inventory host may run on any host that has no other Sentinel. That is assumed only while
+    one Sentinel is dead and another is known to share a host with a node, because Sentinels on their own machines,
+    outside the inventory, are an ordinary set-up.
     """
     if not group.on(sentinel.host for sentinel in group.sentinels if sentinel.host):
         return ""
@@ -265,7 +276,8 @@ def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     if not (silent and at_risk) or left >= group.needed:
         return ""
     return (
-        f"{', '.join(silent)} does not answer, and the inventory has no host for {', '.join(unmatched)}, so only {left} of "
+        f"{', '.join(silent)} does not answer, and the inventory has no host for {', '.join(unmatched)}, "
+        f"so only {left} of "
         f"{len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
         "Start the silent Sentinel. Or set redis_ha_address for the hosts that the others are on, or add those hosts."
     )
@@ -301,17 +313,17 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
 
 
 def cordoned_hosts(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:
-    """Those of these hosts that have a cordoned node."""
+    """Return those of ``hosts`` that have a cordoned node."""
     return sorted({node.host for group in groups for node in group.on(hosts) if node.is_cordoned})
 
 
 def batches(
     groups: Sequence[MasterGroup], wanted: Sequence[str], serial: int, min_replicas: int, first: Sequence[str] = ()
 ) -> list[list[str]]:
-    """The order in which the hosts are taken away, as a list of batches. The hosts of a batch go together.
+    """Split the hosts into batches that can be taken down together, in the order of their maintenance.
 
-    Hosts without a master come first, so that the masters of later hosts can move to a host that is done. Of the other hosts, those with
-    fewer masters come first. Two hosts with nodes of the same master are never in one batch.
+    Hosts without a master come first, so that the masters of later hosts can move to a host that is done. Of the other
+    hosts, those with fewer masters come first. Two hosts with nodes of the same master are never in one batch.
 
     Args:
         groups: The masters.
@@ -332,7 +344,8 @@ def batches(
     found: list[list[str]] = []
     while left:
         batch = [left.pop(0)]
-        # A host without masters is never in a batch with one that has some: it would have to wait until those have moved.
+        # A host without masters is never in a batch with one that has some: it would have to wait until those have
+        # moved.
         alike = [host for host in left if (masters_on(groups, host) == 0) == (masters_on(groups, batch[0]) == 0)]
         for host in alike:
             if len(batch) < serial and _may_join(groups, batch, host, min_replicas):
@@ -343,7 +356,7 @@ def batches(
 
 
 def masters_on(groups: Sequence[MasterGroup], host: str) -> int:
-    """How many masters a host carries."""
+    """Return how many masters a host carries."""
     return sum(1 for group in groups if group.master_on([host]))
 
 
@@ -355,10 +368,12 @@ def _may_join(groups: Sequence[MasterGroup], batch: Sequence[str], host: str, mi
 def targets(
     groups: Sequence[MasterGroup], batch: Sequence[str], done: Iterable[str], lacking: Collection[str] = ()
 ) -> dict[str, str]:
-    """The replica that each master on these hosts is best moved to. It is on a host that is done, so that no master is moved twice.
+    """Choose the replica to promote for each master on the batch's hosts, as master name -> address.
 
-    Only the replicas with the lowest ``replica-priority`` count, because Sentinel prefers them. Of these, the one on the host with the
-    fewest masters is chosen. A master without such a replica is left out.
+    Replicas on hosts that are already maintained are preferred, so that no master moves twice.
+
+    Only the replicas with the lowest ``replica-priority`` count, because Sentinel prefers them. Of these, the one on
+    the host with the fewest masters is chosen. A master without such a replica is left out.
 
     Args:
         groups: The masters.
@@ -390,14 +405,15 @@ def targets(
 def expected(
     groups: Sequence[MasterGroup], batch: Sequence[str], min_sentinels: int
 ) -> dict[str, dict[str, list[str]]]:
-    """The servers that must be back before the next host goes: those of every master that has a server on these hosts.
+    """Return the nodes and Sentinels to wait for after a batch, for each master that has a server on its hosts.
 
     A node on another host that was out of sync before is not waited for.
 
     Args:
         groups: The masters.
         batch: The hosts.
-        min_sentinels: How many Sentinels must answer; 0 for all. If fewer are enough, one that is down on another host need not come back.
+        min_sentinels: How many Sentinels must answer; 0 for all. If fewer are enough, one that is down on another host
+            need not come back.
     """
     return {
         group.name: {

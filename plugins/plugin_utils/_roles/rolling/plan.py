@@ -47,7 +47,10 @@ from .state_file import (
 )
 
 STALE_STATE_AGE_S = 7 * 86_400
-"""The age from which a state file is resumed only with ``rolling_resume``. A maintenance may continue in next week's window."""
+"""The age from which a state file is resumed only with ``rolling_resume``.
+
+A maintenance may continue in next week's window.
+"""
 
 
 @dataclass(frozen=True)
@@ -62,7 +65,7 @@ class PlanInput:
         sentinels: The Sentinels as the operator has named them.
         state: The text of the state file.
         health: The pre-check of each master.
-        answers: What the hosts have answered to the plan's ``calls``.
+        answers: The results of pending_edits.sh on the hosts.
     """
 
     maintenance: str
@@ -159,14 +162,17 @@ def _starting_record(inputs: PlanInput, wanted: Sequence[str], groups: Sequence[
 
 
 def _list_blocked_before(inputs: PlanInput, groups: Sequence[MasterGroup], record: Record) -> list[str]:
-    """List the replicas that cannot take over, on hosts that this maintenance has not touched and so has not harmed."""
+    """List the replicas that cannot be promoted, on hosts that this maintenance has not touched yet."""
     touched = [*record.in_hand, *(host for visit in record.visits for host in visit["hosts"])]
     blocked = {blocker.address for blocker in read_blockers(inputs.health, inputs.waivers)}
     return sorted(blocked - {node.address for group in groups for node in group.on(touched)})
 
 
 def connection(options: Result, state: object, hosts: Mapping[str, Sequence[str]]) -> dict[str, Any]:
-    """The options of the connection for the plan. A run that resumes asks every Sentinel, because the named one may be stopped."""
+    """Return the connection options for planning.
+
+    A resumed run uses all Sentinels in the state file, because the one that the operator named may be stopped.
+    """
     sentinels = stored_sentinels(state, _normalize_sentinels(options.get("sentinels")), hosts)
     return {**options, **({"sentinels": sentinels} if sentinels else {})}
 
@@ -176,7 +182,10 @@ def _normalize_sentinels(sentinels: Any) -> tuple[str, ...]:
 
 
 def _with_edited_hosts_again(inputs: PlanInput, record: Record) -> tuple[Record, list[str]]:
-    """A restart that is resumed repeats the hosts that were edited meanwhile. Other tasks may change the files themselves."""
+    """Mark finished hosts as not done if their redis.conf has changed since. Return the state and the plan's lines.
+
+    This applies only to ``restart`` and ``reboot``, because other maintenance tasks may edit the files themselves.
+    """
     if inputs.maintenance not in ("restart", "reboot"):
         return record, []
     revised = with_checksums(record, checksums(inputs.answers))
@@ -187,9 +196,10 @@ def _with_edited_hosts_again(inputs: PlanInput, record: Record) -> tuple[Record,
 def _remaining_batches(
     inputs: PlanInput, groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str], repairs: Sequence[Repair]
 ) -> list[list[str]]:
-    """The hosts that are left, in batches. Those that an earlier run has begun come first.
+    """Return the hosts that are left, in batches. Those that an earlier run has begun come first.
 
-    The checks of a master that this maintenance itself has left unhealthy do not count. The run finishes its move and its host, and waits for it.
+    The checks of a master that this maintenance itself has left unhealthy do not count. The run finishes its move and
+    its host, and waits for it.
 
     Raises:
         RefusalError: A check has failed, or a host cannot be taken down.
@@ -221,7 +231,8 @@ def _has_cordoned_replica_in_sync(group: MasterGroup, hosts: Sequence[str]) -> b
 def _refuse_outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> None:
     if outside := [host for host in hosts if host not in selected]:
         raise RefusalError(
-            f"--limit leaves out {abridged(outside)}, which this run would maintain. Widen the limit, or name only its hosts in rolling_hosts."
+            f"--limit leaves out {abridged(outside)}, which this run would maintain. "
+            "Widen the limit, or name only its hosts in rolling_hosts."
         )
 
 
@@ -235,10 +246,11 @@ def _refuse_existing_cordons(cordoned: Sequence[str]) -> None:
 
 
 def _state_file_lines(inputs: PlanInput, record: Record, is_resumed: bool) -> list[str]:
-    """A line for the plan if the run resumes from the state file, or if that file is empty.
+    """Return a line for the plan if the run resumes from the state file, or if that file is empty.
 
     Raises:
-        RefusalError: The maintenance was left long ago. Its hosts may have changed since, so the operator must say that it goes on.
+        RefusalError: The maintenance was left long ago. Its hosts may have changed since, so the operator must say that
+            it goes on.
     """
     if not is_resumed:
         is_empty = inputs.has_state_file and not str(inputs.state or "").strip()
@@ -249,7 +261,8 @@ def _state_file_lines(inputs: PlanInput, record: Record, is_resumed: bool) -> li
     description = f"the maintenance that was begun at {record.began_at} and last worked on {age}"
     if not inputs.resume and (age_s is None or age_s > STALE_STATE_AGE_S):
         raise RefusalError(
-            f"rolling_state_file belongs to {description}. To resume it, set rolling_resume=true. To maintain every host again, remove the file."
+            f"rolling_state_file belongs to {description}. To resume it, set rolling_resume=true. "
+            "To maintain every host again, remove the file."
         )
     return [f"resumes {description}"]
 
@@ -260,7 +273,10 @@ def _format_age(seconds: float) -> str:
 
 
 def too_late(not_after: str, now: str) -> str:
-    """An error message if the deadline ``not_after`` has passed; otherwise empty. Both times are ISO 8601 in UTC, and compare as strings."""
+    """Return an error message if the deadline ``not_after`` has passed; otherwise empty.
+
+    Both times are ISO 8601 in UTC, and compare as strings.
+    """
     return f"it is past not_after ({not_after})" if not_after and now >= not_after else ""
 
 
@@ -270,7 +286,10 @@ def _refuse_after_deadline(inputs: PlanInput, now: str) -> None:
 
 
 def _refuse_held_nodes(inputs: PlanInput) -> None:
-    """Refuse the maintenance while ``recover`` keeps a node from replicating. A restart may lose that node's data, and it would never sync."""
+    """Refuse the maintenance while ``recover`` keeps a node from replicating.
+
+    A restart may lose that node's data, and it would never sync.
+    """
     for health in inputs.health:
         for check in health.of_status("warning"):
             if check.name == "no_hold" and check.name not in inputs.waivers:
@@ -278,7 +297,9 @@ def _refuse_held_nodes(inputs: PlanInput) -> None:
 
 
 def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], excused: Mapping[str, Sequence[str]]) -> None:
-    """Refuse the maintenance if a check of any master has failed and is not waived. A cause that several masters share is named once.
+    """Refuse the maintenance if a check of any master has failed and is not waived.
+
+    A cause that several masters share is named once.
 
     Args:
         health: The results of health_check.
@@ -302,14 +323,14 @@ def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], excused:
 
 
 def failed_checks(health: Health, waivers: Sequence[str]) -> list[str]:
-    """Each failed check that is not waived, with its detail; or why the checks could not run."""
+    """Return ``name: detail`` for each failed check that is not waived, or the reason why the checks could not run."""
     if "checks" not in health.raw:
         return [health.reason]
     return [f"{check.name}: {check.detail}" for check in health.unwaived(waivers)]
 
 
 def _summary(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> str:
-    """The plan as the headline of a dry run, from which somebody approves it. Empty if no host is left."""
+    """Return the headline of a dry run: the hosts to maintain and the masters to move; empty if no host is left."""
     masters = sorted(group.name for group in groups if group.master_on(hosts))
     moves = f" It would move {abridged(masters)}." if masters else ""
     return f"A real run would maintain these hosts in turn: {abridged(hosts)}.{moves}" if hosts else ""

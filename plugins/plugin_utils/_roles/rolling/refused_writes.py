@@ -16,12 +16,13 @@ from .order import MasterGroup
 
 
 def refused_writes(masters: Mapping[str, MasterView], groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:
-    """The warning for the plan if ``min-replicas-to-write`` could not be met while one of these hosts is down."""
+    """Return a warning if ``min-replicas-to-write`` could not be met while one of these hosts is down."""
     names = [group.name for group in groups if any(_is_short(masters[group.name], group, host) for host in hosts)]
     if not names:
         return []
     return [
-        f"Warning: {abridged(names)} will refuse writes while a node is down, because min-replicas-to-write cannot be met then."
+        f"Warning: {abridged(names)} will refuse writes while a node is down, "
+        "because min-replicas-to-write cannot be met then."
         " Lower it for the maintenance (docs/guides/deployments.md#one-replica)."
     ]
 

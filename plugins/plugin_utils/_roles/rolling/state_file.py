@@ -21,7 +21,7 @@ from ..._records.move import Move, read_move
 from .order import MasterGroup, RefusalError
 
 UNREADABLE = "unreadable"
-"""What the roles give in place of the text of a state file that exists and cannot be read."""
+"""The placeholder that the roles pass as the content of a state file that exists but cannot be read."""
 _KEYS: Mapping[str, tuple[type, str]] = {
     "maintenance": (str, "a text"),
     "hosts": (list, "a list of hosts"),
@@ -36,7 +36,7 @@ _REMEDY = "Finish it, name another file, or remove this one."
 
 @dataclass(frozen=True)
 class Record:
-    """What the state file holds.
+    """The progress of a rolling maintenance, as stored in the state file.
 
     Attributes:
         maintenance: What is done on each host, as ``rolling_maintenance_tasks`` said.
@@ -44,16 +44,18 @@ class Record:
         done: The hosts that are done.
         masters: Where each master was when the maintenance began: name -> ``host:port``.
         began_at: When the maintenance began, in UTC.
-        ended_at: When all was done, in UTC; empty until then. The masters have been given back by then, if that was asked for.
+        ended_at: When all was done, in UTC; empty until then. The masters have been given back by then, if that was
+            asked for.
         moves: What became of each master that was to leave a host.
-        visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at``, ``ended_at``, and any ``second_masters``.
+        visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at``, ``ended_at``, and any
+            ``second_masters``.
         in_hand: The hosts that were begun and are not done.
         is_drained: Whether every master has left those hosts, so that their servers may be stopped.
         pending: The intents of the moves whose results are not known yet.
         sentinels: Every Sentinel. The one that the operator has named may be stopped when a run resumes.
         asked_sentinels: Those that the operator has named.
         is_open: Whether the last report of the maintenance is still to be written.
-        checksums: Those of the settings in the nodes' files, as the last plan has found them.
+        checksums: The checksums of the nodes' config files at the time of the last plan.
     """
 
     maintenance: str = ""
@@ -98,13 +100,17 @@ class Record:
 
     @property
     def servers(self) -> set[str]:
-        """The addresses that tell the deployment. A name that the operator has given a Sentinel, such as ``localhost``, may fit any."""
+        """Return the server addresses that identify the deployment to which this state belongs.
+
+        Sentinel names given by the operator, such as ``localhost``, are left out, because they could fit any
+        deployment.
+        """
         sentinels = (it for it in self.sentinels if it not in self.asked_sentinels or _is_remote_ip(it))
         return {*self.masters.values(), *(move.new_master for move in self.moves if move.new_master), *sentinels}
 
     @property
     def worked_on_at(self) -> str:
-        """When the maintenance was last worked on, as far as the file tells."""
+        """Return the time at which the last batch ended, or else at which the maintenance began."""
         return str(self.visits[-1].get("ended_at") or self.began_at) if self.visits else self.began_at
 
 
@@ -115,14 +121,16 @@ def read_record(state: object) -> Record:
         state: The text of the file. Ansible up to 2.18 turns a text that looks like a dictionary into one.
 
     Raises:
-        RefusalError: The file could not be read, the text is not that of a state file, or a later release has written it.
+        RefusalError: The file could not be read, the text is not that of a state file, or a later release has written
+            it.
     """
     text = json.dumps(state) if isinstance(state, Mapping) else str(state or "").lstrip("\ufeff")
     if not text.strip():
         return Record()
     if text == UNREADABLE:
         raise RefusalError(
-            "The state file exists and cannot be read, so the finished hosts are not known. Run as the user who owns it, or name another file."
+            "The state file exists and cannot be read, so the finished hosts are not known. "
+            "Run as the user who owns it, or name another file."
         )
     found = _parsed(text)
     try:
@@ -150,7 +158,7 @@ def read_record(state: object) -> Record:
 
 
 def _texts(found: Mapping[str, Any], key: str) -> tuple[str, ...]:
-    """A list of texts that a file need not have."""
+    """Read an optional list of strings from the state file. Raise ``RefusalError`` if it has another type."""
     texts = found.get(key, [])
     if not isinstance(texts, list) or not all(isinstance(text, str) for text in texts):
         raise _foreign(f"{key} is not a list of strings")
@@ -158,7 +166,7 @@ def _texts(found: Mapping[str, Any], key: str) -> tuple[str, ...]:
 
 
 def _rows(found: Mapping[str, Any], key: str, needed: set[str]) -> tuple[Mapping[str, Any], ...]:
-    """A list of objects that a file need not have."""
+    """Read an optional list of objects with the ``needed`` keys from the state file, or raise ``RefusalError``."""
     rows = found.get(key, [])
     if not isinstance(rows, list) or not all(isinstance(row, dict) and needed <= row.keys() for row in rows):
         raise _foreign(f"{key} is not a list of objects with {' and '.join(sorted(needed))}")
@@ -167,7 +175,8 @@ def _rows(found: Mapping[str, Any], key: str, needed: set[str]) -> tuple[Mapping
 
 def _foreign(cause: str) -> RefusalError:
     return RefusalError(
-        f"The state file was not written by this role, or was changed since: {cause}. Fix it, name another one, or remove it."
+        f"The state file was not written by this role, or was changed since: {cause}. "
+        "Fix it, name another one, or remove it."
     )
 
 
@@ -184,7 +193,10 @@ def _parsed(text: str) -> dict[str, Any]:
 
 
 def _require_keys(found: Mapping[str, Any]) -> None:
-    """Refuse a value of another type. A text in place of a list would be read letter by letter, and its host would be maintained again."""
+    """Raise ``RefusalError`` if a required key of the state file is missing or has the wrong type.
+
+    For example, ``"done": "redis-a"`` would be read letter by letter, and redis-a would be maintained again.
+    """
     for key, (kind, form) in _KEYS.items():
         if key not in found:
             raise _foreign(f"it has no key {key}")
@@ -197,9 +209,10 @@ def _require_keys(found: Mapping[str, Any]) -> None:
 def resume_or_begin(
     record: Record, maintenance: str, wanted: Sequence[str], groups: Sequence[MasterGroup], now: str, give_back: bool
 ) -> Record:
-    """The record to go on with: the one of an unfinished maintenance, or a new one.
+    """Return the stored state if its maintenance is unfinished, or else the state for a new maintenance.
 
-    If all hosts are done, the maintenance is unfinished only as long as masters are to be given back, or its report is to be written.
+    If all hosts are done, the maintenance is unfinished only as long as masters are to be given back, or its report is
+    to be written.
 
     Raises:
         RefusalError: The unfinished maintenance is about other hosts, or does something else on them.
@@ -213,7 +226,8 @@ def resume_or_begin(
     if not is_same:
         hint = " To resume it with the new list of hosts, set rolling_resume_with_new_hosts=true."
         raise RefusalError(
-            f"rolling_state_file belongs to a maintenance of {', '.join(record.hosts)} that was begun at {record.began_at} "
+            f"rolling_state_file belongs to a maintenance of {', '.join(record.hosts)} that was begun at "
+            f"{record.began_at} "
             f"with rolling_maintenance_tasks={record.maintenance} and is not done. {_REMEDY}"
             + (hint if record.maintenance == maintenance else "")
         )
@@ -244,9 +258,10 @@ def without_refusals(record: Record) -> Record:
 
 
 def refuse_other_deployment(record: Record, groups: Sequence[MasterGroup], hosts: Mapping[str, Iterable[str]]) -> None:
-    """Refuse to resume a record that shares no server with these masters. Two inventories may have the same host names.
+    """Refuse a state file that shares no server with this deployment. Two inventories may use the same host names.
 
-    Sentinel lists an old master and a stopped server, too. A server may have changed to another address of its inventory host.
+    Sentinel lists an old master and a stopped server, too. A server may have changed to another address of its
+    inventory host.
 
     Raises:
         RefusalError: The record is about another deployment.
@@ -259,27 +274,29 @@ def refuse_other_deployment(record: Record, groups: Sequence[MasterGroup], hosts
     found += [sentinel.address for group in groups for sentinel in group.sentinels]
     if record.servers and places(record.servers).isdisjoint(places(found)):
         raise RefusalError(
-            f"rolling_state_file belongs to a maintenance of another deployment, with {abridged(sorted(record.servers))}, "
+            "rolling_state_file belongs to a maintenance of another deployment, "
+            f"with {abridged(sorted(record.servers))}, "
             f"that was begun at {record.began_at} and is not done. {_REMEDY}"
         )
 
 
 def with_checksums(record: Record, checksums: Mapping[str, str]) -> Record:
-    """The record in which a host is no longer done if its settings have changed since the last plan."""
+    """Return the state with new config checksums. A host whose checksum has changed no longer counts as done."""
     changed = {key for key, checksum in checksums.items() if record.checksums.get(key, checksum) != checksum}
     done = tuple(host for host in record.done if not any(key.startswith(f"{host}:/") for key in changed))
     return replace(record, done=done, checksums={**record.checksums, **checksums})
 
 
 def finish(record: Record, done: Iterable[str]) -> Record:
-    """The record with these hosts added to those that are done."""
+    """Return the state with these hosts marked as done, and no host in progress."""
     return replace(record, done=tuple(dict.fromkeys([*record.done, *done])), in_hand=(), is_drained=False)
 
 
 def stored_sentinels(state: object, asked: Sequence[str], hosts: Mapping[str, Iterable[str]]) -> list[str]:
-    """All Sentinels, if a host is in hand and the operator names the same ones as when it was begun; otherwise none.
+    """Return the Sentinels in the state file if this run resumes an unfinished host; otherwise an empty list.
 
-    The same name may mean another deployment's Sentinel. So it must be an IP address, or a stored server must be on one of ``hosts``.
+    ``asked`` must equal the Sentinels that the interrupted run was given. The same name could mean another deployment's
+    Sentinel, so one must also be a remote IP address, or a stored server must be on one of ``hosts``.
     """
     try:
         record = read_record(state)

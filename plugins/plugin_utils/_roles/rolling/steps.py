@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The steps that surround the maintenance of a batch of hosts: which modules run, in which order, and when the state file is written.
+"""Runs the modules before and after the maintenance of a batch of hosts, and writes the state file between them.
 
 They are not tasks, because Ansible prints three lines for each task and host, even for a task that it skips.
 
@@ -34,7 +34,7 @@ class Steps:
     Attributes:
         seen: The fields of ``Batch``. Each step adds its results.
         options: The options of the role.
-        move_options: Those that every move gets.
+        move_options: The options passed to every switchover.
         run_module: Runs a module of this collection with these arguments, and returns its result even if it fails.
         store: Writes the state file. Returns why that has failed, or an empty text.
         show: Prints lines.
@@ -52,7 +52,9 @@ class Steps:
     calls: list[dict[str, str]] = field(default_factory=list)
 
     def run(self, step: str) -> None:
-        """Run a step. Each that can rewrite the files of nodes stands between its ``copy_to_...`` and a ``put_back``.
+        """Run the named step of the batch.
+
+        A step that may rewrite redis.conf must come between its ``copy_to_...`` step and a ``put_back`` step.
 
         Raises:
             StopError: This step has failed, or anything before it.
@@ -73,11 +75,14 @@ class Steps:
         }[step]()
 
     def receive(self, results: Iterable[Result]) -> None:
-        """Take the results of the last ``calls``. Raises ``StopError`` if one has failed."""
+        """Check the results of the last calls of pending_edits.sh, and raise ``StopError`` if one has failed."""
         self._stop_for_edits(failures(parse(Answer, result) for result in results))
 
     def stopped_result(self) -> dict[str, Any]:
-        """The role's result after a ``StopError``. If writing the state file was the failure, it reports the state that was last stored."""
+        """Return the role's result after a ``StopError``.
+
+        If writing the state file was the failure, it reports the state that was last stored.
+        """
         end: dict[str, Any] = self._compute_batch_state()["end"]
         if end["stage"]:
             return end
@@ -86,18 +91,18 @@ class Steps:
         return {**end, "state": stored.as_result(), "done": list(stored.done), "left": left}
 
     def _compute_batch_state(self) -> dict[str, Any]:
-        """The batch's plan, failure and state, recomputed from the module results so far."""
+        """Return the batch's plan, failure and state, recomputed from the module results so far."""
         return flow({**self.seen, "now": self.now()})
 
     def _finish_interrupted_moves(self) -> None:
-        """A move that an interrupted run left half done may block writes."""
+        """Finish the switchovers that an interrupted run left half done, because they may still block writes."""
         self.seen["finished"] = [
             self._run_drain_module(hosts=[drain["host"]], master_names=drain["master_names"], prefer=drain["prefer"])
             for drain in self._compute_batch_state()["finish"]
         ]
 
     def _precheck_hosts(self) -> None:
-        """Find out whether the hosts can be taken down."""
+        """Check that the batch's hosts can be taken down, and print its plan. Raise ``StopError`` if they cannot."""
         self.seen["topology"] = self.run_module("topology_info", {})
         step = self._batch_state_or_raise_if_failed()["step"]
         if USERS not in self.seen["waivers"]:
@@ -124,7 +129,10 @@ class Steps:
             self._copy(lambda group: group.on(self.seen["batch"]))
 
     def _copy(self, rewritten: Callable[[MasterGroup], Iterable[Node]]) -> list[MasterGroup]:
-        """Have the files of these nodes copied. Returns the masters as they are now; none if no host is within reach."""
+        """Queue the calls that back up the config files of the nodes which ``rewritten`` selects from each group.
+
+        Return the current topology, or an empty list if no host's files are accessible.
+        """
         hosts = self.seen["edits"].get("hosts") or ()
         groups = self._read_groups_anew() if hosts else []
         nodes = [node for group in groups for node in rewritten(group)]
@@ -136,7 +144,10 @@ class Steps:
         self.calls = self.seen.pop("put_back", [])
 
     def _put_back_with_role(self) -> None:
-        """The nodes of the batch restart next, and an edited file may have any role, also where nothing has rewritten it."""
+        """Queue the calls that restore the config files, with the current replication role for the batch's nodes.
+
+        Those nodes restart next, and an edited file may name a stale role even if nothing has rewritten it.
+        """
         if self.seen.get("put_back") and self.options["rewrite_config"]:
             follows = {node.address: node.follows for group in self._read_groups_anew() for node in group.nodes}
             nodes = (Node(**{**it, "follows": follows.get(it["address"], "")}) for it in self.seen["copied"])
@@ -160,7 +171,7 @@ class Steps:
         if step["touched"] and not step["is_down"]:
             self.seen["cordon"] = self._run_cordon_module(step["leave"], "present")
             self._batch_state_or_raise_if_failed()
-            # Also the masters that are elsewhere: Sentinel may have moved one to these hosts since the snapshot.
+            # Include masters on other hosts: Sentinel may have moved one here since the snapshot.
             self.seen["drain"] = self._run_drain_module(
                 hosts=step["leave"], master_names=step["touched"], targets=step["targets"]
             )
@@ -168,7 +179,7 @@ class Steps:
         self._batch_state_or_raise_if_failed()
 
     def _wait_for_sync_and_postcheck(self) -> None:
-        """Wait until every server is back and in sync. Then run the post-check of each master that has a node on the hosts."""
+        """Wait until every server is back and in sync, then post-check each master with a node on the hosts."""
         step = self._batch_state_or_raise_if_failed()["step"]
         limits = self._select_role_options(
             "rewrite_config", "max_lag_bytes", "timeout", "stall_timeout", "poll_interval"
