@@ -9,7 +9,7 @@
     master_name: "{{ __cordon_options.master_name | default(omit, true) }}"
     rewrite_config: "{{ __cordon_options.rewrite_config }}"
     timeout: "{{ __cordon_options.timeout }}"
-  # This replaces what the task would inherit.
+  # Overrides the check mode that the task would inherit from the play.
   check_mode: "{{ __cordon_guard.check_mode or __cordon_plan_only | default(false) }}"
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __cordon_options: "{{ __cordon_guard.options }}"
 # The servers that the module has changed, or would change.
 __cordon_servers: "{{ cordon_result.nodes | default([]) | selectattr('changed') | map(attribute='address') }}"
@@ -18,7 +18,7 @@ __cordon_window:
   notes: "{{ cordon_result.notes | default([]) }}"
   changed: "{{ cordon_result.changed | default(false) and not __cordon_guard.check_mode }}"
   has_plan: "{{ __cordon_servers | length > 0 }}"
-  # Up to ansible-core 2.18, null survives only inside an expression.
+  # Up to ansible-core 2.18, a null value is only preserved inside a larger expression.
   artifact: >-
     {{ {'changed': cordon_result.changed | default(false), 'error': __cordon_failure.error | default(none),
         'nodes': cordon_result.nodes | default([])} }}

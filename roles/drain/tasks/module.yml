@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# This task never fails. The role decides by the module's result what comes next, and reports a failure once, at the end.
+# This task never fails. The role decides by the module's result what comes next, and reports a failure once, at the
+# end.
 - name: "{{ (__drain_guard.check_mode or __drain_plan_only) | ternary(__drain_task | default('Plan the moves'), 'Move the masters') }}"
   redis_ha.sentinel.drain:
     hosts: "{{ __drain_options.hosts }}"
@@ -11,7 +12,7 @@
     targets: "{{ __drain_options.targets | combine(__window_confirmed.targets | default({})) }}"
     max_parallel: "{{ __drain_options.max_parallel }}"
     stop_on_failure: "{{ __drain_options.stop_on_failure }}"
-  # This replaces what the task would inherit.
+  # Overrides the check mode that the task would inherit from the play.
   check_mode: "{{ __drain_guard.check_mode or __drain_plan_only }}"
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false

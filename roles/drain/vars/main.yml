@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __drain_options: "{{ __drain_guard.options }}"
-# The filter decides what follows from the results of the module.
+# Derived from the module's results: whether to stop, the error message, and the summary.
 __drain_flow: >-
   {{ drain_plan | redis_ha.sentinel.decide('drain', drain_result, __drain_after, __drain_options.stop_on_failure, __drain_failure.msg | default(''),
                                                  __drain_others, __drain_failure.error | default('')) }}

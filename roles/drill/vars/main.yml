@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __drill_options: "{{ __drill_guard.options }}"
 
-# All that was asked for and seen. The filter decides what follows from it.
+# The options and the task results so far, as input for the filter "decide".
 __drill_seen:
   master_name: "{{ __drill_options.master_name }}"
   allowed: "{{ __drill_options.allowed }}"

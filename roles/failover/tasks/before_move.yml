@@ -16,7 +16,7 @@
   ansible.builtin.import_tasks: snapshot_before.yml
   when: not __failover_options.precheck
 
-# A file that Ansible cannot read ends the whole run at once. After the move, nobody would learn the result.
+# An unreadable task file aborts the whole run. Find that out now: after the move, it would hide the result.
 - name: Verify that the hook task files can be loaded
   ansible.builtin.include_tasks:
     file: "{{ item }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The window has exported it for its host only, and AWX does not pass that on.
+# close_window exported the plan as a per-host stat, which AWX does not pass to the next job.
 - name: Export the plan
   ansible.builtin.set_stats:
     data: "{{ __window_end.plan }}"

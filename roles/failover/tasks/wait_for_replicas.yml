@@ -10,9 +10,9 @@
     __postcheck_options: "{{ __failover_guard.postcheck }}"
     __postcheck_were_down: "{{ __failover_next.excused }}"
 
-# A replica that comes late may still have settings that the module could not restore while the replica was away. The target is
-# the present master, so nothing is moved. If Sentinel has moved the master on meanwhile, nothing is done. The check names what
-# is still left.
+# The module could not restore the settings of a replica that was unreachable, so run it again. The target is the
+# current master, so nothing moves. If Sentinel has failed over since, nothing is done. The post-check reports any
+# settings that remain.
 - name: Restore the settings of late replicas
   redis_ha.sentinel.failover:
     master_name: "{{ __failover_options.master_name }}"

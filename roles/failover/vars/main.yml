@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __failover_options: "{{ __failover_guard.options }}"
 failover_failure: "{{ failover_result.failure | default({}) }}"
 
@@ -15,8 +15,8 @@ __failover_keeps_history: "{{ not __failover_guard.check_mode and __failover_opt
 # The deployment before the move.
 __failover_before: "{{ precheck_result if __failover_options.precheck else __failover_snapshot_before }}"
 
-# A plan that was confirmed or approved binds the move. If somebody has moved the master to its replica already, that is left out, so that the
-# module refuses for expected_master.
+# The move must follow a confirmed or approved plan. If somebody has already promoted the planned replica, the target is
+# left out, so that the module refuses because of expected_master.
 __failover_confirmed: "{{ (failover_plan if __failover_options.confirm else {}) | redis_ha.sentinel.decide('pinned_moves') }}"
 __failover_approved_target: "{{ __failover_guard.approval.target | default(__failover_confirmed.targets.values() | join) }}"
 __failover_is_there_already: "{{ __failover_before.snapshot.master | default(none) == __failover_approved_target != __failover_options.expected_master }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Behind an include, run_once chooses among the hosts that have not skipped the role.
+# Inside an include, run_once picks one of the hosts that have not skipped the role.
 - name: Enter the role
   run_once: false
   block:

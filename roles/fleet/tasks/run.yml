@@ -37,7 +37,7 @@
     - __fleet_options.set_stats
     - not __fleet_guard.check_mode
 
-# If the whole batch becomes unreachable, no task is left to correct the "not begun" in the report of the batch before.
+# If the whole batch becomes unreachable, no later task runs, and the report would still list it as "not begun".
 - name: Record in the fleet report that this batch has begun
   ansible.builtin.include_role:
     name: redis_ha.sentinel.report
@@ -83,12 +83,12 @@
   ansible.builtin.set_stats:
     data: "{{ {__fleet_artifact.handed_on_as: __fleet_artifact.entry} }}"
     aggregate: false
-  # A later job would take a plan that was exported for a move.
+  # Do not export a dry run, because a later job would mistake it for a real move.
   when:
     - __fleet_options.set_stats
     - not __fleet_guard.check_mode
 
-# The role has exported it for its host only, and AWX does not pass that on.
+# The deployment's role exported the plan as a per-host stat, which AWX does not pass to the next job.
 - name: Export the plan
   ansible.builtin.set_stats:
     data: "{{ __window_end.plan }}"

@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __fleet_options: "{{ __fleet_guard.options }}"
-# What was done with this deployment, and the results that the role has left. The filter makes of it what is exported.
+# The role that ran for this deployment and its results, from which the exported summary is built.
 __fleet_seen:
   deployment: "{{ inventory_hostname }}"
   role: "{{ __fleet_options.role }}"
-  # If it cannot be evaluated, the deployment's role has said so, and the others go on.
+  # If the variable cannot be evaluated, this deployment's role has reported that. The other deployments continue.
   master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name', errors='ignore') | default('', true) }}"
   failure: "{{ __fleet_failure.msg | default('') }}"
   failover: "{{ failover_result | default({}) }}"
@@ -18,14 +18,16 @@ __fleet_seen:
   waivers: "{{ __precheck_guard.options.waivers | default([]) }}"
   report_files: "{{ report_files | default({}) }}"
 __fleet_artifact: "{{ __fleet_seen | redis_ha.sentinel.decide('fleet') }}"
-# What stands for a deployment until it has a result. If a hook's host is unreachable, no further task runs for it, not even a rescue.
+# A placeholder until the deployment has a result. It stays if a hook's host is unreachable, because then no further
+# task runs, not even a rescue.
 __fleet_begun:
   deployment: "{{ inventory_hostname }}"
   role: "{{ __fleet_options.role }}"
   failure: The run has begun, but left no result, as when the host of a hook is unreachable. See where the masters are before you repeat it.
 __fleet_unfinished: "{{ __fleet_begun | redis_ha.sentinel.decide('fleet') }}"
 __fleet_entries: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='fleet_result', default={}) }}"
-# The first host of the batch chooses the role. A deployment that asks only for a check must not be moved for that.
+# The first host of the batch chooses the role for all. That must not cause a switchover in a deployment that only asked
+# for a check.
 __fleet_wants_other_role: >-
   {{ lookup('redis_ha.sentinel.variable', 'fleet_role', errors='ignore') | default('precheck', true) | trim | lower != __fleet_options.role }}
 __fleet_would_change: "{{ __fleet_options.role != 'precheck' and not __fleet_guard.check_mode }}"

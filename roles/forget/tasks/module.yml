@@ -8,7 +8,7 @@
     dead_for: "{{ omit if __forget_options.dead_for in [none, ''] else __forget_options.dead_for }}"
     master_name: "{{ __forget_options.master_name | default(omit, true) }}"
     timeout: "{{ __forget_options.timeout }}"
-  # This replaces what the task would inherit.
+  # Overrides the check mode that the task would inherit from the play.
   check_mode: "{{ __forget_guard.check_mode or __forget_plan_only | default(false) }}"
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false

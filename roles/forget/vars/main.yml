@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __forget_options: "{{ __forget_guard.options }}"
 # The servers that the module has changed, or would change.
 __forget_servers: "{{ forget_result.forgotten | default([]) | map(attribute='address') | unique }}"
@@ -18,7 +18,7 @@ __forget_window:
   notes: "{{ forget_result.notes | default([]) }}"
   changed: "{{ forget_result.changed | default(false) and not __forget_guard.check_mode }}"
   has_plan: "{{ __forget_servers | length > 0 }}"
-  # Up to ansible-core 2.18, null survives only inside an expression.
+  # Up to ansible-core 2.18, a null value is only preserved inside a larger expression.
   artifact: >-
     {{ {'changed': forget_result.changed | default(false), 'error': __forget_failure.error | default(none),
         'forgotten': forget_result.forgotten | default([])} }}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# A drain leaves a host. These masters stay on theirs, and move to another node there.
+# These masters move to another node on the same host, which a drain cannot do.
 - name: Move the masters, and add the results
   block:
     - name: Move the masters within their hosts

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __move_back_options: "{{ __move_back_guard.options }}"
 __move_back_path: "{{ __move_back_options.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __move_back_state: "{{ query('ansible.builtin.file', __move_back_path, errors='ignore') | first | default(__move_back_no_state) }}"
@@ -12,7 +12,7 @@ __move_back_seen:
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses(__move_back_options.targets.values() | list) }}"
   state: "{{ __move_back_state if __move_back_options.state_file else '' }}"
   masters: "{{ __move_back_topology.masters | default({}) }}"
-# This uses the snapshot before the moves. From a later one it would follow that there is nothing to do.
+# This must use the topology from before the moves. A later snapshot would show nothing to do.
 __move_back_way: "{{ __move_back_seen | redis_ha.sentinel.decide('move_back') }}"
 
 # The option "window" of the actions record_moves and close_window.

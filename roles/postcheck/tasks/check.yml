@@ -10,7 +10,7 @@
     min_sentinels: "{{ __postcheck_options.min_sentinels | default(omit, true) }}"
     max_lag_bytes: "{{ __postcheck_options.max_lag_bytes }}"
     max_link_silence: "{{ __postcheck_options.max_link_silence }}"
-    # If a replica has not come during the long wait before, a few more seconds do not help.
+    # If a replica did not sync during the long wait before this task, a few more seconds will not help.
     patience: "{{ __postcheck_options.patience if __postcheck_settled else 0.0 }}"
     check_config_writable: "{{ __postcheck_options.check_config_writable }}"
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"

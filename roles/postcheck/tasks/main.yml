@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The work is in run.yml. roles/window/README.md explains the way there.
+# The role's tasks are in run.yml. roles/window/README.md explains how this file gets there.
 - name: Enter the role
   run_once: false
   delegate_facts: false
@@ -12,7 +12,7 @@
       register: __postcheck_guard
       ignore_errors: false
 
-    # Unlike set_fact, register also tells a play that has skipped the role.
+    # Unlike set_fact, register defines the variable even if the play skips the role.
     - name: Reset the result of the wait
       redis_ha.sentinel.keep: {value: {}}
       register: postcheck_wait

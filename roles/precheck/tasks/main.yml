@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The work is in run.yml. roles/window/README.md explains the way there.
+# The role's tasks are in run.yml. roles/window/README.md explains how this file gets there.
 - name: Enter the role
   run_once: false
   delegate_facts: false

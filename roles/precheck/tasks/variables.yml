@@ -2,5 +2,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# No task: importing this file shows vars/main.yml to the play, also if that skips the import.
+# Deliberately empty. Importing this file exposes vars/main.yml to the play, even if the import is skipped.
 []

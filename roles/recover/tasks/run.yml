@@ -31,7 +31,8 @@
         msg: "{{ __recover_course.refusal }}"
       when: __recover_course.refusal | length > 0
 
-    # Sentinel does not wait for an approval, so the holds come first.
+    # Hold the endangered nodes before asking for approval. Otherwise they could resync from an empty master, and lose
+    # their data, while the operator reads the plan.
     - name: "{{ __recover_guard.check_mode | ternary('Plan the recovery', 'Hold the nodes in danger, and plan the recovery') }}"
       redis_ha.sentinel.recover:
         master_name: "{{ item }}"
@@ -45,10 +46,10 @@
         _plan_only: true
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
-      # This replaces what the task would inherit.
+      # Overrides the check mode that the task would inherit from the play.
       check_mode: "{{ __recover_guard.check_mode or __recover_course.only_examines }}"
       changed_when: __recover_plans.changed | default(false) and not __recover_course.only_examines
-      # One master that is refused does not hold up the others. The window fails at its end.
+      # A refusal for one master must not block the others. The role fails at its end.
       failed_when: false
       register: __recover_plans
       loop: "{{ __recover_course.names }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __recover_options: "{{ __recover_guard.options }}"
 __recover_seen:
   options: "{{ __recover_options }}"

@@ -3,7 +3,7 @@
 
 
 ---
-# Each step finds out by itself what is left of it, so a run that was killed is simply started again.
+# Each step detects what it still has to do, so a killed run can simply be started again.
 - name: Change the nodes
   when: replace_host_plan.nodes | length > 0
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
@@ -90,7 +90,8 @@
     - replace_host_plan.sentinels | length > 0
     - not replace_host_plan.sentinel_runs or __replace_host_options.stop_sentinel_tasks | length > 0
   register: __replace_host_forgotten
-  # The tasks may return before the Sentinel has ended, and the others count it as running until two of its hellos are missing.
+  # The tasks may return before the Sentinel has ended, and the others count it as running until two of its hellos are
+  # missing.
   until: __replace_host_forgotten.error | default('') != 'server_in_use'
   retries: 4
   delay: 2

@@ -3,7 +3,7 @@
 
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __replace_host_options: "{{ __replace_host_guard.options }}"
 __replace_host_results:
   plan: "{{ replace_host_plan }}"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The role that runs this one sets here the variables that a blank answer of a survey would hide.
+# A calling role passes values here that a blank survey answer would otherwise override.
 __report_instead: {}
 __report_user: "{{ awx_user_name | default(tower_user_name | default(lookup('ansible.builtin.env', 'USER'), true), true) }}"
 __report_awx_job: >-

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The steps have ended early, because one has failed, or a hook or a call on a host is due. Copies are put back after a failure, too.
+# The steps return here when one has failed, or when a hook or pending_edits.sh must run on a host. The copies of
+# redis.conf are restored after a failure too.
 - name: Copy the nodes' files, or put them back
   ansible.builtin.import_tasks: edits.yml
   vars:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Never fails: the role reads the answers, because a host whose files are out of reach is maintained all the same.
+# This task never fails, and the role evaluates its results. A host whose files are inaccessible is still maintained.
 - name: Keep the pending edits
   ansible.builtin.script:
     cmd: pending_edits.sh {{ item.arguments }}

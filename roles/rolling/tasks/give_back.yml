@@ -17,7 +17,8 @@
       vars:
         __rolling_calls: "{{ __rolling_give_back['copy'] }}"
 
-    # An earlier run was interrupted while it moved these masters. A move that is half done may have left no master that takes writes.
+    # An earlier run was interrupted while it moved these masters. A move that is half done may have left no master that
+    # takes writes.
     - name: Finish the moves of the interrupted run
       redis_ha.sentinel.drain:
         hosts: ["{{ item.host }}"]

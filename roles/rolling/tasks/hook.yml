@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# If the tasks fail on a host, it waits for the other hosts that are away with it. Then all of them stop.
+# A host on which the tasks fail waits for the rest of its batch. Then the whole batch stops.
 - name: Run a task file
   block:
     - name: Include the task file
       ansible.builtin.include_tasks: "{{ __rolling_hooks.files[__rolling_stage ~ '_tasks'] }}"
 
-    # Otherwise the handlers that these tasks notify would run at the end of the play, when the host is noted as done. After a failure no handler
-    # runs, as in any play: those that the failed tasks have notified may restart a server that lacks the rest.
+    # Otherwise handlers would run at the end of the play, after the host is marked as done. As in any play, none runs
+    # after a failure, because it could restart a half-configured server.
     - name: Run the notified handlers
       ansible.builtin.meta: flush_handlers
       when: __rolling_stage != 'failure'

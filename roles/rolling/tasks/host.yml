@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Runs on the hosts that are taken away together. Tasks that run once for all of them never fail by themselves. Instead, every host fails in the next
-# stop.yml, with the same message.
+# Runs on each batch of hosts that are taken down together. A task that runs once for the batch never fails itself.
+# Instead, every host fails with the same message in the next stop.yml.
 - name: Read the options for this host
   redis_ha.sentinel.guard:
     role: rolling
@@ -12,7 +12,7 @@
   ignore_errors: false
 
 - name: Maintain these hosts
-  # Whatever a play says: if it went on after a failure, it would take down this host or the next.
+  # Overrides the play's setting. Continuing after a failure would take down this host or the next.
   ignore_errors: false
   ignore_unreachable: false
   module_defaults:
@@ -71,7 +71,7 @@
         state: "{{ rolling_result.state }}"
       run_once: true
       failed_when: false # The error to report is the one that came before.
-      # Without a stage, a task has failed that is no step of the maintenance. Then the file stays as it is.
+      # An empty stage means that a task outside the maintenance steps failed. The state file then stays unchanged.
       when:
         - rolling_result.stage | length > 0
         - rolling_result.state | length > 0

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Runs on one host: asks all servers, decides the order of the hosts, and hands it to the play on the hosts. That play runs tasks/host.yml. After it
-# comes tasks/end.yml.
+# Runs on one host: asks all servers, decides the order of the hosts, and hands it to the play on the hosts. That play
+# runs tasks/host.yml. After it comes tasks/end.yml.
 - name: Check the variables
   redis_ha.sentinel.guard:
     role: rolling
@@ -16,7 +16,7 @@
     name: redis_ha.sentinel.window
 
 - name: Plan the maintenance
-  # Whatever a play says: what follows a refused plan is the maintenance.
+  # Overrides the play's setting. Otherwise the maintenance would start even though its plan was refused.
   ignore_errors: false
   ignore_unreachable: false
   module_defaults:

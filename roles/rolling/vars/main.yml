@@ -2,20 +2,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The options as the first task has read them.
+# The role's options, as validated by its first task, the guard.
 __rolling_options: "{{ __rolling_guard.options }}"
-# The window is that of the whole run, which was read when it began.
+# The options that apply to the whole run, such as the deadline, as they were read at its start.
 __rolling_of_the_run: "{{ __rolling_options if __redis_ha_on_the_controller is defined else __rolling_start.options | default(__rolling_options) }}"
 
-# What earlier runs and this one have done so far. Only this file counts, whichever run has written it.
+# The content of the state file, which is the only record of progress for this run and earlier ones.
 __rolling_state: "{{ query('ansible.builtin.file', __rolling_path, errors='ignore') | first | default(__rolling_no_state) }}"
 __rolling_no_state: "{{ 'unreadable' if __rolling_path is ansible.builtin.exists else '' }}"
-# A relative path begins in the folder where Ansible was started. A task on the controller would begin in the folder of the playbook.
+# A relative path begins in the folder where Ansible was started. A task on the controller would begin in the folder of
+# the playbook.
 __rolling_path: "{{ __rolling_of_the_run.state_file | ansible.builtin.expanduser | ansible.builtin.realpath }}"
 __rolling_now: "{{ now(utc=true, fmt='%Y-%m-%dT%H:%M:%SZ') }}"
 __rolling_hooks: "{{ __rolling_options | redis_ha.sentinel.task_files('rolling', ansible_search_path) }}"
 
-# All that was asked for and seen before the first host. The filter decides what follows from it.
+# The input of the plan: the options, and the results gathered before the first host is maintained.
 __rolling_asked:
   maintenance: "{{ __rolling_options.maintenance_tasks }}"
   missing: "{{ __rolling_hooks.missing.values() | select | list }}"
@@ -39,10 +40,10 @@ __rolling_asked:
   health: "{{ __rolling_health.results }}"
   answers: "{{ __rolling_answers }}"
 
-# Up to ansible-core 2.18, a host on which become fails ends the whole loop. One answer without a host then stands for all.
+# Up to ansible-core 2.18, a become failure on one host ends the whole loop. Its error then counts for all hosts.
 __rolling_answers: "{{ __rolling_edits.results | default([{'msg': __rolling_edits.msg | default('')}] if __rolling_edits.failed | default(false) else []) }}"
 
-# The same as for the plan, for the hosts that are away now.
+# The options and results for the batch of hosts that is being maintained.
 __rolling_batch:
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
@@ -54,10 +55,10 @@ __rolling_batch:
   began_s: "{{ __rolling_start.began_s }}"
   edits: "{{ __rolling_start.edits }}"
   blocked_before: "{{ __rolling_start.blocked_before }}"
-# The result if a task has failed that is no step of the maintenance.
+# The result if a task outside the maintenance steps has failed.
 __rolling_unknown_end: {state: {}, done: [], left: [], stage: "", msg: ""}
 
-# The same at the end.
+# The state and the results for the tasks that run after the last host.
 __rolling_seen_at_the_end:
   state: "{{ __rolling_state }}"
   now: "{{ __rolling_now }}"

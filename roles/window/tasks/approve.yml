@@ -2,16 +2,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Holds a run to the plan that was approved, by an approval node of AWX or at the prompt of "confirm". The role has shown its plan, and passes:
+# Checks that a run follows the plan that was approved in AWX or at the "confirm" prompt.
+# The calling role has shown its plan, and passes:
 #   __window              its role, guard and plan
 #   __window_has_work     whether there is anything to confirm
-#   __window_plans_again  whether its tasks/plan.yml must run again after the prompt, because its module cannot be given the plan
+#   __window_plans_again  whether its tasks/plan.yml must run again after the prompt, because its module cannot be
+#                         given the plan
 - name: Compare the plan with that of the earlier job
   ansible.builtin.import_tasks: compare.yml
 
 - name: Let the operator approve the plan
   when:
-    # Ansible tests this for each task. Once the plan is saved, the rest must run, whatever the second plan has.
+    # Ansible evaluates this for each task. Once the plan is confirmed, the rest must run even if the second plan is
+    # empty.
     - __window_confirmed | length > 0 or (__window.guard.options.confirm and __window_has_work)
   block:
     - name: Save the plan to confirm

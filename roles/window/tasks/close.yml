@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Ends a window. The variable __window is the option "window" of the action close_window.
+# Ends a role's run. The variable __window is the option "window" of the action close_window.
 - name: Write the report and the history, and show the result
   redis_ha.sentinel.close_window:
     window: "{{ __window }}"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# The plan has been shown. Ansible asks once for all hosts that have come here, so each deployment of a fleet shows its own plan first.
+# The plan has been shown. Ansible asks once for all hosts that have come here, so each deployment of a fleet shows its
+# own plan first.
 - name: Fail if the run is not interactive
   redis_ha.sentinel.say:
     error: not_confirmed

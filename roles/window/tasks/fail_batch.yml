@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Hosts that have skipped the role may rely on it, as after include_role with run_once.
+# Hosts that skipped the role must stop too: they may rely on its success, as after include_role with run_once.
 - name: Fail, and stop the other hosts of the batch
   # ansible-core 2.16 cannot import into a file whose name was made of a fact.
   ansible.builtin.include_tasks:

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 ---
-# Runs on every host of a batch that has reached a role. One host of each deployment then enters the role again, with the options of all.
+# Runs on every host of a batch that has reached a role. One host of each deployment then enters the role again, with
+# the options of all.
 - name: Compare the options of the hosts
   redis_ha.sentinel.keep:
     value: "{{ hostvars | redis_ha.sentinel.decide('batch', ansible_play_batch, __redis_ha_guard) }}"
@@ -32,7 +33,7 @@
 - name: Give the results to every host
   ansible.builtin.set_fact:
     "{{ __window_names[__window_index] }}": "{{ __window_value }}"
-  # Up to ansible-core 2.18 a number stays one only if it is a variable of its own.
+  # Up to ansible-core 2.18, a templated number becomes a string unless it is a variable of its own.
   with_redis_ha.sentinel.handed_on: [values]
   loop_control:
     loop_var: __window_value

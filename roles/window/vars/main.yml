@@ -3,5 +3,5 @@
 
 ---
 __window_review: "{{ __window | redis_ha.sentinel.decide('approval', __window_confirmed) }}"
-# A role that changes something before it asks says so in __window_changes_so_far.
+# A role that makes changes before the confirmation prompt describes them in __window_changes_so_far.
 __window_so_far: "{{ __window_changes_so_far | default('Nothing was changed.', true) }}"
