@@ -14,6 +14,7 @@ from typing import Any, Callable, NamedTuple
 from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.notes import warnings_of
+from .._model.wording import counted
 
 Result = Mapping[str, Any]
 
@@ -55,10 +56,6 @@ def _keep_keys(result: Result, *keys: str) -> dict[str, Any]:
 
 def _format_address(node: Result | None) -> str:
     return str(Address(node["host"], node["port"])) if node else "an unknown node"
-
-
-def _counted(number: int, noun: str) -> str:
-    return f"{number} {noun}" if number == 1 else f"{number} {noun}s"
 
 
 def _pause(result: Result) -> str:
@@ -133,7 +130,7 @@ def _health(result: Result, params: Result) -> str:
     # the same.
     passed = "has no critical finding" if first else "is healthy"
     state = passed if result["healthy"] else "is not healthy"
-    return f"{first}{params['master_name']} {state}; {found or _counted(len(names['ok']), 'check') + ' passed'}"
+    return f"{first}{params['master_name']} {state}; {found or counted(len(names['ok']), 'check') + ' passed'}"
 
 
 def _brief_health(result: Result) -> dict[str, Any]:
@@ -151,7 +148,7 @@ def _topology(result: Result, _params: Result) -> str:
     masters = result["masters"]
     places = [f"{name} on {it['master']}" if it["master"] else f"{name} not agreed on" for name, it in masters.items()]
     return (
-        f"{_counted(len(masters), 'master')}: {abridged(places, MAX_NAMED)}"
+        f"{counted(len(masters), 'master')}: {abridged(places, MAX_NAMED)}"
         if masters
         else "The Sentinels monitor no master"
     )
@@ -174,7 +171,7 @@ def _describe_marker(result: Result, _params: Result) -> str:
     master = _format_address(result["master"])
     if not result["arrived"]:
         return f"A key would be written on {master}"
-    return f"A key that was written on {master} has arrived on {_counted(len(result['replicas']), 'replica')}"
+    return f"A key that was written on {master} has arrived on {counted(len(result['replicas']), 'replica')}"
 
 
 def _replicas(result: Result, params: Result) -> str:

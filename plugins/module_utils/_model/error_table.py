@@ -683,7 +683,7 @@ SECTIONS = (
                 "If the master is dead and Sentinel does not move it, run `failover`. Then run again.",
             ),
             "reset_timeout": Row(
-                "After `SENTINEL RESET`, not every Sentinel rediscovered the other servers in time.",
+                "After being reset, not every Sentinel rediscovered the other servers in time.",
                 "Check that they reach every server, and run again.",
             ),
             "membership_unfinished": Row(

@@ -51,7 +51,7 @@ def test_plain_is_not_advised_for_replicas_that_lost_their_link_before_the_maste
     rows = tuple(replica_entry(it, link_down_ms=SILENT.last_ok_ping_ms + earlier_ms, info_age_ms=0) for it in (R, S))
     replicas = [replica_node(it, link={"link_up": False}, info={"uptime_in_seconds": "9000"}) for it in (R, S)]
     remedy = state_result(snapshot(views(master=SILENT, replicas=rows), nodes(unreachable(OM), *replicas)))["remedy"]
-    assert ("strategy=plain" in remedy, "lost its link 12 s before" in remedy) == (not earlier_ms, bool(earlier_ms))
+    assert ("strategy=plain" in remedy, "lost their link 12 s before" in remedy) == (not earlier_ms, bool(earlier_ms))
 
 
 @pytest.mark.parametrize(
@@ -69,7 +69,7 @@ def test_a_replica_s_own_count_shows_a_lost_link_that_the_sentinels_have_not_rea
     seen = snapshot(views(master=SILENT), nodes(unreachable(OM), *replicas))
     assert ("strategy=plain" in state_result(seen)["remedy"]) != is_cut_off
     if is_cut_off:
-        with pytest.raises(RefusedError, match=r"lost its link \d s before"):
+        with pytest.raises(RefusedError, match=r"lost their link \d s before"):
             decide(seen, PLAIN)
     else:
         assert decide(seen, PLAIN).strategy == "plain"
