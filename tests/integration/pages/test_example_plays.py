@@ -50,7 +50,7 @@ def test_password_refuses_to_lock_out_a_sentinel_that_has_its_own_user(workspace
         contextlib.ExitStack() as clients,
     ):
         node, (sentinel,) = one.master(), one.sentinels
-        for _ in range(250):
+        for _number in range(250):
             clients.enter_context(socket.create_connection((node.host, node.port)))
         # Sentinel reconnects, so it comes last in CLIENT LIST.
         node.command("CLIENT", "KILL", "USER", "watcher")
