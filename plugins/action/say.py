@@ -24,7 +24,7 @@ class ActionModule(ActionBase):
 
     TRANSFERS_FILES = False
     _requires_connection = False
-    _VALID_ARGS = frozenset({"lines", "warning", "failure", "error", "remedy", "is_said_later"})
+    _VALID_ARGS = frozenset({"lines", "warning", "failure", "error", "remedy", "defer_remedy"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Print the task's ``lines`` and ``warning``, then fail the task if ``failure`` has a message."""
@@ -32,9 +32,9 @@ class ActionModule(ActionBase):
         del tmp
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
         failure = printable(str(self._task.args.get("failure") or ""))
-        if failure and self._task.args.get("is_said_later"):
+        if failure and self._task.args.get("defer_remedy"):
             # The role fails again after its summary, and gives the remedy then.
-            failure, result["is_said_later"] = without_remedy(failure, self._task.args.get("remedy")), True
+            failure, result["defer_remedy"] = without_remedy(failure, self._task.args.get("remedy")), True
         if _FAILS_AS_JSON and "\n" in failure:
             lines += failure.splitlines()
         if lines:
@@ -42,7 +42,7 @@ class ActionModule(ActionBase):
         if warning := printable(str(self._task.args.get("warning") or "")):
             self._display.warning(warning)
         if failure:
-            keys = ("error",) if "is_said_later" in result else ("error", "remedy")
+            keys = ("error",) if "defer_remedy" in result else ("error", "remedy")
             cause = {key: self._task.args[key] for key in keys if key in self._task.args}
             return {**result, **cause, "changed": False, "failed": True, "msg": failure}
         return quiet({**result, "changed": False, "msg": lines}, self._display.verbosity)

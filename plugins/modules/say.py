@@ -40,13 +40,13 @@ options:
     description:
       - What to do about the failure.
     type: str
-  is_said_later:
+  defer_remedy:
     description:
       - Whether the role rescues the failure, and fails with its message at the end. Then this task leaves out
         O(remedy).
     type: bool
     default: false
-    version_added: 1.1.0
+    version_added: 1.3.0
 """
 
 EXAMPLES = r"""

@@ -32,7 +32,7 @@
       redis_ha.sentinel.say:
         failure: "{{ __drain_flow.failure }}"
         remedy: "{{ drain_plan.remedy | default(omit, true) }}"
-        is_said_later: true
+        defer_remedy: true
       when: __drain_flow.stop
 
     - name: Find the other masters on these hosts

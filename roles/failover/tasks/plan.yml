@@ -21,7 +21,7 @@
   redis_ha.sentinel.say:
     failure: "{{ failover_plan.msg | default('no message was returned', true) }}"
     remedy: "{{ failover_plan.remedy | default(omit, true) }}"
-    is_said_later: true
+    defer_remedy: true
   when: failover_plan.outcome is not defined or failover_plan.error is truthy
 
 - name: Ask for confirmation

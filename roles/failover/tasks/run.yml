@@ -33,7 +33,7 @@
       vars:
         __precheck_options: "{{ __failover_guard.precheck }}"
         __precheck_before_a_move: true
-        __precheck_is_said_later: true
+        __precheck_defer_remedy: true
       when: __failover_options.precheck
 
     - name: Confirm, run the first hook, and record the planned moves
@@ -71,7 +71,7 @@
       ansible.builtin.import_role:
         name: redis_ha.sentinel.precheck
         tasks_from: save
-      when: __failover_options.precheck and __failover_error.cause.is_said_later is defined and precheck_result.checks is not defined
+      when: __failover_options.precheck and __failover_error.cause.defer_remedy is defined and precheck_result.checks is not defined
 
 - name: Write the report and the history, and show the result
   redis_ha.sentinel.close_window:

@@ -16,5 +16,5 @@
   redis_ha.sentinel.say:
     failure: "{{ __failover_snapshot_before.msg | default('no message was returned', true) }}"
     remedy: "{{ __failover_snapshot_before.remedy | default(omit, true) }}"
-    is_said_later: true
+    defer_remedy: true
   when: __failover_snapshot_before.checks is not defined

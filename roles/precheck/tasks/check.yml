@@ -16,16 +16,16 @@
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
   become: false
   register: precheck_result
-  failed_when: precheck_result is failed and not __precheck_is_said_later | default(false)
+  failed_when: precheck_result is failed and not __precheck_defer_remedy | default(false)
 
 - name: Show the result of the pre-check
   redis_ha.sentinel.say:
     lines: "{{ __precheck_verdict.lines }}"
-    failure: "{{ __precheck_verdict['cause' if __precheck_is_said_later | default(false) else 'failure'] }}"
+    failure: "{{ __precheck_verdict['cause' if __precheck_defer_remedy | default(false) else 'failure'] }}"
     # The end of the run prints only the message of a module that has failed.
     error: "{{ __precheck_cause.error | default(omit, true) }}"
     remedy: "{{ __precheck_cause.remedy if __precheck_cause.remedy | default('', true) not in __precheck_verdict.failure else omit }}"
-    is_said_later: "{{ __precheck_is_said_later | default(false) }}"
+    defer_remedy: "{{ __precheck_defer_remedy | default(false) }}"
   vars:
     __precheck_cause: "{{ {'error': 'precheck_failed'} if 'checks' in precheck_result else precheck_result }}"
     __precheck_verdict: >-

@@ -64,7 +64,7 @@
       redis_ha.sentinel.say:
         lines: "{{ rolling_plan.lines }}"
         failure: "{{ rolling_plan.refusal }}"
-        is_said_later: true
+        defer_remedy: true
 
     - name: Get the plan approved
       ansible.builtin.include_role:
@@ -98,7 +98,7 @@
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:
-        value: "{{ {'msg': rolling_plan.refusal} if 'is_said_later' in ansible_failed_result else ansible_failed_result }}"
+        value: "{{ {'msg': rolling_plan.refusal} if 'defer_remedy' in ansible_failed_result else ansible_failed_result }}"
       register: __rolling_failure
 
     - name: Close the maintenance window

@@ -51,7 +51,7 @@ def flow(registered: Result) -> dict[str, Any]:
     checked = _postcheck_verdict(results)
     if results.hook_failed:
         results = replace(results, error=results.hook_error)
-    elif results.error.cause.raw.get("is_said_later"):
+    elif results.error.cause.raw.get("defer_remedy"):
         results = replace(results, error=_error_said_at_the_end(results))
     elif checked["failure"] and not results.error.raw:
         error = {"cause": {"msg": checked["failure"]}, "task": "Run the post-check"}
