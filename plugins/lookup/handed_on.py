@@ -46,7 +46,7 @@ from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils._guard.hook_variables import set_by_hooks
 from ..plugin_utils._guard.variables import evaluate
-from ..plugin_utils._roles.batch import giver, results
+from ..plugin_utils._roles.batch import result_source_host, results
 
 
 class LookupModule(LookupBase):
@@ -59,7 +59,7 @@ class LookupModule(LookupBase):
         """
         del options
         batch = variables["__window_batch"]
-        leader = giver(batch, variables["inventory_hostname"])
+        leader = result_source_host(batch, variables["inventory_hostname"])
         if not leader:
             return []
         found = results(batch, variables["hostvars"].raw_get(leader))

@@ -78,12 +78,12 @@ def _deployment(entry: Result) -> Deployment:
     return Deployment(
         name=clean(entry["deployment"], 120),
         failure=clean(entry.get("failure"), LONGEST_MESSAGE),
-        masters=tuple(for_a_page(read_move(row)) for row in rows),
+        masters=tuple(sanitize_move(read_move(row)) for row in rows),
         report=clean(entry.get("report")),
     )
 
 
-def for_a_page(move: Move) -> Move:
+def sanitize_move(move: Move) -> Move:
     """Return a copy of the move with each displayed string reduced to one printable line of limited length."""
     return replace(
         move,

@@ -73,7 +73,7 @@ def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
         tone, sentence = worse, f"{sentence} The post-check could not run."
     elif run.after and tone == BAD and run.error != "postcheck_failed":
         tone, sentence = ATTENTION, f"{sentence} The post-check found nothing wrong."
-    if has_failed_around(run):
+    if has_failed_outside_module(run):
         tone, sentence = worse, f"{sentence} A hook task failed."
     loss_tone, loss = loss_sentence(run, traced)
     if loss:  # a possible loss of writes comes first
@@ -81,7 +81,7 @@ def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
     return tone, sentence
 
 
-def has_failed_around(run: ParsedRun) -> bool:
+def has_failed_outside_module(run: ParsedRun) -> bool:
     """Return whether the role failed although the module and the post-check did not, for example in a hook."""
     went_well = run.outcome in (Outcome.SWITCHED, Outcome.UNCHANGED, Outcome.PLANNED)
     return bool(run.failure) and went_well and not run.after.problems and not run.after.why_unchecked

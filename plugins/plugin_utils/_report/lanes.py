@@ -225,7 +225,7 @@ class _Walk:
     def walk(self) -> Trace:
         for it in self._run.timeline:
             if it.sentinel:
-                self._hear(it)
+                self._apply_sentinel_event(it)
             elif it.kind in DRAWN:
                 DRAWN[it.kind](self, it)
         end_ms = self._run.timeline[-1].at_ms
@@ -344,13 +344,13 @@ class _Walk:
 
     # Events of the Sentinels
 
-    def _hear(self, it: ParsedEntry) -> None:
+    def _apply_sentinel_event(self, it: ParsedEntry) -> None:
         node = self._nodes.get(it.subject)
         if it.kind == "+try-failover" and not self._seen_triggered and self._triggered_ms is None:
             self._triggered_ms = it.at_ms
             self._mark(it.at_ms, spoken(TRIGGER))
         elif it.kind in ("+promoted-slave", "+switch-master"):
-            self._hear_of_promotion(it, node)
+            self._apply_promotion_event(it, node)
         elif it.kind in _NODE_STATES:
             _turn(node, it.at_ms, _NODE_STATES[it.kind])
         elif it.kind.startswith("-failover-abort"):
@@ -358,7 +358,7 @@ class _Walk:
         elif it.kind in ("+sdown", "-sdown"):
             self._down(it, node or self._sentinels.get(it.subject))
 
-    def _hear_of_promotion(self, it: ParsedEntry, node: _Track | None) -> None:
+    def _apply_promotion_event(self, it: ParsedEntry, node: _Track | None) -> None:
         self._sentinels[it.sentinel].turn(it.at_ms, NAMES_NEW)
         if not self._seen_promoted and self._promoted_ms is None and node is not None:
             self._promoted(it.at_ms, it.subject)

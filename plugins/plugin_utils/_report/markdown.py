@@ -35,10 +35,10 @@ def escape_markdown(value: object) -> str:
     text = _MARKS.sub(lambda found: f"\\{found[0]}", str(value))
     text = _HTML_MARKS.sub(lambda found: _ENTITIES[found[0]], text).replace("://", ":&#47;/")
     text = _WWW.sub(lambda found: f"{found[0][:3]}&#46;", text)
-    return _LINE_MARK.sub(lambda found: f"{found[1]}{_defused(found[2])}", text)
+    return _LINE_MARK.sub(lambda found: f"{found[1]}{_escape_first_character(found[2])}", text)
 
 
-def _defused(mark: str) -> str:
+def _escape_first_character(mark: str) -> str:
     return f"&#{ord(mark[0])};{mark[1:]}"
 
 

@@ -19,7 +19,7 @@ from .._roles.fleet import LONGEST_MESSAGE
 from .._roles.window import Verdict
 from .._terminal.clients import client_table
 from .._terminal.host_names import NO_NAMES, HostNames
-from .fleet import FleetSummary, for_a_page
+from .fleet import FleetSummary, sanitize_move
 from .parse import command
 from .render import fill
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL
@@ -77,7 +77,7 @@ def visits(rows: Sequence[Mapping[str, Any]]) -> list[Visit]:
     return found
 
 
-def _left(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
+def _todo_rows(failure: str, masters: Sequence[Move]) -> list[tuple[str, str]]:
     """Return (problem, remedy) pairs for the report's to-do list.
 
     The role's ``failure`` comes first, unless it only repeats the message of a master.
@@ -106,7 +106,7 @@ def moves_report(
         verdict: The overall result of the role's run.
         host: The host that stands for the deployment; empty unless it is one of a fleet.
     """
-    masters = [for_a_page(move) for move in verdict.moves]
+    masters = [sanitize_move(move) for move in verdict.moves]
     lost = any(master.may_have_lost for master in masters)
     tone, word, symbol = (BAD, "Writes may be lost", "incomplete") if lost else _WORDS[verdict.outcome]
     if verdict.outcome == "planned" and verdict.window.planned_loss:
@@ -118,7 +118,7 @@ def moves_report(
         "page": summary,
         "title": clean(title, 200) or verdict.window.title,
         "made_at": clean(made_at, 60),
-        "left": _left(failure, masters),
+        "left": _todo_rows(failure, masters),
         "masters": masters,
         "visits": visits(verdict.visits),
         "clients": client_table(row for move in verdict.moves for row in move.clients),

@@ -26,7 +26,7 @@ from .._records.switchover import Switchover
 NOT_RUN = "not_run"
 """There is no result: the failover was never called."""
 
-MOST_ENTRIES = 800
+MAX_ENTRIES = 800
 """The maximum number of timeline entries in a report. A longer timeline loses its middle, with a notice."""
 
 REQUEST = (
@@ -254,9 +254,9 @@ def _timeline(rows: object) -> tuple[tuple[ParsedEntry, ...], int]:
     listed = map(unless_skipped, rows if isinstance(rows, Sequence) else ())
     timed = (parse(ParsedEntry, row, clean) for row in listed if read_number(row.get("at_ms")) is not None)
     entries = sorted((entry for entry in timed if entry.kind), key=lambda entry: entry.at_ms)
-    left_out = max(0, len(entries) - MOST_ENTRIES)
+    left_out = max(0, len(entries) - MAX_ENTRIES)
     if left_out:
-        half = MOST_ENTRIES // 2
+        half = MAX_ENTRIES // 2
         entries = entries[:half] + entries[-half:]
     return tuple(entries), left_out
 

@@ -22,8 +22,8 @@ CALL = "call"
 REPLY = "reply"
 NOTE = "note"
 
-MOST_MESSAGES = 60
-MOST_OTHERS = 2
+MAX_MESSAGES = 60
+MAX_OTHERS = 2
 """The most replicas, or other Sentinels, that have a column each. If there are more, they share one column."""
 
 CLIENTS = "clients"
@@ -119,8 +119,8 @@ def sequence_diagram(run: ParsedRun, traced: Trace) -> SequenceDiagram:
     """Build the sequence diagram of the commands and replies between the servers from the events of a run."""
     columns = _Participants(run)
     said = list(_merged(_messages(run, columns)))
-    left_out = max(0, len(said) - MOST_MESSAGES)
-    said = said[:MOST_MESSAGES]
+    left_out = max(0, len(said) - MAX_MESSAGES)
+    said = said[:MAX_MESSAGES]
     spoken = {key for message in said for key in (message.source, message.target)}
     participants = tuple(it for it in columns.participants if it.key in spoken)
     return SequenceDiagram(participants, tuple(said), left_out, traced.zero_ms)
@@ -150,7 +150,7 @@ class _Participants:
 
     def _add(self, role: str, together: str, addresses: set[str]) -> None:
         new = sorted(address for address in addresses if address and address not in self._keys)
-        if len(new) > MOST_OTHERS:
+        if len(new) > MAX_OTHERS:
             self.participants.append(Participant(together, together, f"{len(new)} more"))
             self._keys.update(dict.fromkeys(new, together))
             return

@@ -14,7 +14,7 @@ from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.steps import FINISH, JOIN, STEPS
 from .._records.health import CRITICAL, WARNING
 from .facts import Fact, key_facts
-from .headline import has_failed_around, headline_of, outcome_word, short_cause, were_writes_discarded
+from .headline import has_failed_outside_module, headline_of, outcome_word, short_cause, were_writes_discarded
 from .lanes import Trace
 from .parse import NOT_RUN, ParsedRun
 from .wording import ATTENTION, BAD, count, duration
@@ -118,7 +118,7 @@ def _master_after(run: ParsedRun) -> str:
 
 def _why(run: ParsedRun) -> str:
     if run.outcome in (Outcome.SWITCHED, Outcome.UNCHANGED, Outcome.PLANNED):
-        return run.failure if has_failed_around(run) else ""
+        return run.failure if has_failed_outside_module(run) else ""
     if run.seen.reasons or run.outcome == Outcome.INCOMPLETE:
         return ""  # the list of what to do says it
     if run.outcome in (Outcome.REFUSED, NOT_RUN):

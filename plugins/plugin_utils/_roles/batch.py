@@ -131,7 +131,12 @@ def _select_acting_groups(role: str, groups: Sequence[list[Member]]) -> list[lis
 
 def _instruct_leader(role: str, group: Sequence[Member], is_once: bool) -> dict[str, Any]:
     """Build the variable with which the first host of a group enters the role again, to act for all of them."""
-    return {"role": role, "is_once": is_once, "options": _joined(role, group), "warnings": list(_overruled(group))}
+    return {
+        "role": role,
+        "is_once": is_once,
+        "options": _merge_options(role, group),
+        "warnings": list(_override_warnings(group)),
+    }
 
 
 def _by_route(members: Sequence[Member]) -> list[list[Member]]:
@@ -195,7 +200,7 @@ def _by_settings(group: Sequence[Member]) -> list[list[Member]]:
 
 def _differences(leader: Member, other: Member) -> list[str]:
     """Return the variables in which two hosts differ, except those that are merged across hosts or harmless."""
-    if other not in _heard((leader, other)):
+    if other not in _comparable_hosts((leader, other)):
         return []
     return [
         variable
@@ -216,13 +221,13 @@ def _conflicts(group: Sequence[Member]) -> Iterator[tuple[Member, Member, list[s
         if names:
             yield leader, other, names
     for variable in (name for name in leader.settings if name.endswith(_WHERE_TO_ACT)):
-        first, *others = [member for member in _heard(group) if member.settings[variable]] or [leader]
+        first, *others = [member for member in _comparable_hosts(group) if member.settings[variable]] or [leader]
         yield from (
             (first, other, [variable]) for other in others if other.settings[variable] != first.settings[variable]
         )
 
 
-def _heard(group: Sequence[Member]) -> list[Member]:
+def _comparable_hosts(group: Sequence[Member]) -> list[Member]:
     """Return the hosts whose options must be compared with the leader's.
 
     If the leader names a deployment, hosts that do not are left out. They only add to merged options such as ``avoid``.
@@ -236,7 +241,7 @@ def _is_risk(variable: str, member: Member) -> bool:
     return any(variable.endswith(option) and member.settings[variable] == value for option, value in _RISKS.items())
 
 
-def _overruled(group: Sequence[Member]) -> Iterator[str]:
+def _override_warnings(group: Sequence[Member]) -> Iterator[str]:
     """Yield a warning if the leader's options override different values on other hosts of the group."""
     leader, *others = group
     names = {it.host: [name for name in _differences(leader, it) if not name.endswith(_WHERE_TO_ACT)] for it in others}
@@ -263,23 +268,23 @@ def _refusal(role: str, groups: Sequence[Sequence[Member]]) -> tuple[str, str] |
     return None
 
 
-def _joined(role: str, group: Sequence[Member]) -> dict[str, dict[str, Any]]:
+def _merge_options(role: str, group: Sequence[Member]) -> dict[str, dict[str, Any]]:
     """Merge the options of all hosts in a group.
 
     The role's own options are returned under ``options``, and those of its checks under each check role's name.
     """
     joined: dict[str, dict[str, Any]] = {}
     for variable in group[0].settings:
-        members = _heard(group) if variable.endswith(_WHERE_TO_ACT) else group
+        members = _comparable_hosts(group) if variable.endswith(_WHERE_TO_ACT) else group
         given = [value for member in members if (value := member.settings[variable])]
         owner = next((name for name in (role, *CHECK_ROLES) if variable.startswith(f"{name}_")), "")
         option = variable.removeprefix(f"{owner}_")
-        if given and (value := _of_all(option, given)) is not None:
+        if given and (value := _merge_values(option, given)) is not None:
             joined.setdefault("options" if owner == role else owner, {})[option] = value
     return joined
 
 
-def _of_all(option: str, given: Sequence[Any]) -> Any:
+def _merge_values(option: str, given: Sequence[Any]) -> Any:
     """Merge the values that several hosts give for one option; ``None`` if this option is not merged.
 
     Lists such as ``avoid`` are combined. The earliest deadline wins, as does the longest timeout, or the only target.
@@ -311,7 +316,7 @@ def refused(role: str, error: str, message: str) -> dict[str, Any]:
     return {"error": error, "msg": message, "variable": result_variable(role), "result": result}
 
 
-def giver(batch: Result, host: str) -> str:
+def result_source_host(batch: Result, host: str) -> str:
     """Return the leader from which ``host`` copies the role's results and hook variables; empty if it copies none."""
     leader = batch["leaders"].get(host, "")
     return "" if leader == host and not batch["is_once"] else str(leader)

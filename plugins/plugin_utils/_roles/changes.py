@@ -15,7 +15,7 @@ from typing import Any, Callable
 from .._common.results import Result
 from .._common.text import address
 from .._records.move import Move, read_moves
-from .recover import outgrown, write_limits
+from .recover import nodes_over_write_limit, write_limits
 
 _WRITE_LIMIT = "lose no more writes than "
 """The prefix of an entry that caps the approved write loss. Unlike a change, it need not be in the approved plan."""
@@ -139,7 +139,9 @@ def _beyond_write_limits(window: Result, approved: list[str]) -> list[str]:
     limits = [change.removeprefix(_WRITE_LIMIT) for change in approved if change.startswith(_WRITE_LIMIT)]
     plans = window["plan"]["planned"] if limits else ()
     return [
-        f"it would overwrite writes that {node} has taken since" for plan in plans for node in outgrown(plan, limits)
+        f"it would overwrite writes that {node} has taken since"
+        for plan in plans
+        for node in nodes_over_write_limit(plan, limits)
     ]
 
 

@@ -85,7 +85,7 @@ def read_history(text: str) -> History:
             except FormatError as error:
                 found.refusals.append(f"line {number} {error}")
             else:
-                found.moves.append(_typed(move))
+                found.moves.append(_restore_types(move))
     return found
 
 
@@ -117,7 +117,7 @@ def _first_record(text: str) -> tuple[dict[str, Any], int]:
     return (move, length) if "outcome" in move or "format" in move else ({}, 0)
 
 
-def _typed(move: Mapping[str, Any]) -> dict[str, Any]:
+def _restore_types(move: Mapping[str, Any]) -> dict[str, Any]:
     """Restore the numbers, booleans and nulls of a history record that another program has turned into strings.
 
     Unrecognized values are kept.

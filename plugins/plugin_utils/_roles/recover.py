@@ -87,7 +87,7 @@ def _window_summary(seen: Result, rows: Sequence[Result], refusal: str) -> dict[
     """Return the input of ``close_window`` that describes how the recovery of each master went."""
     is_job = bool(seen.get("is_job"))
     return {
-        "results": [{**row, **_way_on(row, is_job), "notes": _notes_with_unreachable_nodes(row)} for row in rows],
+        "results": [{**row, **_remedy_of(row, is_job), "notes": _notes_with_unreachable_nodes(row)} for row in rows],
         "failure": refusal or _failure_message(seen, rows),
         "planned_loss": " ".join(_write_loss_warning(row) for row in _planned(rows) if row.get("lossless_reason")),
         "postscript": _held_nodes_message(rows),
@@ -106,7 +106,7 @@ def write_limits(plan: Result) -> list[str]:
     return [f"{node}={count}" for node, count in counts.items() if node not in plan.get("growing", ())]
 
 
-def outgrown(plan: Result, limits: Sequence[str]) -> list[str]:
+def nodes_over_write_limit(plan: Result, limits: Sequence[str]) -> list[str]:
     """Return the nodes to be overwritten that have accepted more writes than the approved ``ADDRESS=COUNT`` limits."""
     counts = _write_counts(plan)
     return [
@@ -118,7 +118,7 @@ def _write_counts(plan: Result) -> dict[str, int]:
     return {row["address"]: row["write_count"] for row in plan.get("nodes", ()) if row["address"] in plan["discarded"]}
 
 
-def _way_on(row: Result, is_job: bool) -> dict[str, Any]:
+def _remedy_of(row: Result, is_job: bool) -> dict[str, Any]:
     """Return the ``remedy`` key for one master's recovery, with advice for AWX if ``is_job`` is set.
 
     Even a successful recovery has a remedy if some nodes stay held.

@@ -20,13 +20,13 @@ from .table import NO_VALUE, table
 Cells = tuple[str, ...]
 
 HEADER = ("Host", "User", "Library", "Connections", "Blocked", "Subscribed", "Expected effect", "On the new master")
-MOST_ROWS = 50
-MOST_LINES = 10
+MAX_ROWS = 50
+MAX_LINES = 10
 _COUNTS = ("connections", "blocked", "subscribed")
 _REACHED = {True: "yes", False: "not yet"}
 
 
-def client_table(clients: Iterable[Mapping[str, Any]], most_rows: int = MOST_ROWS) -> list[Cells]:
+def client_table(clients: Iterable[Mapping[str, Any]], max_rows: int = MAX_ROWS) -> list[Cells]:
     """Build the table of connected clients: the header, then the rows with the most connections first.
 
     Equal rows of several masters are added up. Without clients the list is empty.
@@ -38,16 +38,16 @@ def client_table(clients: Iterable[Mapping[str, Any]], most_rows: int = MOST_ROW
         counts = groups.setdefault((*texts, _REACHED[reached] if isinstance(reached, bool) else ""), Counter())
         counts.update({key: row[key] for key in _COUNTS if isinstance(row.get(key), int)})
     ranked = sorted(groups.items(), key=lambda item: -item[1]["connections"])
-    rows = [(*key[:3], *(str(counts[column]) for column in _COUNTS), *key[3:]) for key, counts in ranked[:most_rows]]
-    if rest := sum((counts for _key, counts in ranked[most_rows:]), Counter[str]()):
-        rows.append((f"{len(ranked) - most_rows} more", "", "", *(str(rest[column]) for column in _COUNTS), "", ""))
+    rows = [(*key[:3], *(str(counts[column]) for column in _COUNTS), *key[3:]) for key, counts in ranked[:max_rows]]
+    if rest := sum((counts for _key, counts in ranked[max_rows:]), Counter[str]()):
+        rows.append((f"{len(ranked) - max_rows} more", "", "", *(str(rest[column]) for column in _COUNTS), "", ""))
     width = len(HEADER) - (not any(row[-1] for row in rows))
     return [tuple(cell or NO_VALUE for cell in row[:width]) for row in (HEADER, *rows)] if rows else []
 
 
 def client_lines(clients: Iterable[Mapping[str, Any]]) -> list[str]:
     """Format the table of connected clients that the terminal shows before a switchover; empty without clients."""
-    header, *rows = client_table(clients, MOST_LINES) or [()]
+    header, *rows = client_table(clients, MAX_LINES) or [()]
     return table([title.upper() for title in header], rows, indent="") if rows else []
 
 

@@ -17,8 +17,8 @@ from .table import NO_VALUE, table
 
 HEADER = ("ENDED", "MASTER", "OUTCOME", "FROM", "TO", "WRITE PAUSE", "LOST NOTHING", "BY", "ROLE", "DEPLOYMENT")
 
-MOST_WARNINGS = 10
-MOST_ROWS = 80
+MAX_WARNINGS = 10
+MAX_ROWS = 80
 
 
 def history_lines(moves: Sequence[Result], damage: Sequence[str], is_whole: bool) -> list[str]:
@@ -26,7 +26,7 @@ def history_lines(moves: Sequence[Result], damage: Sequence[str], is_whole: bool
 
     Only the newest moves are shown unless ``is_whole`` is set.
     """
-    header, *rows = _without_empty_ends([HEADER, *map(_row, moves if is_whole else moves[:MOST_ROWS])])
+    header, *rows = _without_empty_ends([HEADER, *map(_row, moves if is_whole else moves[:MAX_ROWS])])
     lines = table(header, rows, indent="") if rows else ["No switchover was recorded."]
     if len(rows) < len(moves):
         lines.append(
@@ -47,8 +47,8 @@ def _without_empty_ends(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
 
 
 def _warnings(damage: Sequence[str]) -> list[str]:
-    more = len(damage) - MOST_WARNINGS
-    shown = [*damage[:MOST_WARNINGS], *([f"{more} more lines cannot be read"] if more > 0 else [])]
+    more = len(damage) - MAX_WARNINGS
+    shown = [*damage[:MAX_WARNINGS], *([f"{more} more lines cannot be read"] if more > 0 else [])]
     return [f"Warning: {text}. The table may lack a move." for text in shown]
 
 

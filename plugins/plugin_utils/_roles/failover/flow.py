@@ -52,7 +52,7 @@ def flow(registered: Result) -> dict[str, Any]:
     if results.hook_failed:
         results = replace(results, error=results.hook_error)
     elif results.error.cause.raw.get("defer_remedy"):
-        results = replace(results, error=_error_said_at_the_end(results))
+        results = replace(results, error=_rebuild_deferred_error(results))
     elif checked["failure"] and not results.error.raw:
         error = {"cause": {"msg": checked["failure"]}, "task": "Run the post-check"}
         results = replace(results, error=parse(Failure, error))
@@ -72,7 +72,7 @@ def flow(registered: Result) -> dict[str, Any]:
     }
 
 
-def _error_said_at_the_end(results: TaskResults) -> Failure:
+def _rebuild_deferred_error(results: TaskResults) -> Failure:
     """Rebuild the full error of a refused plan or pre-check, whose task left the remedy for the final summary."""
     cause = results.plan.raw or results.before.raw
     if not results.plan and "checks" in cause:

@@ -28,8 +28,8 @@ from .order import (
     expected,
     named_hosts_first,
     read_groups,
+    takedown_refusal,
     targets,
-    why_not,
     with_stopped_sentinels,
 )
 from .plan import failed_checks, too_late
@@ -110,7 +110,7 @@ def step(progress: Batch) -> dict[str, Any]:
     unfit |= {blocker.address for blocker in read_blockers(progress.takeover, progress.waivers)}
     chosen = targets(groups, batch, record.done, unfit)
     back = expected(groups, batch, progress.min_sentinels)
-    obstacle = why_not(with_stopped_sentinels(groups, record.in_hand), batch, progress.min_replicas)
+    obstacle = takedown_refusal(with_stopped_sentinels(groups, record.in_hand), batch, progress.min_replicas)
     return {
         "refusal": obstacle or _users_left_behind(progress, leaving, chosen),
         "leave": sorted({host_part(node.address) for group in groups for node in group.on(batch)}),

@@ -218,7 +218,7 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
     return chosen
 
 
-def why_not(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> str:
+def takedown_refusal(groups: Sequence[MasterGroup], batch: Sequence[str], min_replicas: int) -> str:
     """Return the reason why these hosts cannot safely be taken down together now; empty if they can.
 
     Args:
@@ -336,7 +336,7 @@ def batches(
         RefusalError: A host cannot be taken away, not even alone.
     """
     for host in wanted:
-        reason = why_not(groups, [host], min_replicas)
+        reason = takedown_refusal(groups, [host], min_replicas)
         if reason:
             raise RefusalError(reason)
     position = {host: number for number, host in enumerate(wanted)}
@@ -362,7 +362,7 @@ def masters_on(groups: Sequence[MasterGroup], host: str) -> int:
 
 def _may_join(groups: Sequence[MasterGroup], batch: Sequence[str], host: str, min_replicas: int) -> bool:
     shared = any(group.on(batch) and group.on([host]) for group in groups)
-    return not shared and not why_not(groups, [*batch, host], min_replicas)
+    return not shared and not takedown_refusal(groups, [*batch, host], min_replicas)
 
 
 def targets(

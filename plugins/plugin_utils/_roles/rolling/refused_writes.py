@@ -17,7 +17,9 @@ from .order import MasterGroup
 
 def refused_writes(masters: Mapping[str, MasterView], groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:
     """Return a warning if ``min-replicas-to-write`` could not be met while one of these hosts is down."""
-    names = [group.name for group in groups if any(_is_short(masters[group.name], group, host) for host in hosts)]
+    names = [
+        group.name for group in groups if any(_has_too_few_replicas(masters[group.name], group, host) for host in hosts)
+    ]
     if not names:
         return []
     return [
@@ -27,7 +29,7 @@ def refused_writes(masters: Mapping[str, MasterView], groups: Sequence[MasterGro
     ]
 
 
-def _is_short(view: MasterView, group: MasterGroup, host: str) -> bool:
+def _has_too_few_replicas(view: MasterView, group: MasterGroup, host: str) -> bool:
     staying = {node.address for node in group.nodes if node.host != host and node.is_eligible}
     may_be_master = {group.master} & staying or staying
     # A lag of 0 switches the setting off.

@@ -161,7 +161,7 @@ def _texts(found: Mapping[str, Any], key: str) -> tuple[str, ...]:
     """Read an optional list of strings from the state file. Raise ``RefusalError`` if it has another type."""
     texts = found.get(key, [])
     if not isinstance(texts, list) or not all(isinstance(text, str) for text in texts):
-        raise _foreign(f"{key} is not a list of strings")
+        raise _invalid_state_error(f"{key} is not a list of strings")
     return tuple(texts)
 
 
@@ -169,11 +169,11 @@ def _rows(found: Mapping[str, Any], key: str, needed: set[str]) -> tuple[Mapping
     """Read an optional list of objects with the ``needed`` keys from the state file, or raise ``RefusalError``."""
     rows = found.get(key, [])
     if not isinstance(rows, list) or not all(isinstance(row, dict) and needed <= row.keys() for row in rows):
-        raise _foreign(f"{key} is not a list of objects with {' and '.join(sorted(needed))}")
+        raise _invalid_state_error(f"{key} is not a list of objects with {' and '.join(sorted(needed))}")
     return tuple(rows)
 
 
-def _foreign(cause: str) -> RefusalError:
+def _invalid_state_error(cause: str) -> RefusalError:
     return RefusalError(
         f"The state file was not written by this role, or was changed since: {cause}. "
         "Fix it, name another one, or remove it."
@@ -182,13 +182,13 @@ def _foreign(cause: str) -> RefusalError:
 
 def _parsed(text: str) -> dict[str, Any]:
     if "\0" in text:
-        raise _foreign("it has zero bytes, as a file in UTF-16 has, and must be in UTF-8")
+        raise _invalid_state_error("it has zero bytes, as a file in UTF-16 has, and must be in UTF-8")
     try:
         found = json.loads(text)
     except (ValueError, RecursionError) as error:
-        raise _foreign(f"it is not valid JSON ({error})") from error
+        raise _invalid_state_error(f"it is not valid JSON ({error})") from error
     if not isinstance(found, dict):
-        raise _foreign("it is not a JSON object")
+        raise _invalid_state_error("it is not a JSON object")
     return found
 
 
@@ -199,11 +199,11 @@ def _require_keys(found: Mapping[str, Any]) -> None:
     """
     for key, (kind, form) in _KEYS.items():
         if key not in found:
-            raise _foreign(f"it has no key {key}")
+            raise _invalid_state_error(f"it has no key {key}")
         value = found[key]
         parts = value.values() if isinstance(value, dict) else value
         if not isinstance(value, kind) or not all(isinstance(part, str) for part in parts):
-            raise _foreign(f"{key} is not {form}")
+            raise _invalid_state_error(f"{key} is not {form}")
 
 
 def resume_or_begin(

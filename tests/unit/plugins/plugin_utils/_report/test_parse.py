@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.entry_kinds import EntryKind
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.text import MAX_TEXT_LENGTH, clean
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import (
-    MOST_ENTRIES,
+    MAX_ENTRIES,
     NOT_CHECKED,
     read_run,
 )
@@ -111,10 +111,10 @@ def test_health_that_nobody_asked_and_health_that_failed() -> None:
 
 def test_a_long_timeline_loses_its_middle_and_says_so() -> None:
     line = {"at_ms": 0.0, "who": "program", "kind": EntryKind.NOT_SETTLED, "detail": "again"}
-    timeline = [{**line, "at_ms": float(number)} for number in range(MOST_ENTRIES + 100)]
+    timeline = [{**line, "at_ms": float(number)} for number in range(MAX_ENTRIES + 100)]
     run = read_run({**SWITCHED, "timeline": timeline})
-    assert (len(run.timeline), run.left_out) == (MOST_ENTRIES, 100)
-    assert run.timeline[-1].at_ms == MOST_ENTRIES + 99
+    assert (len(run.timeline), run.left_out) == (MAX_ENTRIES, 100)
+    assert run.timeline[-1].at_ms == MAX_ENTRIES + 99
     pages = render(run)
     assert "100 in the middle left out" in pages.html
     assert "100 in the middle left out" in pages.markdown

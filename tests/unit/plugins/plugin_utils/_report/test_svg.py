@@ -18,8 +18,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.lanes im
 )
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.parse import read_run
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.sequence import (
+    MAX_MESSAGES,
     MESSAGES,
-    MOST_MESSAGES,
     NOTE,
     SequenceDiagram,
     sequence_diagram,
@@ -362,8 +362,8 @@ def test_a_long_sequence_is_cut_and_says_so() -> None:
         script.say(float(number), EntryKind.NOT_SETTLED, OTHER, f"number {number}")
     noise = script.result()
     sequence = said({**SWITCHED, "timeline": noise + SWITCHED["timeline"]})
-    assert len(sequence.messages) == MOST_MESSAGES
-    assert sequence.left_out == 100 + len(lines(SWITCHED)) - MOST_MESSAGES
+    assert len(sequence.messages) == MAX_MESSAGES
+    assert sequence.left_out == 100 + len(lines(SWITCHED)) - MAX_MESSAGES
 
 
 @pytest.mark.parametrize("kind", TRIED)

@@ -157,7 +157,7 @@ def test_a_host_that_has_skipped_the_role_does_not_count_but_is_stopped_by_its_f
 def test_the_results_of_this_role_reach_the_others():
     found = plan(a=host(before_tasks="x"), b=host(before_tasks="x"))
     variables = {"failover_result": 1, "precheck_result": 2, "drain_result": 3, "other": 4}
-    assert (batch.giver(found, "b"), found["has_hooks"]) == ("a", True)
+    assert (batch.result_source_host(found, "b"), found["has_hooks"]) == ("a", True)
     assert batch.results(found, variables) == {"failover_result": 1, "precheck_result": 2}
 
 
@@ -167,7 +167,7 @@ def test_a_failure_or_the_loss_of_the_leader_reaches_the_others():
     hosts["a"]["__window_failure"] = {"task": "old", "cause": {"msg": "bad", "error": "timeout"}}
     assert batch.failure(hosts, found, "b", "abc") == {}
     assert batch.failure(hosts, found, "c", "abc") == {"error": "option_invalid"}
-    assert batch.giver(found, "c") == ""
+    assert batch.result_source_host(found, "c") == ""
     assert batch.failure(hosts, found, "b", "bc")["error"] == "leader_lost"
     hosts["a"]["__window_failure"]["task"] = "t"
     assert batch.failure(hosts, found, "b", "abc") == {"msg": "bad", "error": "timeout", "remedy": None}
