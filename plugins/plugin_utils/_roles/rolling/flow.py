@@ -134,8 +134,9 @@ def step(progress: Batch) -> dict[str, Any]:
 def _lacking_users(health: Health) -> list[tuple[str, str]]:
     """Return (replica address, ACL user) for each enabled user of the master that a replica lacks."""
     return [
-        (check.detail.partition(" ")[0], row["setting"])
+        (server, row["setting"])
         for check in health.checks
+        for server in check.servers
         for row in check.differences
         if (check.name, row["master"], row["replica"]) == (USERS, "on", "missing")
     ]

@@ -832,7 +832,7 @@ def test_the_steps_first_finish_the_moves_of_a_killed_drain() -> None:
 def lacks_a_user(*numbers: int, replica: str = "missing") -> list[dict[str, Any]]:
     """The pre-checks of the two masters that leave redis-1."""
     rows = [{"setting": "user app", "master": "on", "replica": replica}]
-    checks = [{"name": "takeover_users", "detail": f"192.0.2.{it}:6379 differs", "differences": rows} for it in numbers]
+    checks = [{"name": "takeover_users", "servers": [f"192.0.2.{it}:6379"], "differences": rows} for it in numbers]
     return [{"checks": checks}, {"checks": []}]
 
 
