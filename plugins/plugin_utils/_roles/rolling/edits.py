@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ....module_utils._model.abridged import abridged
+from ....module_utils._model.wording import with_verb
 from ..._common.results import NOT_KNOWN_WHY
 from ..._records.parser import Message
 from .order import MasterGroup, Node
@@ -107,7 +108,8 @@ def _findings(answer: Answer) -> Iterator[str]:
                 "Delete those lines there."
             )
     if answer.failure or answer.files("unreachable"):
-        why = answer.failure or f"{', '.join(answer.files('unreachable'))} is in a container, or cannot be replaced"
+        files = answer.files("unreachable")
+        why = answer.failure or f"{with_verb(files, 'is', 'are')} in a container, or cannot be replaced"
         yield f"cannot keep pending edits, so a move erases them: {why}"
 
 

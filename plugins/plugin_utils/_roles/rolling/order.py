@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ....module_utils._model.condition import Condition
+from ....module_utils._model.wording import counted, with_verb
 from ..._common.host_match import host_of, hosts_of
 from ..._common.text import listed
 from ..._records.health import MasterView, NodeRow
@@ -236,7 +237,7 @@ def takedown_refusal(groups: Sequence[MasterGroup], batch: Sequence[str], min_re
             # Such a node may be on one of these hosts, and may be the master.
             return (
                 f"{together} cannot be taken down: the inventory has no host for {', '.join(lost)} of {group.name}. "
-                "Set redis_ha_address for the host that it is on, or add that host."
+                f"Set redis_ha_address for the host that {'it' if len(lost) == 1 else 'each'} is on, or add that host."
             )
         if len({node.host for node in group.on(batch)}) > 1:
             return f"{together} cannot be taken down together: each of them has a node of {group.name}."
@@ -276,10 +277,11 @@ def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     if not (silent and at_risk) or left >= group.needed:
         return ""
     return (
-        f"{', '.join(silent)} does not answer, and the inventory has no host for {', '.join(unmatched)}, "
-        f"so only {left} of "
-        f"{len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
-        "Start the silent Sentinel. Or set redis_ha_address for the hosts that the others are on, or add those hosts."
+        f"{with_verb(silent, 'does', 'do')} not answer, and the inventory has no host for {', '.join(unmatched)}, "
+        f"so only {left} of {len(group.sentinels)} Sentinels of {group.name} may be left, "
+        f"and {group.needed} are needed. "
+        f"Start the silent Sentinel{'s' * (len(silent) > 1)}. "
+        "Or set redis_ha_address for the hosts that the others are on, or add those hosts."
     )
 
 
@@ -309,7 +311,7 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
     if left >= min_replicas:
         return ""
     least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} required (rolling_min_replicas)"
-    return f"{left} replicas of {group.name} in sync would be left, and {least}."
+    return f"{counted(left, 'replica')} of {group.name} in sync would be left, and {least}."
 
 
 def cordoned_hosts(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:

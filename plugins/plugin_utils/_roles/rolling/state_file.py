@@ -243,9 +243,10 @@ def with_changed_hosts(record: Record, wanted: Sequence[str], inventory: Sequenc
         RefusalError: Such a host is no longer in the inventory.
     """
     if unknown := [host for host in record.in_hand if host not in inventory]:
+        verb, pronoun = ("is", "it") if len(unknown) == 1 else ("are", "them")
         raise RefusalError(
-            f"The last run stopped at {', '.join(unknown)}, which is no longer in the inventory. "
-            "Add it again, or remove rolling_state_file to start over."
+            f"The last run stopped at {', '.join(unknown)}, which {verb} no longer in the inventory. "
+            f"Add {pronoun} again, or remove rolling_state_file to start over."
         )
     done = tuple(host for host in record.done if host in inventory and host not in wanted)
     return replace(record, hosts=tuple(dict.fromkeys([*done, *record.in_hand, *wanted])), done=done)
