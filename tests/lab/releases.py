@@ -25,7 +25,7 @@ COMMITS = {
 }
 """The commit or tag of each release, oldest first."""
 RELEASES = tuple(COMMITS)
-LAST_RELEASE = "1.1.0"
+LAST_RELEASE = RELEASES[-1]
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 """Where the servers for the examples are."""
 COLLECTION = "redis_ha.sentinel."
