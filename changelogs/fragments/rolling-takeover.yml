@@ -5,7 +5,8 @@
 breaking_changes:
   - rolling role - it stops at the first replica that the maintenance has made unable to take over, for example with
     a ``maxmemory`` below the size of the data, if the same change on the remaining hosts would leave no replica to
-    move the master to. It used to change all replicas first. If the change is meant for that host only, add
+    move the master to. That host stays cordoned until the run is resumed.
+    If the change is meant for that host only, add
     ``fit_replicas`` to ``waivers``.
 minor_changes:
   - health_check - ``promotion_blockers`` lists what keeps replicas from being promoted until they are repaired.

@@ -7,6 +7,8 @@ bugfixes:
     Sentinels cannot elect a leader, the run is refused with ``master_heard``, and prints the command that confirms the
     promotion. ``target``, ``accept_loss`` and ``min_sentinels`` each confirm it. A master that refuses connections first
     gets 30 seconds to restart.
+  - recover - if the best replica had lost its link before the master died, it waits for the master for most of
+    ``timeout``, and says how much the replica has missed.
   - recover - waits for Sentinel's own failover if that is due within ``timeout``, instead of promoting after 30 seconds.
   - recover - does not detach the replicas of an unreachable master if they use an append-only file or a delayed full
     resync. A run that was killed before the promotion could leave the returning master without replicas.

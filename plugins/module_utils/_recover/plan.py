@@ -22,7 +22,7 @@ from .._model.wording import joined, with_verb
 from .._state.access import access_check
 from .._state.commands import command_checks, is_out_of_memory
 from .._state.deployment_state import Situation, deployment_state
-from .._state.lost_master import may_still_take_writes
+from .._state.lost_master import cut_off_before_s, may_still_take_writes
 from .._state.markers import own_priority
 from .._state.node_history import has_had_no_link, replication_of, was_promoted
 from .._state.node_state import is_loading, node_state
@@ -222,7 +222,9 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> st
     if members.silent:
         silent = [node.address for node in members.silent]
         owner = "it has" if len(silent) == 1 else "they have"
-        return f"{with_verb(silent, 'does', 'do')} not answer, and writes that only {owner} are lost"
+        missed_s = 0 if master.is_master else cut_off_before_s(snapshot, master)
+        lag = f"; {master.address} had already lost its link {missed_s} s earlier" if missed_s else ""
+        return f"{with_verb(silent, 'does', 'do')} not answer, and writes that only {owner} are lost{lag}"
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:
         return "most Sentinels do not answer, and may have another master"
     if _was_clean_switchover(snapshot, choice):

@@ -26,6 +26,7 @@ from .._model.identity import holds_data
 from .._model.notes import warning
 from .._model.snapshot import NodeView
 from .._model.wording import joined
+from .._state.lost_master import cut_off_before_s
 from .._state.markers import own_priority
 from .._state.node_history import write_count
 from .._state.node_state import is_loading
@@ -52,6 +53,7 @@ from .turn import (
     MAX_RESTART_S,
     can_elect_leader,
     is_sentinels_turn,
+    is_too_stale_for_sentinel,
     needs_hold_meanwhile,
     refuses_connections,
     silent_master,
@@ -347,6 +349,8 @@ class Triage:
         if not is_sentinels_turn(snapshot, chosen, now_s - self._refused_since_s, self.job.deadline_s - now_s):
             return ""
         reason = f"the master {master.address} does not answer, but may only be restarting"
+        if is_too_stale_for_sentinel(snapshot, chosen):
+            return f"{reason}, and {chosen.address} lacks its last {cut_off_before_s(snapshot, chosen)} s of writes"
         if can_elect_leader(snapshot):
             return f"{reason}, so Sentinel has the first turn"
         return f"{reason}, so it gets {MAX_RESTART_S} s to come back"

@@ -26,6 +26,8 @@ from .settings import DISKLESS, SYNC_DELAY
 
 MAX_RESTART_S = 30
 """How long a master that refuses connections gets to restart, if Sentinel will not replace it within ``timeout``."""
+PROMOTION_RESERVE_S = 30
+"""How much of ``timeout`` is kept for the recovery itself, when the run waits for the master as long as it can."""
 REACTION_S = 3
 """The time that a run needs to notice that the master is back, and to keep the replicas from resyncing."""
 
@@ -64,6 +66,8 @@ def is_sentinels_turn(snapshot: Snapshot, replica: NodeView, refused_s: float, t
         refused_s: For how long the master has refused connections. Negative if it times out instead.
         time_left_s: What remains of the run's ``timeout``.
     """
+    if time_left_s > PROMOTION_RESERVE_S and is_too_stale_for_sentinel(snapshot, replica):
+        return True
     if refused_s >= 0 and not can_elect_leader(snapshot):
         return refused_s < MAX_RESTART_S
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
@@ -73,6 +77,14 @@ def is_sentinels_turn(snapshot: Snapshot, replica: NodeView, refused_s: float, t
         # Only the master has the writes that this replica has missed, so it gets the time for a restart all the same.
         return bool(cut_off_before_s(snapshot, replica)) and refused_s < MAX_RESTART_S
     return refused_s < MAX_RESTART_S or any(_will_act_in_time(entry, time_left_s) for entry in entries)
+
+
+def is_too_stale_for_sentinel(snapshot: Snapshot, replica: NodeView) -> bool:
+    """Return whether ``replica`` lost its link before the master died, and Sentinel will not fail over.
+
+    If nobody acts, the master returns with every write that the replica has missed. Promoting it gives those up.
+    """
+    return bool(cut_off_before_s(snapshot, replica)) and not _can_sentinel_act(snapshot)
 
 
 def may_copy_old_data_at_once(replica: NodeView) -> bool:

@@ -13,6 +13,7 @@ import pytest
 from lab import Deployment
 from lab.maintenance import look_often
 from lab.modules import run_module
+from lab.priorities import priority
 from lab.releases import HOSTS, inventory
 
 pytestmark = pytest.mark.timeout(1500)
@@ -53,6 +54,10 @@ def limits(deployment):
     return [node.command("INFO")["maxmemory"] for node in deployment.nodes()]
 
 
+def cordoned(deployment):
+    return [priority(node) > 100 for node in deployment.nodes()]
+
+
 def test_health_check_lists_only_a_replica_that_needs_a_repair(three):
     def blockers():
         result = run_module("health_check", sentinels=three.sentinel_addresses, master_name="mymaster", patience=0)
@@ -69,14 +74,17 @@ def test_a_harmful_setting_reaches_only_the_first_replica(three, roll):
     assert limits(three) == [0, TOO_SMALL, 0], stopped.stdout
     assert stopped.artifacts["redis_ha_rolling"]["stage"] == "takeover"
     assert f"its maxmemory is {TOO_SMALL} bytes" in stopped.message
+    assert cordoned(three) == [False, True, False]
 
 
 @exhaustive
 def test_a_rerun_stops_again_until_the_setting_is_corrected(three, roll):
     for _attempt in range(2):
         assert (roll(three, TOO_SMALL).status, limits(three)) == ("failed", [0, TOO_SMALL, 0])
+        assert cordoned(three) == [False, True, False]
     corrected = roll(three, ENOUGH)
     assert (corrected.succeeded, limits(three)) == (True, [ENOUGH] * 3), corrected.stdout
+    assert cordoned(three) == [False] * 3
 
 
 @exhaustive

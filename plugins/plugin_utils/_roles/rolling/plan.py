@@ -117,7 +117,7 @@ def plan(results: Result) -> dict[str, Any]:
         _refuse_after_deadline(inputs, inputs.now)
         left = [host for host in wanted if host not in record.done]
         _refuse_outside_limit(left, inputs.selected or left)
-        cordoned = cordoned_hosts(groups, left) if inputs.cordon else []
+        cordoned = cordoned_hosts(groups, left if inputs.cordon else record.cordoned)
         if not is_resumed:
             _refuse_existing_cordons(cordoned)
         _refuse_held_nodes(inputs)

@@ -30,7 +30,7 @@ _KEYS: Mapping[str, tuple[type, str]] = {
     "began_at": (str, "a time as text"),
     "ended_at": (str, 'a time as text, or ""'),
 }
-_OPTIONAL_LISTS = ("in_hand", "sentinels", "asked_sentinels")
+_OPTIONAL_LISTS = ("in_hand", "cordoned", "sentinels", "asked_sentinels")
 _REMEDY = "Finish it, name another file, or remove this one."
 
 
@@ -50,6 +50,7 @@ class Record:
         visits: For each time that hosts were taken away: ``hosts``, ``outcome``, ``began_at``, ``ended_at``, and any
             ``second_masters``.
         in_hand: The hosts that were begun and are not done.
+        cordoned: The hosts that the run cordoned when it stopped, because their replicas could not take over.
         is_drained: Whether every master has left those hosts, so that their servers may be stopped.
         pending: The intents of the moves whose results are not known yet.
         sentinels: Every Sentinel. The one that the operator has named may be stopped when a run resumes.
@@ -73,6 +74,7 @@ class Record:
     asked_sentinels: tuple[str, ...] = ()
     is_open: bool = False
     checksums: Mapping[str, str] = field(default_factory=dict)
+    cordoned: tuple[str, ...] = ()
 
     def as_result(self) -> dict[str, Any]:
         optional = {
@@ -148,6 +150,7 @@ def read_record(state: object) -> Record:
         tuple(map(read_move, _rows(found, "moves", {"name", "outcome"}))),
         _rows(found, "visits", {"hosts", "outcome"}),
         in_hand=_texts(found, "in_hand"),
+        cordoned=_texts(found, "cordoned"),
         is_drained=found.get("is_drained") is True,
         pending=tuple(map(read_move, _rows(found, "pending", {"name", "old_master"}))),
         sentinels=_texts(found, "sentinels"),

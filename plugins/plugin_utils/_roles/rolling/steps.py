@@ -11,7 +11,7 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Callable
 
 from ..._common.results import Result
@@ -19,7 +19,7 @@ from ..._records.health import Health, Topology
 from ..._records.parser import parse
 from .edits import Answer, calls, failures
 from .flow import USERS, Batch, flow, judge_takeover
-from .order import MasterGroup, Node, named_hosts_first, read_groups
+from .order import MasterGroup, Node, cordoned_hosts, named_hosts_first, read_groups
 from .state_file import read_record
 
 
@@ -125,7 +125,7 @@ class Steps:
                 self.calls = [*copies, *self.calls]
 
     def _copy_to_uncordon(self) -> None:
-        if self._batch_state_or_raise_if_failed()["step"]["touched"] and self.options["cordon"]:
+        if self._batch_state_or_raise_if_failed()["step"]["touched"] and self._owns_cordon():
             self._copy(lambda group: group.on(self.seen["batch"]))
 
     def _copy(self, rewritten: Callable[[MasterGroup], Iterable[Node]]) -> list[MasterGroup]:
@@ -200,13 +200,42 @@ class Steps:
         if warnings:
             self.show(warnings)
         if failure:
-            self.seen["takeover_failure"] = failure
+            self.seen["takeover_failure"] = failure = f"{failure.rstrip('.')}. {self._cordon_harmed_hosts()}"
             raise StopError(failure)
+
+    def _cordon_harmed_hosts(self) -> str:
+        """Cordon the hosts at which the run stops, and return a sentence that tells the operator.
+
+        Sentinel does not know that a replica is too small. If the master died, it could promote that replica, which
+        would then evict keys on all nodes. The cordon is not saved, so that redis.conf stays as the tasks left it.
+        """
+        progress = parse(Batch, self.seen)
+        groups = read_groups(progress.topology.masters, named_hosts_first(progress.batch, progress.hosts))
+        if not self._owns_cordon() and cordoned_hosts(groups, progress.batch):
+            return "The existing cordon stays. Sentinel may promote any replica that it does not cover"
+        if not self.options["cordon"]:
+            self._save_cordoned(progress.batch)
+            hosts = self._compute_batch_state()["step"]["leave"]
+            result = self.run_module("cordon", {"hosts": hosts, "rewrite_config": False})
+            if result.get("failed"):
+                return f"Sentinel may still promote it if the master dies, because the cordon failed: {result['msg']}"
+        return "The host is cordoned, so that Sentinel promotes it last. The resumed run lifts the cordon"
+
+    def _owns_cordon(self) -> bool:
+        """Return whether this maintenance is responsible for the cordon on the batch's hosts, and has to lift it."""
+        return bool(self.options["cordon"] or set(read_record(self.seen["state"]).cordoned) & set(self.seen["batch"]))
+
+    def _save_cordoned(self, hosts: tuple[str, ...]) -> None:
+        record = read_record(self.seen["state"])
+        if record.cordoned != hosts:
+            self._save_state(replace(record, cordoned=hosts).as_result())
 
     def _uncordon_hosts(self) -> None:
         self.seen["uncordon"] = self._run_cordon_module(
             self._batch_state_or_raise_if_failed()["step"]["leave"], "absent"
         )
+        if self.seen["uncordon"] and not self.seen["uncordon"].get("failed"):
+            self._save_cordoned(())
 
     def _mark_hosts_done(self) -> None:
         self._save_state(self._batch_state_or_raise_if_failed()["end"]["state"])
@@ -228,7 +257,8 @@ class Steps:
 
     def _run_cordon_module(self, hosts: list[str], state: str) -> Result:
         arguments = {"hosts": hosts, "state": state, **self._select_role_options("rewrite_config")}
-        return self.run_module("cordon", arguments) if self.options["cordon"] and hosts else {}
+        is_wanted = self._owns_cordon() if state == "absent" else self.options["cordon"]
+        return self.run_module("cordon", arguments) if is_wanted and hosts else {}
 
     def _run_health_check(self, master_name: str, phase: str, **more: Any) -> Result:
         arguments = {"master_name": master_name, "phase": phase, **more, **self._select_role_options("max_lag_bytes")}

@@ -63,6 +63,15 @@ def test_without_a_quorum_a_master_that_refuses_connections_gets_time_to_restart
     assert is_sentinels_turn(snapshot(views, (unreachable(OM), replica)), replica, refused_s, 100) == waits
 
 
+@pytest.mark.parametrize(("time_left_s", "waits"), [(31, True), (30, False)])
+def test_a_master_with_writes_that_its_replica_missed_gets_most_of_the_timeout(time_left_s, waits):
+    entry = master_entry(quorum=3, last_ok_ping_ms=50_000, down_for_ms=45_000)
+    views = [sentinel_view(it, master=entry) for it in (L0, L1)]
+    link = {"link_up": False, "link_down_s": 110, "backlog_active": True}
+    replica = replica_node(R, link=link, info={"loading": "0", "uptime_in_seconds": "600"})
+    assert is_sentinels_turn(snapshot(views, (unreachable(OM), replica)), replica, 50, time_left_s) == waits
+
+
 def test_a_run_that_would_refuse_does_so_at_once():
     model = just_died()
     model.sentinels[SENTINELS[0]].alive = model.sentinels[SENTINELS[1]].alive = False
