@@ -14,7 +14,6 @@ from .._model.snapshot import Snapshot
 from .._state.saving import how_to_save
 from .difference import shown
 from .spec import CheckSpec
-from .takeover.comparison import compare
 
 SETTING = "replica-announce-ip"
 
@@ -43,8 +42,6 @@ def check_announced_name(snapshot: Snapshot) -> list[Check]:
     announced = master.setting(SETTING)
     if announced == address.host:
         return [ok(f"the master announces itself as {shown(announced)}")]
-    if any(it.setting == SETTING for node in snapshot.nodes for it in compare(snapshot, node.address).differences):
-        return []  # ``takeover_replication`` already gives the same advice.
     has = f"announces itself as {shown(announced)}" if announced else f"has no {SETTING}"
     return [
         finding(
@@ -52,6 +49,6 @@ def check_announced_name(snapshot: Snapshot) -> list[Check]:
             f"Sentinel knows the master as {address}, but the master {has}. After a switchover Sentinel would list it"
             " twice, which blocks the failback and can stall a later automatic failover",
             f"Before the switchover, on {address}: CONFIG SET {SETTING} {shown(address.host)},"
-            f" and {how_to_save(master)}.",
+            f" and {how_to_save(master)}. If the master has already moved, run status, which prints the repair.",
         ).about(address)
     ]

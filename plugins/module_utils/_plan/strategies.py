@@ -169,6 +169,9 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
     # With plain, a loss is accepted, or the master is dead and any replica is better than none.
     must_avoid = bool(move.harmful_rivals) and asked == Strategy.COORDINATED and not move.request.accept_loss
     if not_overridable and (move.chosen_by_caller or must_avoid):
+        if rejected := next((check for check in blockers if check.name == "node_auth"), None):
+            # The cause is a forgotten password. Advising to omit the target would lead to a switchover without checks.
+            raise refuse([replace(rejected, name="target_not_steerable")], blockers)
         unsuited = ", ".join(map(str, move.harmful_rivals))
         way_out = (
             f"set replica-priority 0 on what cannot take over: {unsuited}" if must_avoid else "omit target and avoid"

@@ -287,7 +287,7 @@ def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | No
         _require_unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted)
         note = (
             f"an interrupted run had told a Sentinel of {announced.promoted}, and had not promoted it;"
-            " running the switchover again finishes it"
+            " a repeated switchover resumes from there"
         )
     elif _unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted):
         note = (
@@ -379,7 +379,7 @@ def plan_to_finish_move(
         who = "somebody"
     leaders = eligible_leaders(snapshot, shown)
     promoter = find_promoter(snapshot, request, shown, leaders, unsubscribed)
-    notes = [f"{who} had demoted {old_master} to make {shown} the master; running the switchover again finishes it"]
+    notes = [f"{who} had demoted {old_master} to make {shown} the master; a repeated switchover resumes from there"]
     if candidate.is_master and request.promotion != PromotedBy.SENTINEL:
         # That master takes writes. A failover for the sake of a script could promote a third node, and lose them.
         promoter = choose_promoter(snapshot, shown, [it.address for it in leaders], PromotedBy.MODULE, unsubscribed)

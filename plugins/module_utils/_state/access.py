@@ -13,6 +13,7 @@ from dataclasses import replace
 from .._model.address import Address
 from .._model.errors import ErrorKind
 from .._model.finding import CRITICAL, Check, finding
+from .._model.identity import is_name
 from .._model.snapshot import NodeView, SentinelView, Snapshot
 from .._model.wording import joined
 from .node_state import heard_by, is_unlinked_since_start
@@ -155,17 +156,24 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
 
 
 def is_outside_network(snapshot: Snapshot) -> bool:
-    """Return whether this host cannot connect to any node, although the Sentinels reach the master and a replica."""
+    """Return whether this host is outside the network in which the Sentinels reach the nodes.
+
+    That shows in two ways: it cannot resolve the name of the running master, or it cannot connect to any node.
+    """
+    master = snapshot.node(snapshot.master_address)
+    if master is None or master.error_code != "unreachable" or not heard_by(snapshot, master.address):
+        return False
+    if is_name(snapshot.identity(master.address)):
+        return True
     has_connected = (ErrorKind.NO_REPLY, ErrorKind.PROTECTED_MODE, ErrorKind.OTHER_SERVICE)
     if any(node.error_code != "unreachable" or node.error_kind in has_connected for node in snapshot.nodes):
         return False
-    heard = [node for node in snapshot.nodes if heard_by(snapshot, node.address)]
-    return len(heard) > 1 and snapshot.node(snapshot.master_address) in heard
+    return any(heard_by(snapshot, node.address) for node in snapshot.nodes if node is not master)
 
 
 def outside_network_check(snapshot: Snapshot) -> Check:
     """Report all servers that only this host cannot reach, with an ``address_map`` for the user to complete."""
-    nodes = [node for node in snapshot.nodes if heard_by(snapshot, node.address)]
+    nodes = [node for node in snapshot.nodes if node.error_code == "unreachable" and heard_by(snapshot, node.address)]
     peers = (snapshot.listed(it) for it in snapshot.sentinels if it.error_code == "unreachable" and not it.replaced)
     keys = [*(str(node.address) for node in nodes), *map(str, filter(None, peers))]
     given = snapshot.connection.get("address_map", "").split(",")
@@ -173,8 +181,8 @@ def outside_network_check(snapshot: Snapshot) -> Check:
     entries = ",".join([*kept, *(f"{key}=HOST:PORT" for key in keys)])
     return finding(
         CRITICAL,
-        f"Sentinel reaches the nodes {joined(node.address for node in nodes)}, but this host does not"
-        f" ({nodes[0].error})",
+        f"Sentinel reaches the node{'s' * (len(nodes) > 1)} {joined(node.address for node in nodes)},"
+        f" but this host does not ({nodes[0].error})",
         "Run from a host in their network: set redis_ha_delegate_to for a playbook or role, or delegate_to for a task."
         " Or publish each server's port, and replace each HOST:PORT with the address at which this host reaches it:"
         f" address_map={entries}",

@@ -124,3 +124,19 @@ def test_the_plan_warns_that_node_redis_can_apply_writes_twice() -> None:
             planned = run_module("failover", **arguments(deployment, check_mode=True))
             assert planned["outcome"] == "planned", planned
             assert ("can apply pipelined writes twice" in warnings(planned)) == (library == "node-redis")
+
+
+def test_a_forgotten_password_is_named_as_the_reason_why_a_target_is_refused() -> None:
+    with Deployment(
+        "valkey-9.1",
+        down_after_ms=30_000,
+        node_config=("requirepass of-the-nodes", "masterauth of-the-nodes"),
+        sentinel_master_config=("sentinel auth-pass {name} of-the-nodes",),
+        node_auth=(None, "of-the-nodes"),
+    ) as deployment:
+        target = deployment.replicas()[0].address
+        given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "target": target}
+        refused = run_module("failover", **given)
+        assert (refused["error"], refused["msg"].count("refuses the login")) == ("target_not_steerable", 1)
+        assert refused["remedy"].startswith("Set redis_username and redis_password")
+        assert run_module("failover", **given, redis_password="of-the-nodes")["outcome"] == "switched"

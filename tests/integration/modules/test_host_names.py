@@ -229,6 +229,18 @@ def test_the_warning_about_the_announced_name_makes_both_directions_work(server:
         switch(deployment, a, **MAP)
 
 
+def test_a_master_that_alone_announces_no_name_gets_the_warning_and_an_address_map(tmp_path: Path) -> None:
+    with monitored_by_name(tmp_path, "redis-7.0") as deployment:
+        a, *replicas = deployment.nodes()
+        refused = run(deployment, "failover", check_mode=True)
+        assert refused["remedy"].endswith(f"address_map={NAMES[0]}:{a.port}=HOST:PORT"), refused["msg"]
+        address_map = refused["remedy"].rpartition("address_map=")[2].replace("HOST:PORT", a.address)
+        for replica, name in zip(replicas, NAMES[1:], strict=True):
+            replica.command("CONFIG", "SET", "replica-announce-ip", name)
+        notes = succeed(deployment, "failover", check_mode=True, address_map=address_map)["notes"]
+        assert any(note.startswith("warning: Sentinel knows the master as") for note in notes), notes
+
+
 @pytest.mark.parametrize("names_the_address", [True, pytest.param(False, marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("server", SERVERS)
 def test_the_remedy_for_an_old_master_that_is_listed_twice(

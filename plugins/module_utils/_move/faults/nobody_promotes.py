@@ -72,7 +72,7 @@ def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool, dead: bool) -> lis
         del roles[plan.replica_to_promote]
     found = [f"{address} is a master" for address, it in roles.items() if it == "master"]
     if may_be_silent and not dead and roles[plan.replica_to_promote] is None:
-        found.append(f"{plan.replica_to_promote} does not answer and may be one")
+        found.append(f"{plan.replica_to_promote} cannot be queried, and may have become a master")
     return found
 
 
