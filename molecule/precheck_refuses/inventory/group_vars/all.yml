@@ -19,7 +19,8 @@ remedies:
     host that is off.
   master_unreachable: >-
     Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved,
-    and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, docs/runbooks/master-down.md says
+    and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not,
+    docs/runbooks/master-down.md says
     what to do.
   sentinels_missing: >-
     Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel forget it

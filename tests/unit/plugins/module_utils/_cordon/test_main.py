@@ -179,7 +179,7 @@ def test_a_cordon_that_was_never_saved_leaves_nothing_when_it_is_lifted() -> Non
 def test_sentinels_that_do_not_read_it_in_time_fail_the_task() -> None:
     result = set_state(World(), R, timeout_s=0.01)
     assert (result["error"], result["changed"]) == ("cordon_incomplete", True)
-    assert "has not read its priority within 0.01 s" in result["msg"]
+    assert "have not read its priority within 0.01 s" in result["msg"]
 
 
 def test_nothing_changes_under_the_lock_of_another_run() -> None:
