@@ -21,7 +21,8 @@
       diff: false
       register: compared
 
-    - name: Review the new configuration # noqa: no-handler (the next task needs its result)
+    # This cannot be a handler, because the next task needs its result.
+    - name: Review the new configuration # noqa: no-handler
       ansible.builtin.include_tasks: tasks/review.yml
       when: compared is changed
 
