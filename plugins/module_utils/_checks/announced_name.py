@@ -28,10 +28,10 @@ SETTING = "replica-announce-ip"
     is_advisory=True,
 ).of_snapshot
 def check_announced_name(snapshot: Snapshot) -> list[Check]:
-    """Warn if the master would announce itself differently than Sentinel spells it.
+    """Warn if the master, once a replica, would announce an address other than the one that Sentinel monitors.
 
-    After a failover Sentinel keeps the old master under the monitored name. It also adds each replica that the new
-    master lists, and compares only the spelling. A later failover can then tell the node to replicate from itself.
+    An example is an IP address instead of a host name. Sentinel compares addresses as text, so after a failover it
+    lists the old master twice. A later failover can then tell that node to replicate from itself.
     """
     address = snapshot.master_address
     if address is None or not is_name(address):

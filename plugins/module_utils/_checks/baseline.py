@@ -20,7 +20,7 @@ from .._model.snapshot import Snapshot
 
 @dataclass(frozen=True)
 class NodeBefore:
-    """One node as the baseline recorded it.
+    """One node as recorded in the baseline, the snapshot that an earlier ``health_check`` returned.
 
     Ansible masks text that contains a password. ``address`` may be masked; other masked values count as unknown.
     """
@@ -40,7 +40,8 @@ class NodeBefore:
 class Baseline:
     """An earlier snapshot that ``health_check`` returned, to compare the present one with.
 
-    ``unread`` names what can no longer be read, because Ansible has masked it.
+    Ansible replaces passwords in a module's result with asterisks, even inside other values. ``unread`` names the parts
+    of the snapshot that this has made unusable.
     """
 
     master: Address | None
@@ -77,7 +78,10 @@ def parse_baseline(data: Mapping[str, Any]) -> Baseline:
 
 
 def _address(text: str) -> Address:
-    """Read an address that Ansible may have masked, in part or as a whole."""
+    """Parse an address in which Ansible may have replaced text that matches a password with asterisks.
+
+    Such an address gets a placeholder as its host, and port 0 if the port is unreadable too.
+    """
     if not is_masked(text):
         return parse_address(text)
     port = text.rpartition(":")[2]
@@ -85,9 +89,10 @@ def _address(text: str) -> Address:
 
 
 def unmasked(baseline: Baseline, snapshot: Snapshot) -> Baseline:
-    """Restore the addresses that Ansible masked in the baseline, by matching run ids with the current snapshot.
+    """Return ``baseline``, an earlier snapshot, with the addresses restored that Ansible masked as passwords.
 
-    A restarted server has a new run id, so it cannot be matched and is listed in ``unread``.
+    Each server is looked up by its run id in the current ``snapshot``. A restarted server has a new run id, so it
+    cannot be found and is listed in the result's ``unread``.
     """
     nodes, unread = [], []
     for node in baseline.nodes:

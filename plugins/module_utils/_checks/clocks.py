@@ -53,9 +53,9 @@ def compare_clocks(pair: Pair) -> Iterator[Difference]:
 
 
 def early_expiry(pair: Pair) -> str:
-    """Warn that the replica's clock would expire keys early after a promotion.
+    """Return a warning if the replica's clock is ahead, so that keys would expire early after its promotion.
 
-    Return an empty string if it would not.
+    Return an empty string otherwise.
     """
     ahead_ms = clock_ahead_ms(pair.replica, pair.master) or 0
     if ahead_ms < CLOCKS_APART_MS or not _has_ttls(pair.master):

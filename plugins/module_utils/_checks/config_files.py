@@ -137,6 +137,8 @@ def role_changers(context: CheckContext, phase: str) -> list[Address]:
 
     This skips nodes without a configuration file, which another check reports. It also skips nodes whose current state
     must not be saved: those with temporary settings from an interrupted run, and an old master that is still a master.
+
+    ``phase`` is "before" or "after" the switchover.
     """
     left = {*overridden_nodes(context.snapshot), *fenced_nodes(context.snapshot)}
     nodes = [node for node in context.nodes if node.address not in left and node.info.get("config_file")]

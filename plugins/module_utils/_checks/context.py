@@ -81,8 +81,8 @@ class Forecast(NamedTuple):
         would: The action, to end the sentence "the module would"; empty if it would refuse.
         strategy: The strategy of the switchover, if there is one.
         reasons: Why it would refuse. Each has ``name``, ``detail``, ``remedy`` and ``servers``.
-        stopped_by_probes: Whether it would plan that switchover, and then refuse it for a login or a permission of
-            Sentinel's user.
+        stopped_by_probes: Whether it would plan that switchover, and then refuse it because a test login failed or
+            Sentinel's user lacks a permission.
     """
 
     would: str = ""
@@ -130,7 +130,10 @@ class CheckContext:
 
     @property
     def old_master(self) -> Address | None:
-        """The master of the baseline, spelled as in the present snapshot; ``None`` if it is still the master."""
+        """The master in the user's earlier snapshot (the baseline), or ``None`` if that node is still the master.
+
+        The address is in the form that the current snapshot uses for the node.
+        """
         before = self.baseline.master if self.baseline else None
         if before is None or self.snapshot.same(before, self.snapshot.master_address):
             return None
@@ -138,7 +141,7 @@ class CheckContext:
         return node.address if node else before
 
     def before(self, address: Address) -> NodeBefore | None:
-        """Return the baseline's record of a node, or ``None`` if there is none."""
+        """Return a node's state in the user's earlier snapshot (the baseline), or ``None`` if it is not recorded."""
         nodes = self.baseline.nodes if self.baseline else ()
         return next((node for node in nodes if self.snapshot.same(node.address, address)), None)
 

@@ -80,7 +80,7 @@ class Diagnosis(NamedTuple):
         return bool(self.remedy) and name in self.symptoms
 
     def before(self, text: str) -> str:
-        """Put the headline before a text, without repeating a sentence that both have."""
+        """Return the message ``text`` prefixed with this diagnosis's headline, without repeating a shared sentence."""
         headline = self.headline.lower()
         if text.lower() in headline:
             return self.headline
@@ -130,9 +130,10 @@ def _if_locked_out(snapshot: Snapshot, master: Address) -> Diagnosis | None:
 
 
 def _if_never_answered(snapshot: Snapshot, found: Diagnosis | None) -> Diagnosis:
-    """Extend a diagnosis to say that no Sentinel has ever reached this master.
+    """Return the diagnosis ``found``, if any, extended to say that no Sentinel has ever reached the master.
 
-    The remedy of ``found`` is kept as an alternative, because Sentinels that have lost their files look the same.
+    The remedy of ``found`` is kept as an alternative: the master may have worked before, and the Sentinels may merely
+    have forgotten that when they lost their configuration files.
     """
     never = never_answered(snapshot)
     otherwise = (found.remedy if found else "") or "Fix the network between the Sentinels and it."
@@ -175,7 +176,7 @@ def _if_unreachable(snapshot: Snapshot, state: DeploymentState) -> Diagnosis | N
 def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None = None) -> FailoverError:
     """Rewrite an error so that its message begins with the root cause, if there is one.
 
-    The error code and the reasons in ``seen`` do not change.
+    The error code, and the individual reasons recorded in ``error.seen``, do not change.
     """
     found = diagnose(snapshot, request)
     if found is None or (request is not None and stuck_leader_in(snapshot)):
@@ -190,7 +191,11 @@ def diagnosed(snapshot: Snapshot, error: FailoverError, request: Request | None 
 
 
 def _with_headline(snapshot: Snapshot, found: Diagnosis, detail: str, servers: Sequence[Address | str]) -> str:
-    """Put the headline before a finding. If both say that the master is unreachable, the headline is enough."""
+    """Return a finding's message, ``detail``, prefixed with the root cause that ``found`` describes.
+
+    ``servers`` are the servers that the finding is about. If that is only the unreachable master, and the root cause
+    already says so, return the root cause alone.
+    """
     state = deployment_state(snapshot)
     master = snapshot.node(state.reported[0]) if state.reported else None
     is_lost = state.situation in (Situation.MASTER_DEAD, Situation.MASTER_UNREACHABLE)

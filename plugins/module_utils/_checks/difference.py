@@ -79,7 +79,10 @@ def counter(node: NodeView, name: str) -> int:
 
 
 def shown(text: str) -> str:
-    """Make a server's text safe for a message: truncate it, replace unprintable characters, and quote it if empty."""
+    """Return text from a server, truncated and with unprintable characters replaced, for use in a message.
+
+    Empty text is shown as a pair of quotes.
+    """
     printable = "".join(letter if letter.isprintable() else "?" for letter in text[:MAX_TEXT_LENGTH])
     return (printable + "..." if len(text) > MAX_TEXT_LENGTH else printable) or '""'
 

@@ -37,10 +37,10 @@ def check_no_hold(snapshot: Snapshot) -> list[Check]:
 
 
 def require_no_hold(snapshot: Snapshot, nodes: Iterable[NodeView]) -> None:
-    """Fail if ``recover`` holds one of these nodes to protect its data.
+    """Fail if the ``recover`` module has blocked any of these nodes from resyncing, to protect the node's data.
 
     Raises:
-        RefusedError: A node is held.
+        RefusedError: A node is blocked.
     """
     if held := [_failed_check_for_held_node(snapshot, node) for node in nodes if is_held(node)]:
         raise refuse(held)

@@ -18,7 +18,10 @@ from .spec import CheckSpec
 
 
 def _status(context: CheckContext) -> Status:
-    """Return the severity of a leftover: a warning before a switchover, which cleans it up, and critical afterwards."""
+    """Return the severity of finding temporary settings that an interrupted run left on a node.
+
+    Before a switchover this is a warning, because the switchover restores the settings. Afterwards it is critical.
+    """
     return WARNING if context.phase == BEFORE else CRITICAL
 
 

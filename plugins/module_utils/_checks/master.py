@@ -152,7 +152,8 @@ def check_promoted_replicas(snapshot: Snapshot) -> list[Check]:
 def last_copies(snapshot: Snapshot) -> list[Address]:
     """Return the nodes that are replicas of themselves and have data that the master may lack.
 
-    An earlier run points a node at itself to stop it from resyncing from a replica that has restarted, perhaps empty.
+    An earlier run leaves a node like this on purpose. The node was about to resync from a server that had restarted,
+    perhaps empty, and pointing it at itself preserved its data.
     """
     master = snapshot.node(snapshot.master_address)
     if master is None or master.replication is None or not master.is_master:
@@ -183,7 +184,7 @@ def check_last_copies(snapshot: Snapshot) -> list[Check]:
 
 
 def check_connections(node: NodeView, part: str) -> list[Check]:
-    """Return a critical finding if ``maxclients`` leaves too little room for the further connections of a run.
+    """Return a critical finding if a node is too close to ``maxclients`` for the connections that a run opens.
 
     ``part`` names the node's role in the message. Servers before 6.2 do not report the limit, and always pass.
     """
@@ -252,7 +253,7 @@ def check_master_writable(context: CheckContext) -> list[Check]:
 
 
 def crash_after_demotion(snapshot: Snapshot) -> str:
-    """Warn that the master cannot save and will crash once demoted. Return an empty string if it will not."""
+    """Return a warning if the master cannot save to disk and would crash once demoted, or else an empty string."""
     master = snapshot.node(snapshot.master_address)
     if master is None or not why_cannot_save(master) or master.compatible_version < FIRST_TO_CRASH_ON_DISK_ERRORS:
         return ""

@@ -67,7 +67,11 @@ def check_other_names(snapshot: Snapshot) -> list[Check]:
 
 
 def _finish_first(snapshot: Snapshot) -> str:
-    """Return the advice to update other master names that still point to a demoted master, or an empty string."""
+    """Return advice for a server that Sentinel monitors under several master names, after only some have failed over.
+
+    The advice is to run ``failover`` for each name that still points to the demoted master. Return an empty string if
+    there is no such name.
+    """
     behind = sorted(
         {
             entry.name
@@ -195,7 +199,11 @@ def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
 
 
 def _address_to_keep(snapshot: Snapshot, addresses: Sequence[Address]) -> Address:
-    """Choose among a server's addresses: the reported master's, the configured one, a host name, or the one in use."""
+    """Return the address to keep for a server that Sentinel lists under several ``addresses``.
+
+    In order of preference: the address that Sentinel reports as the master, the server's ``replica-announce-ip``, a
+    host name, and the address in the master's ``INFO replication``.
+    """
     node, master = snapshot.node(addresses[0]), snapshot.node(snapshot.master_address)
     configured = node.setting("replica-announce-ip") if node else ""
     in_use = {line.address for line in master.replication.attached} if master and master.replication else set()

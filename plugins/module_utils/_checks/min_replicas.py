@@ -51,7 +51,10 @@ def check_min_replicas(context: CheckContext) -> list[Check]:
 
 
 def _passing_finding(nodes: Iterable[NodeView | None], detail: str) -> Check:
-    """Return the passing finding, or "not known" if ``min-replicas-to-write`` could not be read on some node."""
+    """Return an ``ok`` finding with the message ``detail``, for a ``min-replicas-to-write`` check that found no fault.
+
+    If that setting could not be read on one of ``nodes``, the finding says "not known" instead.
+    """
     unread = [str(node.address) for node in nodes if node and node.number("min-replicas-to-write") is None]
     return not_known(f"min-replicas-to-write could not be read on {joined(unread)}") if unread else ok(detail)
 
@@ -80,7 +83,10 @@ def _check_writes_now(master: NodeView | None) -> list[Check]:
 
 
 def too_few_after(snapshot: Snapshot, promoted: Address) -> str:
-    """Describe how a promoted node would miss its ``min-replicas-to-write``. Return an empty string if it would not."""
+    """Return a message if ``promoted``, as the master, would have too few replicas for its ``min-replicas-to-write``.
+
+    Return an empty string if it would have enough.
+    """
     node = snapshot.node(promoted)
     if node is None or not node.reachable or not wanted_replicas(node):
         return ""
@@ -117,7 +123,10 @@ def followers_after(snapshot: Snapshot, promoted: NodeView) -> list[NodeView]:
 
 
 def would_refuse_writes(snapshot: Snapshot, short: Iterable[str]) -> Check:
-    """Return the critical finding for replicas whose own ``min-replicas-to-write`` could not be met."""
+    """Return the critical finding for replicas that, once promoted, could not meet their ``min-replicas-to-write``.
+
+    ``short`` has one message for each such replica.
+    """
     return refusal(
         "min_replicas",
         "once promoted, it would refuse writes, because its min-replicas-to-write could not be met: "

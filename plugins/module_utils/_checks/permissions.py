@@ -40,7 +40,10 @@ def check_sentinel_permissions(context: CheckContext) -> list[Check]:
 
 
 def check_failover_permitted(snapshot: Snapshot, leaders: Iterable[SentinelView]) -> list[Check]:
-    """Return a critical finding if every Sentinel in ``leaders`` denies SENTINEL FAILOVER to our user."""
+    """Return a critical finding if every Sentinel in ``leaders`` denies SENTINEL FAILOVER to our user.
+
+    ``leaders`` are the Sentinels that could be asked to run the failover.
+    """
     return critical([_failover_permission(list(leaders))])
 
 
@@ -118,9 +121,10 @@ def check_sentinel_user(context: CheckContext) -> list[Check]:
 
 
 def _coordination_checks(context: CheckContext) -> list[Check]:
-    """Report the permissions that Sentinel's user lacks for the ``coordinated`` strategy.
+    """Report the permissions that Sentinel's user lacks on the nodes for ``SENTINEL FAILOVER ... COORDINATED``.
 
-    The findings are critical only if the module would choose that strategy by default.
+    The findings are critical if the ``failover`` module would choose the ``coordinated`` strategy by default, and
+    warnings otherwise.
     """
     status = CRITICAL if context.forecast.strategy == Strategy.COORDINATED else WARNING
     return [

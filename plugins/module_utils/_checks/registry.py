@@ -82,15 +82,16 @@ CHECKS = {name: it.spec for name, it in sorted(DECLARED.items())}
 
 
 def in_phase(phase: str) -> list[Declared]:
-    """Return the checks of the phase ``before`` or ``after``, in the order in which they are reported."""
+    """Return the checks that run "before" or "after" a switchover, in the order in which they are reported."""
     places = {name: spec.after if phase == AFTER else spec.before for name, spec in CHECKS.items()}
     return [DECLARED[name] for name in sorted(places, key=places.__getitem__) if places[name]]
 
 
 def unmet(snapshot: Snapshot, *required: Required) -> list[Check]:
-    """Run the checks of the given ``Required`` levels, and return their critical findings.
+    """Check the preconditions of a switchover, and return the critical findings.
 
-    Each finding is named by its error code. They are in the order in which a refused switchover reports them.
+    ``required`` selects the groups of checks, such as those for every run, or those for a run that moves the master.
+    Each finding is named by its error code. The order is the one in which a refused switchover reports them.
     """
     context = CheckContext(snapshot)
     in_order = sorted(DECLARED.values(), key=lambda it: it.spec.refuses_at or it.spec.before)
@@ -104,7 +105,10 @@ def unmet(snapshot: Snapshot, *required: Required) -> list[Check]:
 
 
 def warnings_for_move(snapshot: Snapshot, waivers: Collection[str]) -> list[Check]:
-    """Return the unwaived warnings that a switchover reports itself, since it may run without a pre-check."""
+    """Return the health warnings that a switchover reports itself, since the user may not have run ``health_check``.
+
+    ``waivers`` names the checks that the user has chosen to ignore.
+    """
     context = CheckContext(snapshot)
     functions = (function for spec, function in DECLARED.values() if spec.warns_in_move and spec.name not in waivers)
     return [check for function in functions for check in function(context) if check.status == WARNING]

@@ -135,8 +135,9 @@ def _check_hidden(context: CheckContext) -> list[Check]:
 def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]:
     """Check that every replica which Sentinel could promote, but does not list, is in sync.
 
-    If Sentinel promoted a lagging one, writes would be lost. Raising its priority is not a safe way to prevent that,
-    because we cannot see whether Sentinel has noticed the change.
+    Sentinel omits a replica with ``replica-announced no`` from its replies. If it promoted such a replica while that
+    lags, writes would be lost. Changing the replica's priority is not a safe way to prevent that, because we cannot see
+    whether Sentinel has noticed the change.
     """
     behind = [it for it in assess_replicas(snapshot, max_lag_bytes) if it.hidden and it.electable and not it.in_sync]
     if not behind:
@@ -149,7 +150,10 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
 
 
 def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:
-    """Return the critical finding for replicas that Sentinel does not show (``replica-announced no``, or new)."""
+    """Return the critical finding for replicas that Sentinel does not list, being new or ``replica-announced no``.
+
+    ``what`` describes the problem, and follows each replica's address in the message.
+    """
     listed = list(replicas)
     return refusal(
         "hidden_replica",

@@ -52,7 +52,7 @@ def _full_sync_check(address: Address, users: Sequence[str]) -> Check:
 
 
 def by_certificate(follower: NodeView | None, leader: NodeView | None) -> bool:
-    """Return whether ``follower`` would log in to ``leader`` with only its TLS certificate.
+    """Return whether ``follower``, as a replica of ``leader``, would log in with only its TLS certificate.
 
     We cannot test such a login, because we do not have the node's private key.
     """
@@ -65,6 +65,9 @@ def failed_logins(snapshot: Snapshot, logins: Mapping[tuple[Address, Address], s
     """Return a critical finding for each node whose test login to a possible new master failed.
 
     A wrong ``masterauth`` would otherwise go unnoticed until the replica reconnects.
+
+    ``logins`` maps (replica, possible master) to the login error, which is empty on success and ``None`` if the test
+    was inconclusive.
     """
     failed: dict[Address, dict[Address, str]] = {}
     for (follower, leader), text in logins.items():

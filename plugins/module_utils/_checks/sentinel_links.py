@@ -60,7 +60,7 @@ def check_sentinel_links(context: CheckContext) -> list[Check]:
 def locked_out(snapshot: Snapshot, address: Address) -> list[Address]:
     """Return the Sentinels that apparently cannot log in to a node: it answers us, but rejects their pings.
 
-    A node that cannot save rejects every ping, so the list is empty for such a node.
+    A node whose save to disk has failed rejects every ping with ``-MISCONF``, so the list is empty for such a node.
     """
     node = snapshot.node(address)
     if node is None or not node.reachable or why_cannot_save(node):

@@ -38,7 +38,10 @@ def check_sentinel_votes(snapshot: Snapshot) -> list[Check]:
 
 
 def refused_votes(snapshot: Snapshot) -> str:
-    """Say which Sentinels deny requests for votes. Return an empty string if none is known to."""
+    """Return a message naming the Sentinels that deny their peers' requests for votes in a failover election.
+
+    Return an empty string if no such Sentinel is known.
+    """
     refusing = _refusing(snapshot)
     where = joined(view.address for view in refusing)
     return where and f"the Sentinels' user {joined(_users(refusing))} may not ask Sentinel {where} for votes"

@@ -361,7 +361,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
 def _entry_of(snapshot: Snapshot, view: SentinelView, other: SentinelView) -> PeerEntry | None:
     """Find ``other`` in the ``SENTINEL SENTINELS`` reply of ``view``. Return ``None`` if it is not listed.
 
-    The address is tried after the run id, because Redis 6.0 does not report its own id.
+    The search is by run id first and then by address, because a Redis 6.0 Sentinel does not report its own id.
     """
     for entry in view.peers:
         if entry.run_id and entry.run_id == other.run_id:

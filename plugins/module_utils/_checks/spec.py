@@ -74,7 +74,7 @@ class CheckSpec:
     is_advisory: bool = False
 
     def __call__(self, function: OfContext) -> OfContext:
-        """Declare a function as this check.
+        """Register the decorated function as the implementation of this check.
 
         Raises:
             ValueError: Another check has this name.
@@ -85,7 +85,7 @@ class CheckSpec:
         return function
 
     def of_snapshot(self, function: OfSnapshot) -> OfSnapshot:
-        """Declare a function that needs only the snapshot as this check."""
+        """Register the decorated function, which takes only a snapshot, as the implementation of this check."""
         self(lambda context: function(context.snapshot))
         return function
 

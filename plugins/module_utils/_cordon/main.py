@@ -66,7 +66,10 @@ def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mod
 
 
 def _snapshots(pool: ConnectionPool, request: CordonRequest) -> dict[str, Snapshot]:
-    """Take a snapshot of each master. For those with a node on the hosts, also read settings and probe permissions."""
+    """Query the Sentinels and nodes of each requested master, and return the snapshots by master name.
+
+    If a master has a node on the requested hosts, its snapshot also includes settings and command permissions.
+    """
     names = [request.master_name] if request.master_name else watched_masters(pool)
     snapshots = take_snapshots(pool, names, settings=False, hosts=request.hosts)
     for snapshot in snapshots.values():
@@ -96,7 +99,7 @@ def _change_nodes(
 def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
     """Lock the master against other runs. Return an empty string on success, or else the reason for the failure.
 
-    As in a switchover, a master that is down needs no lock.
+    A master that is unreachable is not locked, which counts as success. A switchover does the same.
     """
     master = snapshot.master_address
     if master is None or not is_reachable(snapshot, master):
@@ -135,7 +138,12 @@ def _change_node(client: Client, planned: NodeChange, request: CordonRequest) ->
 
 
 def _mark_as_unsaved(client: Client, change: NodeChange, barrier: int | None, refusal: ServerError) -> NodeChange:
-    """Record on the node that ``CONFIG REWRITE`` has failed, so that the next run tries it again."""
+    """Flag on the node that ``CONFIG REWRITE`` failed with ``refusal``, so that the next run tries to save again.
+
+    The flag is a large number added to ``cluster-migration-barrier``, a setting that is unused outside Redis Cluster.
+    ``barrier`` is its current value. No flag is set if that is ``None``, or if the node has no configuration file.
+    Return ``change`` with the failure and its remedy filled in.
+    """
     remedy = "Set replica-priority wherever the node gets its settings"
     if not has_no_file(refusal):
         remedy = "Let the node write to that file and its folder, and send it CONFIG REWRITE"
@@ -146,7 +154,11 @@ def _mark_as_unsaved(client: Client, change: NodeChange, barrier: int | None, re
 
 
 def _read_migration_barrier(client: Client) -> int | None:
-    """Read ``cluster-migration-barrier``, in which an unsaved priority is flagged; ``None`` if the node lacks it."""
+    """Return the node's ``cluster-migration-barrier``, or ``None`` if it has no such setting.
+
+    The setting is unused outside Redis Cluster, so this module borrows it as a flag: a very large value means that
+    ``replica-priority`` was changed but not saved. A flag is needed because Redis cannot show its configuration file.
+    """
     reply = client.query("CONFIG", "GET", UNSAVED_SETTING)
     return int(reply[1]) if reply else None
 
@@ -189,7 +201,7 @@ def _wait_for_sentinels(
 def _sentinels_with_old_priority(
     snapshot: Snapshot, views: Sequence[SentinelView], change: NodeChange
 ) -> list[Address]:
-    """Return the Sentinels that have not yet noticed that a node was cordoned or uncordoned.
+    """Return the Sentinels that have not yet noticed the new ``replica-priority`` of the node in ``change``.
 
     A Sentinel that sees the node down is left out: it will not promote the node, and rereads the priority on its
     return.

@@ -50,7 +50,8 @@ UNSAVED = 2_000_000_000
 class CordonRequest:
     """The options of ``redis_ha.sentinel.cordon``.
 
-    ``cordoned`` is the state that is wanted; an empty ``master_name`` means every master.
+    ``cordoned`` is true to make the nodes Sentinel's last choice for promotion, and false to undo that. An empty
+    ``master_name`` means every master.
     """
 
     hosts: tuple[str, ...]
@@ -62,7 +63,8 @@ class CordonRequest:
     def wanted_priority(self, priority: int) -> int:
         """Return the ``replica-priority`` that a node should have after this request, given its current one.
 
-        0 stays 0: such a replica is never promoted, and a cordon would make it eligible as a last resort.
+        Cordoning adds a large constant, so that Sentinel promotes the node last, and uncordoning removes it. Priority 0
+        stays 0: it means "never promote", and raising it would make the replica eligible.
         """
         if not self.cordoned:
             return plain_priority(priority) if is_cordon(priority) else priority
@@ -71,17 +73,17 @@ class CordonRequest:
 
 @dataclass(frozen=True)
 class NodeChange:
-    """One node on the hosts, before and after the run.
+    """The planned or completed change of one node's ``replica-priority``.
 
     Attributes:
         master_name: The master that it belongs to.
         address: The node.
         before: Its ``replica-priority`` before; ``None`` if it does not report it.
         after: The same afterwards.
-        problem: Why it is not as wanted, or not known to be; empty if it is.
+        problem: Why the requested priority is not in effect, or could not be confirmed; empty on success.
         is_skipped: Whether nothing is sent to it, not even ``CONFIG REWRITE``.
-        not_saved: Why its file may have another priority, and what to do; empty if it has this one.
-        is_saved_late: Whether it saves a priority that an earlier run has only set.
+        not_saved: Why the priority may be missing from the configuration file, and what to do; empty if it is saved.
+        is_saved_late: Whether this run saves a priority that an earlier run set without ``CONFIG REWRITE``.
     """
 
     master_name: str
@@ -100,15 +102,17 @@ class NodeChange:
     def saving(self, barrier: int | None, request: CordonRequest) -> NodeChange:
         """Return a copy of this change that also plans ``CONFIG REWRITE``, if an earlier run left the priority unsaved.
 
-        ``barrier`` is the node's ``cluster-migration-barrier``, in which that is flagged, or ``None`` if it has none.
+        ``barrier`` is the node's ``cluster-migration-barrier``, or ``None`` if it has none. That setting is unused
+        outside Redis Cluster, so runs add a large number to it to flag an unsaved priority.
         """
         return replace(self, is_saved_late=request.rewrite_config and not self.is_skipped and (barrier or 0) >= UNSAVED)
 
     def settings(self, barrier: int | None, request: CordonRequest) -> list[tuple[str, int | None]]:
-        """Return the ``CONFIG SET`` name and value pairs for the new priority and for the flag that it is unsaved.
+        """Return the ``CONFIG SET`` name and value pairs that apply the new ``replica-priority``.
 
-        ``barrier`` is the current value of ``UNSAVED_SETTING``, which stores the flag. The flag is set before the
-        priority and cleared after it, so that a killed run leaves no unsaved priority unflagged.
+        A priority that is not saved to redis.conf is flagged for later runs in ``cluster-migration-barrier``, which is
+        unused outside Redis Cluster. ``barrier`` is that setting's current value, or ``None`` if the node lacks it. The
+        flag is set before the priority and cleared after it, so that a killed run leaves no unsaved priority unflagged.
         """
         priority = ("replica-priority", self.after)
         if barrier is None:
@@ -130,7 +134,7 @@ class NodeChange:
 
 @dataclass(frozen=True)
 class CordonPlan:
-    """The nodes on the hosts, and the named hosts that have no server."""
+    """The priority change for each node on the requested hosts, and the requested hosts that have no server."""
 
     changes: tuple[NodeChange, ...]
     unknown_hosts: tuple[str, ...]
@@ -142,10 +146,13 @@ def nodes_on(snapshot: Snapshot, request: CordonRequest) -> list[NodeView]:
 
 
 def plan_cordon(snapshots: Mapping[str, Snapshot], request: CordonRequest) -> CordonPlan:
-    """Plan the change of each node. A node that is down, or whose master is being moved, does not stop the others.
+    """Plan the ``replica-priority`` change of each node on the requested hosts.
+
+    A node that is down, or whose master is in a switchover, does not keep the other nodes from being changed.
 
     Raises:
-        RefusedError: No server is on the hosts, or a node is held, or refuses the login or a command.
+        RefusedError: No server is on the hosts, ``recover`` has blocked a node from resyncing, or a node refuses the
+            login or a command.
     """
     unknown = require_known_hosts(snapshots.values(), request.hosts, "hosts")
     concerned = {name: nodes for name, it in sorted(snapshots.items()) if (nodes := nodes_on(it, request))}
@@ -182,7 +189,7 @@ def _change(snapshot: Snapshot, node: NodeView, request: CordonRequest) -> NodeC
 
 
 def change_from(master_name: str, address: Address, priority: int, request: CordonRequest) -> NodeChange:
-    """Plan the cordon or uncordon of one node, given its current ``replica-priority``."""
+    """Return the planned ``replica-priority`` change for one node, whose current value is ``priority``."""
     wanted = request.wanted_priority(priority)
     change = NodeChange(master_name, address, priority, wanted)
     if wanted > HIGHEST_PRIORITY:
@@ -205,7 +212,10 @@ def _move_in_progress(snapshot: Snapshot) -> str:
 
 
 def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonRequest) -> list[str]:
-    """Return notes on the limits of a cordon, for example that the master stays, or only cordoned replicas remain."""
+    """Return notes for the user on what cordoning, which makes Sentinel promote a node last, does not achieve.
+
+    For example, a cordoned master stays the master, and Sentinel still promotes a cordoned replica if it has no other.
+    """
     if not request.cordoned:
         return []
     name, master = snapshot.master_name, snapshot.master_address

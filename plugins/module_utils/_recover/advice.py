@@ -39,9 +39,10 @@ _TLS_OPTION_BY_REDIS_CLI_FLAG = {"--cacert": "ca_certs", "--cert": "client_cert_
 
 
 def hold_config_lines(sibling: NodeView) -> str:
-    """Return the redis.conf lines that make a stopped node start held, that is, unable to resync from any master.
+    """Return the redis.conf lines that keep a stopped node from resyncing when it starts, to protect its data.
 
-    The stopped node cannot be queried, so it is assumed to have the same ``masteruser`` as ``sibling``.
+    The lines set an invalid ``masteruser`` that encodes the real one. The stopped node cannot be queried, so its real
+    user is taken from ``sibling``, a reachable node of the same deployment.
     """
     user = f"`masteruser {Hold(current_or_new_hold(sibling).user).marker}`"
     return f"{user} and, without masterauth or primaryauth, `masterauth {PLACEHOLDER_AUTH}`"
@@ -95,7 +96,7 @@ class Advice:
     def refusal(self, choice: Choice) -> FailoverError | None:
         """Return one error that lists every reason not to promote the chosen node, or ``None`` if there is none.
 
-        The error has the code of the first reason.
+        The error takes its error code from the first reason.
         """
         found = [*self._unrelated_master_errors(), *self._data_loss_errors(choice)]
         if not found and not is_recovery_needed(self.evidence.snapshot, choice, self.request):
@@ -168,7 +169,7 @@ class Advice:
             )
 
     def _cut_off_master_replaced_by(self, chosen: NodeView) -> NodeView | None:
-        """Return the master that may still be taking writes behind a partition, if ``chosen`` would replace it."""
+        """Return the master that may still take writes behind a partition, if promoting ``chosen`` would replace it."""
         snapshot = self.evidence.snapshot
         has_taken_over = chosen.is_master and is_reported(snapshot, chosen)
         return None if has_taken_over else cut_off_master(snapshot, self.members)
@@ -186,16 +187,17 @@ class Advice:
             )
 
     def _why_candidate_may_be_stale(self, master: NodeView) -> str:
-        """Explain why an unreachable node may have much newer data than the candidate ``master``.
+        """Explain why an unreachable node may have much newer data than ``master``, the proposed new master.
 
-        Return an empty string if there is no such risk, or if all Sentinels already report this node as the master.
+        Return an empty string if there is no such risk, or if all Sentinels already report ``master`` as the master.
         """
         return "" if is_agreed_master(self.evidence.snapshot, master) else self.why_silent_may_be_newer(master)
 
     def safe_start_advice(self) -> str:
         """Return instructions for starting the unreachable nodes so that no full resync overwrites their data.
 
-        Return an empty string if all nodes are reachable, or if none is, because ``masteruser`` is then unknown.
+        Return an empty string if all nodes are reachable. Do the same if no node is reachable, because the instructions
+        need the ``masteruser`` setting of a running node.
         """
         if not (self.members.silent and self.evidence.nodes):
             return ""
@@ -262,9 +264,9 @@ class Advice:
         return [choice.master] if self.request.target else targets_to_offer(self.evidence, choice)
 
     def _rerun_instructions(self, choice: Choice) -> list[str]:
-        """Return the ``recover`` commands that the operator can run after a refusal, each preceded by a label.
+        """Return labelled ``recover`` commands to suggest after this run has refused to promote a node.
 
-        There is one command if one node is clearly the best, and otherwise one for each candidate.
+        There is one command if one node is clearly the best, and otherwise one for each possible new master.
         """
         if self.request.target is None and any(map(is_loading, choice.contested)):
             return ["To wait for the loading nodes:", self.rerun_command()]
@@ -297,7 +299,7 @@ class Advice:
         return "any master of the silent Sentinels" * self._lacks_sentinel_majority
 
     def _options_required_to_promote(self, master: NodeView) -> dict[str, object]:
-        """Return the ``accept_loss`` and ``min_sentinels`` options that a rerun needs to promote this node."""
+        """Return the ``accept_loss`` and ``min_sentinels`` options that a rerun needs to promote ``master``."""
         if self._lacks_sentinel_majority:
             return {"min_sentinels": len(self.evidence.snapshot.monitoring_sentinels), "accept_loss": True}
         return {"accept_loss": True} if self._why_candidate_may_be_stale(master) else {}
@@ -338,7 +340,10 @@ class Advice:
         return FailoverError("node_held", text, "") if text else None
 
     def too_few_replicas(self, master: NodeView, held: Collection[Address]) -> FailoverError | None:
-        """Return an error if ``master`` misses ``min-replicas-to-write`` without the ``held`` nodes, else ``None``."""
+        """Return an error if ``master`` has too few replicas for its ``min-replicas-to-write``, or else ``None``.
+
+        ``held`` lists the nodes that are kept from replicating to protect their data, and so do not count.
+        """
         free = [node for node in self.evidence.nodes if node.address != master.address and node.address not in held]
         count, needed = max(len(free), replication_of(master).good_replicas or 0), replicas_needed(master)
         if count >= needed:

@@ -51,7 +51,10 @@ def require_sentinel_permissions(job: Job, snapshot: Snapshot, master: NodeView)
 
 
 def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str]:
-    """Make every reachable Sentinel report this master. Return an error message for each one that does not."""
+    """Make every reachable Sentinel report ``master`` as the master.
+
+    Return an error message for each Sentinel that does not, by address.
+    """
     epoch, name, pool = next_epoch(snapshot, job.clock.wall_s()), snapshot.master_name, job.pool
     views = {view.address: view for view in snapshot.monitoring_sentinels}
     for view in views.values():
@@ -89,7 +92,7 @@ def _sentinels_with_reconfig_script(snapshot: Snapshot) -> list[Address]:
 def _sentinels_about_to_fail_over(job: Job, snapshot: Snapshot, master: Address) -> list[Address]:
     """Return the Sentinels that are about to fail over the new master.
 
-    They are queried again, since that changes in seconds.
+    The Sentinels are queried again, because their view of the master may have changed since ``snapshot``.
     """
     same = [view.address for view in snapshot.sentinels if view.master and snapshot.same(view.master.address, master)]
     rows = job.pool.gather(
@@ -105,11 +108,14 @@ def _sentinels_about_to_fail_over(job: Job, snapshot: Snapshot, master: Address)
 def _prepare_temporary_master_switch(
     job: Job, snapshot: Snapshot, master: Address, epoch: int
 ) -> dict[Address, list[tuple[object, ...]]]:
-    """Prepare to switch Sentinels to another node and back, which stops them from failing over the new master.
+    """Return, for each Sentinel about to fail over the new master, commands that announce another node instead.
 
-    Return each Sentinel's commands for the first switch, to be pipelined with those for the second. Sentinel runs its
-    ``client-reconfig-script`` calls in parallel. So if any has a script, the first switch is made here for all, and the
-    scripts are awaited.
+    Only a change of the master's address makes a Sentinel forget that it saw the master down. The caller sends these
+    commands in one pipeline with the announcement of the real ``master``.
+
+    If any Sentinel has a ``client-reconfig-script``, this function itself announces the other node to all Sentinels,
+    and waits for the scripts. Sentinel runs scripts in parallel, so the call with the wrong address could otherwise
+    finish last.
     """
     doubting, detour = _sentinels_about_to_fail_over(job, snapshot, master), detour_address(snapshot, master)
     if not doubting or detour is None:

@@ -41,9 +41,9 @@ class RecoverRequest:
     """The options of ``recover``. A port of 0 in ``nodes`` or ``target`` means that only the host was given.
 
     Attributes:
-        plan_only: Hold, wait and compare, but change no role.
-        approved: The master of a plan that somebody has approved, followed by the nodes that it overwrites.
-            A node that was idle is listed again as ``ADDRESS=COUNT``, with the writes that it had run.
+        plan_only: Block resyncs that could lose data, wait and compare keys, but change no node's role.
+        approved: The master of a plan that somebody has approved, followed by the nodes that it overwrites. A node that
+            was idle is listed again as ``ADDRESS=COUNT``, where COUNT is the number of writes that it had run.
     """
 
     master_name: str
@@ -73,17 +73,17 @@ class RecoverRequest:
 
 @dataclass(frozen=True)
 class Choice:
-    """A candidate for master, with the nodes that could lose writes if it is promoted.
+    """A proposed new master, with the nodes that could lose writes if it is promoted.
 
     Attributes:
-        master: The target, or else the best node. If nothing shows which that is, only the node that the others are
-            compared with.
+        master: The requested target, or else the node with the newest data. If no node is clearly the newest, this is
+            merely the node that the others are compared with.
         nodes: All nodes that answer.
         lacking: The nodes that may have a write that ``master`` lacks, each with the reason.
         given_up: The nodes whose data are ignored in the choice: see :func:`given_up`.
         likely: Why ``master`` probably has the best data, if that cannot be proved. Empty otherwise.
-        unproved: The nodes that are overwritten only on the mark of an interrupted run, which does not say whether that
-            run had a proof or ``accept_loss``. They count for the result, and for no decision.
+        unproved: The nodes that are overwritten only because an interrupted run marked them for that. The mark does not
+            say whether that run proved this safe or had ``accept_loss``. They affect only what the result reports.
     """
 
     master: NodeView
@@ -116,7 +116,10 @@ class Choice:
 
     @property
     def reported_certainty(self) -> str:
-        """The ``certainty`` shown in the result: "proved" becomes "unknown" if any node is listed in ``unproved``."""
+        """How certain it is that ``master`` has every write, as shown in the result key ``certainty``.
+
+        "proved" becomes "unknown" if a node is overwritten only because an interrupted run decided so.
+        """
         return "unknown" if self.unproved and not self.contested else self.certainty
 
 
@@ -126,6 +129,9 @@ def given_up(evidence: Evidence, has_target: bool = False) -> frozenset[Address]
     These are nodes that an interrupted run has already marked for overwriting, and a restarted master that is loading
     an RDB file while one of its replicas kept running. That file is usually older than the replica's data, so the run
     does not wait for it, and checks that master once it has loaded.
+
+    With ``has_target`` (the user named the new master), any replica that kept running is enough. Otherwise that replica
+    must also pass :func:`_may_replace_loading_master`.
     """
     snapshot, found = evidence.snapshot, set()
     for node in evidence.nodes:
@@ -184,9 +190,10 @@ def choose(evidence: Evidence, request: RecoverRequest, ignored: Collection[Addr
 
 
 def evaluate_candidate(evidence: Evidence, master: NodeView, ignored: Collection[Address]) -> Choice:
-    """Work out which nodes could lose writes if ``master`` is promoted.
+    """Return a ``Choice`` that lists the nodes which could lose writes if ``master`` is promoted.
 
-    The nodes in ``ignored`` are exempt, unless ``master`` is empty or is one of them.
+    ``ignored`` has the nodes whose data the run is prepared to discard (see :func:`given_up`). Such a node is listed
+    only if its replication offset is ahead. That exemption ends if ``master`` is empty or is itself in ``ignored``.
     """
     counts_all = master.address in ignored or not holds_data(master)
     exempt = frozenset(
@@ -224,8 +231,8 @@ def _why_ignored_node_is_ahead(evidence: Evidence, master: NodeView, ignored: No
 def is_barred_from_promotion(snapshot: Snapshot, node: NodeView) -> bool:
     """Return whether a node may be promoted only if the operator names it as ``target``.
 
-    That applies if it has priority 0, or if ``keep_diverged`` set it aside. It never applies to the master that the
-    Sentinels report.
+    That applies to a node with ``replica-priority 0``, and to a diverged node whose data an earlier run preserved with
+    ``keep_diverged``. It never applies to the master that the Sentinels report.
     """
     return (original_priority(node) == 0 or is_held_as_diverged(node)) and not (
         node.is_master and is_reported(snapshot, node)
@@ -235,7 +242,7 @@ def is_barred_from_promotion(snapshot: Snapshot, node: NodeView) -> bool:
 def _candidate_sort_key(
     snapshot: Snapshot, choice: Choice, request: RecoverRequest, ignored: Collection[Address]
 ) -> tuple[object, ...]:
-    """Rank a candidate for master: first those proved to have every write, then those likely to.
+    """Return the sort key of a proposed master: first those proved to have every write, then those likely to.
 
     Ties go to the current master, then to the oldest server version, which all others can replicate from, then to the
     lowest ``replica-priority``.
@@ -260,10 +267,10 @@ def _candidate_sort_key(
 
 
 def endangered(evidence: Evidence) -> list[NodeView]:
-    """Return the nodes that could lose writes in a full resync from their own master or from Sentinel's.
+    """Return the nodes that could lose writes by resyncing from their own master, or the one that Sentinel reports.
 
-    If no master reported by Sentinel is reachable, it may come back empty. The result then includes one node for each
-    of the newest datasets.
+    If the reported master is unreachable, it may come back empty. The result then includes a minimal set of nodes that
+    together have every write.
     """
     snapshot = evidence.snapshot
     exposed = [node for node in evidence.nodes if _has_data_and_no_live_master(snapshot, node)]

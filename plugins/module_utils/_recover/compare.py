@@ -173,7 +173,10 @@ class _ComparisonPass:
         self._count_differences(found, len(names))
 
     def _pexpiretime_and_hash_ttl_flags(self, node: Address, database: int) -> tuple[int, int]:
-        """Return two 0/1 flags: whether the node has ``PEXPIRETIME``, and the database has hash fields with a TTL."""
+        """Return two 0/1 flags that tell the comparison's Lua script how to read expiry times.
+
+        The first says whether the node has ``PEXPIRETIME``, the second whether ``database`` has hash fields with a TTL.
+        """
         info = self._before[node]
         has_field_expiry = re.search(r"(subexpiry|keys_with_volatile_items)=[1-9]", info[f"db{database}"])
         return int(_is_redis_7_or_later(info)), int(bool(has_field_expiry))

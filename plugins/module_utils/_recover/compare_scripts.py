@@ -246,8 +246,9 @@ for each finished key, and the state from which to resume the next.
 
 
 def verdict(here: str, there: str, tolerance_ms: int) -> str:
-    """Compare a key's fingerprints from two nodes, and return the name of the ``Difference`` counter to increase.
+    """Compare one key on two nodes, and return "same", "different", "only_here", "only_there" or "unknown".
 
+    ``here`` and ``there`` are the key's fingerprints on the two nodes: a digest of the value, and the expiry time.
     Expiry times may differ by ``tolerance_ms``. Return an empty string if neither node has the key.
     """
     if ABSENT in (here, there):

@@ -40,7 +40,10 @@ LIKELY_KEY_RATIO = 10
 
 @dataclass(frozen=True)
 class Compared:
-    """A comparison of keys, with each node's state just before it, by which later changes are detected."""
+    """The result of comparing the nodes' keys, together with each node's state just before the comparison.
+
+    That state is used to detect later writes, which can make the result obsolete.
+    """
 
     comparison: Comparison = field(default_factory=Comparison)
     before: Mapping[Address, NodeView] = field(default_factory=dict)
@@ -76,7 +79,7 @@ class Evidence:
         nodes: The nodes of this deployment that answer.
         compared: The comparison of their keys, if one was made.
         earlier: Their state before the promotion.
-        own_holds: The nodes on which this run has put the hold.
+        own_holds: The nodes that this run, and not an earlier one, has blocked from resyncing.
     """
 
     snapshot: Snapshot
@@ -87,7 +90,10 @@ class Evidence:
 
     @cached_property
     def agreed_master(self) -> NodeView | None:
-        """The reachable master that all Sentinels report, or ``None``. Its failover may still be finishing."""
+        """The reachable master that all Sentinels report, or ``None``.
+
+        The failover that promoted this master may still be finishing.
+        """
         views = self.snapshot.monitoring_sentinels
         masters = (node for node in self.nodes if node.is_master and views)
         return next(
@@ -143,8 +149,9 @@ class Evidence:
     def _has_lost_a_replica(self, master: NodeView) -> bool:
         """Return whether some replica synced from this master after its start, and has since disconnected.
 
-        The sign is that the master has served more syncs than it has connected or held replicas. A count below the
-        number of connected replicas means that ``CONFIG RESETSTAT`` was run, and also returns true.
+        The sign is that the master has served more syncs than its replicas account for: those connected, and those that
+        ``recover`` has blocked from resyncing. Fewer syncs than connected replicas means that ``CONFIG RESETSTAT``
+        erased the evidence, so the result is true then, too.
         """
         held = [
             node
@@ -154,7 +161,7 @@ class Evidence:
         return not 0 <= sum(master.sync_counters) - len(replication_of(master).attached) <= len(held)
 
     def can_spare(self, master: NodeView, held: Collection[Address]) -> bool:
-        """Return whether ``master`` has enough replicas to accept writes and to fail over without those in ``held``."""
+        """Return whether ``master`` could still accept writes and fail over if the ``held`` nodes did not replicate."""
         free = [node for node in self.nodes if node.address != master.address and node.address not in held]
         return any(map(original_priority, free)) and len(free) >= replicas_needed(master)
 
@@ -187,9 +194,9 @@ class Evidence:
         return is_newer and has_loaded_more and bool(found and found.only_here)
 
     def why_likely(self, holder: NodeView, others: Sequence[NodeView]) -> str:
-        """Explain why ``holder`` probably has newer data than all of ``others``.
+        """Explain why the node ``holder`` probably has newer data than all of ``others``.
 
-        Empty if the comparison does not suggest that.
+        Return an empty string if the comparison of their keys does not suggest that.
         """
         reasons = [
             self._why_likely_newer(holder, other)

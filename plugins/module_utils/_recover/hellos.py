@@ -29,8 +29,8 @@ LATE_INFO_MS = 3_000
 def next_epoch(snapshot: Snapshot, wall_s: float) -> int:
     """Return the new master's config epoch: the Unix time in ms, but at least ``EPOCH_LEAD`` above any known epoch.
 
-    A timestamp also exceeds the unknown epochs of Sentinels that are down. Seconds would not do: each failover of any
-    master adds one to the epoch, and a drain makes many in a second.
+    A timestamp also exceeds the unknown epochs of Sentinels that are down. A timestamp in seconds could fall behind:
+    each failover of any master adds one to the epoch, and draining a host causes many failovers per second.
     """
     seen = max(view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master)
     return max(seen + EPOCH_LEAD, int(1000 * wall_s))
@@ -60,9 +60,10 @@ def detour_address(snapshot: Snapshot, master: Address) -> Address | None:
 
 
 def hello_sender(snapshot: Snapshot, view: SentinelView) -> PeerEntry | None:
-    """Return the peer to name as the sender of a hello message to this Sentinel.
+    """Return the Sentinel to name as the sender when we publish a hello message to the Sentinel ``view``.
 
-    It is a Sentinel that this one lists, or else another that answers. ``None`` if there is neither.
+    Sentinels learn of a new master from each other's hello messages. The sender is a peer that ``view`` lists, or else
+    any other reachable Sentinel. Return ``None`` if there is neither.
     """
     listed = [peer for peer in view.peers if peer.run_id and peer.run_id != view.run_id and peer.address.port]
     others = [
@@ -82,9 +83,10 @@ def resets_lone_sentinel(snapshot: Snapshot) -> bool:
 
 
 def hello_commands(snapshot: Snapshot, view: SentinelView, master: Address, epoch: int) -> list[tuple[object, ...]]:
-    """Return the ``PUBLISH`` commands that announce ``master`` to one Sentinel.
+    """Return the ``PUBLISH`` commands that announce ``master``, with config epoch ``epoch``, to the Sentinel ``view``.
 
-    If it has no peer to name as the sender, one is made up, and ``SENTINEL RESET`` must follow to remove that entry.
+    A hello message must name another Sentinel as its sender. If there is no other, a sender is made up, and
+    ``SENTINEL RESET`` must follow so that ``view`` forgets the made-up peer.
     """
     if view.master is None:
         return []

@@ -24,9 +24,9 @@ UNRELATED = -1
 
 
 class Histories:
-    """How the replication ids of some nodes descend from each other, by ``master_replid2`` and ``second_repl_offset``.
+    """The family tree of the nodes' replication ids, built from ``master_replid2`` and ``second_repl_offset``.
 
-    A fork that one node reports applies to all nodes with those ids.
+    If one node reports the offset at which an id branched off from another, that applies to all nodes with those ids.
     """
 
     def __init__(self, nodes: Iterable[NodeView], earlier: Iterable[NodeView] = ()) -> None:
@@ -60,7 +60,7 @@ class Histories:
         return self.shared_offset(replication_of(one).replid, replication_of(other).replid) != UNRELATED
 
     def bytes_beyond(self, holder: NodeView, position: Position) -> int:
-        """Return how many bytes of the replication stream ``holder`` lacks to reach ``position``."""
+        """Return how many bytes the node ``holder`` is behind ``position``, a replication id and offset; 0 if none."""
         own = replication_of(holder)
         # A master has its whole stream, even if a replica that was queried a moment later shows a higher offset.
         reach = MAX_OFFSET if own.is_master and own.replid == position.replid else own.offset
@@ -88,7 +88,11 @@ class Histories:
         return _why_offset_misses_writes(other)
 
     def _last_write_position(self, theirs: Replication) -> Position:
-        """Return a node's replication position, excluding a tail known to contain only pings and Sentinel hellos."""
+        """Return the replication id and offset up to which a node may have client writes.
+
+        ``theirs`` is the node's ``INFO replication``. The result is below the node's current offset if the end of the
+        stream is known to contain only pings and Sentinel's hello messages.
+        """
         for witness in self._unwritten:
             if witness.replid == theirs.replid and (witness.is_master or theirs.offset <= witness.offset):
                 return Position(theirs.replid, min(theirs.offset, witness.second_offset - 1))

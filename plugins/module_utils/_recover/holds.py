@@ -39,9 +39,9 @@ def accepts_config_set(node: NodeView) -> bool:
 
 
 def lock(job: Job, nodes: Iterable[NodeView]) -> None:
-    """Take the collection's lock on every node that has loaded, to exclude concurrent runs.
+    """Lock these nodes against other runs of this collection, skipping nodes that are loading their data.
 
-    A switchover locks only the master, but here any node may be taken for the master.
+    A switchover locks only the master. During a recovery, another run might regard any node as the master.
 
     Raises:
         RefusedError: Another run has a lock.
@@ -58,7 +58,9 @@ def lock(job: Job, nodes: Iterable[NodeView]) -> None:
 
 
 class Holds:
-    """Sets, releases and tracks the holds that keep nodes from resyncing during one run.
+    """Blocks and unblocks the resyncs of nodes during one run, so that no master overwrites their data.
+
+    A blocked node is called held: it has an invalid ``masteruser``, and so cannot log in to a master.
 
     Attributes:
         held: The nodes that were held when they were last seen.
@@ -74,7 +76,10 @@ class Holds:
         self._applied: set[tuple[str, bool]] = set()
 
     def track_held_nodes(self, nodes: Iterable[NodeView]) -> None:
-        """Update the set ``held`` from the settings already read from these nodes. No command is sent."""
+        """Record in ``self.held`` which of these nodes are blocked from resyncing.
+
+        This uses the settings that were already read, and sends no command.
+        """
         for node in nodes:
             (self.held.add if is_held(node) else self.held.discard)(node.address)
 
@@ -83,11 +88,11 @@ class Holds:
     ) -> bool:
         """Keep these nodes from syncing with any master. Return whether any command was sent.
 
-        Each node also gets ``replica-priority 0`` unless ``is_promotable``. With ``is_saved``, the hold is written to
-        the configuration file.
+        Each node also gets ``replica-priority 0`` unless ``is_promotable``. With ``is_saved``, the changed settings are
+        written to the configuration file.
 
-        If a node rejects ``CONFIG SET`` because it is loading, its master is made to postpone full syncs instead. An
-        existing hold is set again once, because a killed run may have left it incomplete.
+        If a node rejects ``CONFIG SET`` because it is loading, its master is made to postpone full syncs instead. A
+        node that is already blocked gets the commands once more, because a killed run may have sent only some of them.
         """
         sources = {master.address: master for master in self.masters_to_hold_instead(evidence, nodes)}
         wanted = {**{node.address: node for node in nodes}, **sources}
@@ -143,7 +148,7 @@ class Holds:
             self.save(address, "its hold")
 
     def release_commands(self, node: NodeView) -> list[RedisCommand]:
-        """Return the commands that let a held node replicate again; an empty list if it is not held.
+        """Return the commands that let a node resync again after ``recover`` blocked that; empty if not blocked.
 
         Call :meth:`record_release` after sending them.
 
@@ -168,7 +173,9 @@ class Holds:
                 )
 
     def release(self, node: NodeView) -> None:
-        """Let a held node replicate again, and save its configuration. Do nothing if it is not held.
+        """Let a node resync again after ``recover`` blocked that, and save the node's configuration.
+
+        Do nothing if the node is not blocked.
 
         Raises:
             ServerError: The node cannot be asked.
@@ -179,7 +186,10 @@ class Holds:
             self.save(node.address, "the end of its hold")
 
     def save(self, address: Address, what: str) -> None:
-        """Run ``CONFIG REWRITE`` on a node. If that fails or is turned off, note that a restart may undo ``what``."""
+        """Run ``CONFIG REWRITE`` on a node, or add a note to the result if that fails or ``rewrite_config`` is off.
+
+        The note says that a restart may make the node forget ``what``, a phrase such as "its role".
+        """
         why = "rewrite_config is false"
         if self._job.rewrite_config:
             try:

@@ -81,7 +81,7 @@ class _RecoverRun:
     def run(self) -> str:
         """Run the recovery and return the module's ``msg``.
 
-        On a failure, first hold the nodes whose data are at risk.
+        Before an error is raised, nodes that could lose writes in a resync are blocked from resyncing.
         """
         triage = self._triage
         try:
@@ -265,11 +265,11 @@ class _RecoverRun:
     def _hold_nodes_and_unfence_before_exit(self, is_master_alive: bool = False) -> str:
         """Leave the nodes in a safe state when the run ends without a recovery.
 
-        Nodes that show signs of writes which the master lacks stay held, so they cannot resync. This run's other holds
-        are released, and the masters that it fenced accept writes again. With ``is_master_alive``, connected replicas
-        go on replicating.
+        Nodes that show signs of writes which the master lacks stay blocked from resyncing. The other nodes that this
+        run blocked may resync again, and the masters on which it blocked writes accept them again. With
+        ``is_master_alive``, connected replicas go on replicating.
 
-        Return the sentences for ``msg`` that list the held nodes and those still at risk.
+        Return the sentences for ``msg`` that list the blocked nodes and those still at risk.
         """
         triage = self._triage
 
@@ -302,7 +302,7 @@ class _RecoverRun:
     def _hold_nodes_and_list_them_in_error(self, error: FailoverError) -> FailoverError:
         """Keep the nodes whose data are at risk from resyncing, and return ``error`` with a list of those nodes.
 
-        The new message also says if their absence blocks writes or the next failover.
+        The new message also says if, without those replicas, the master cannot accept writes or fail over.
         """
         triage = self._triage
         if error.code == "another_run" or (error.code in ("option_invalid", "other_names") and not triage.holds.made):

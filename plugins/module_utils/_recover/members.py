@@ -37,8 +37,8 @@ class Members:
         answering: The nodes of this deployment that answer.
         silent: Those that do not.
         strangers: The nodes that were removed or belong to another deployment, each with the reason.
-        doubtful: Masters with an unrelated history beside a working master. Only the caller knows whether they are
-            ours, and says so by naming them.
+        doubtful: Masters with an unrelated history beside a working master. They count as part of this deployment only
+            if the user names them in the options.
     """
 
     answering: tuple[NodeView, ...]
@@ -57,7 +57,10 @@ def is_linked(node: NodeView) -> bool:
 
 
 def follows_itself(snapshot: Snapshot, node: NodeView) -> bool:
-    """Return whether a node is detached: a replica of its own address, or of a closed port."""
+    """Return whether a node is detached: a replica of its own address, or of a closed port.
+
+    ``recover`` detaches a node so that it keeps its data, refuses writes and syncs from no master.
+    """
     master = master_address_of(node)
     return master is not None and (snapshot.same(master, node.address) or master.port == CLOSED_PORT)
 

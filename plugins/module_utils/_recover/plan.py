@@ -76,7 +76,8 @@ def no_sentinel(snapshot: Snapshot) -> FailoverError:
 def why_failing_over(snapshot: Snapshot) -> str:
     """Return a message that names the Sentinel whose failover is in progress; empty if there is none.
 
-    A stuck failover does not count: one whose promoted node is gone, or that waits for a held replica to sync.
+    A stuck failover does not count: one whose promoted node is gone, or that waits for a replica which ``recover`` has
+    blocked from resyncing.
     """
     if deployment_state(snapshot).situation != Situation.FAILING_OVER:
         return ""
@@ -125,7 +126,8 @@ def why_stalled(snapshot: Snapshot, members: Members, request: RecoverRequest) -
 def require_inspectable_nodes(snapshot: Snapshot, members: Members) -> None:
     """Fail if a running node cannot be inspected.
 
-    It may deny access, be a master that only other servers can reach, or be held by a later release of the collection.
+    That is a node that denies us access, a master that only other servers can reach, or a node whose resyncs a newer
+    release of this collection has blocked with settings that this release cannot decode.
     """
     if alive := [
         node for node in members.silent if node_state(snapshot, node.address).condition == Condition.NO_ACCESS
@@ -208,8 +210,9 @@ def why_diverged(overwritten: Collection[Address], unproved: Collection[Address]
 def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> str:
     """Explain why the recovery may lose acknowledged writes even if no node has diverged.
 
-    Empty only if it merely announces a switchover that the nodes have completed. In every other case a master has died,
-    restarted or been overwritten, and no server shows what it acknowledged last.
+    Return an empty string only if the recovery merely tells the Sentinels of a switchover that the nodes have
+    completed. In every other case a master has died, restarted or been overwritten, and no server shows which writes
+    that master acknowledged last.
     """
     master = choice.master
     if restarted := sorted(

@@ -107,7 +107,7 @@ def node_line(row: Mapping[str, Any]) -> str:
 def silent_rows(members: Members, master: NodeView) -> list[dict[str, str]]:
     """Build the result key ``silent``: how to keep each unreachable node from restarting as a second master.
 
-    All are listed, because the role in their configuration files is not known.
+    Every unreachable node is listed, because we cannot see which role its configuration file gives it.
     """
     advice = (
         f"Before it starts, put `replicaof {master.address.host} {master.address.port}` into its configuration file,"

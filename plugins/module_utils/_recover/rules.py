@@ -159,7 +159,7 @@ def has_strong_evidence(evidence: Evidence, master: NodeView, node: NodeView) ->
     """Return whether there is strong evidence that resyncing ``node`` from ``master`` would lose writes.
 
     Either the node accepted writes as a second master, or the master came back empty or with old data. This justifies
-    holding even the last replica.
+    blocking the resync even if ``node`` is the master's last replica.
     """
     if has_taken_writes(node) or is_emptied(master, node) or evidence.is_ahead(node, master):
         return True
@@ -177,10 +177,11 @@ def has_strong_evidence(evidence: Evidence, master: NodeView, node: NodeView) ->
 
 
 def _may_stay_held(evidence: Evidence, master: NodeView, node: NodeView, also: Sequence[NodeView]) -> bool:
-    """Return whether ``node`` may be kept from replicating after the run ends.
+    """Return whether ``node`` may stay blocked from resyncing after the run ends, to protect its data.
 
-    It may if ``master`` has enough replicas without it, the nodes in ``also``, and those held by earlier runs. It also
-    may if there is strong evidence that a resync would lose writes.
+    That is allowed if there is strong evidence that a resync would lose writes, or if ``master`` still has enough
+    replicas. Nodes that earlier runs blocked do not count as replicas, nor do those in ``also``, which this run leaves
+    blocked.
     """
     held = [it.address for it in evidence.nodes if it is node or it in also or evidence.was_held_before(it)]
     return evidence.can_spare(master, held) or has_strong_evidence(evidence, master, node)
@@ -218,8 +219,8 @@ def _may_be_sentinels_choice(evidence: Evidence, node: NodeView) -> bool:
 def momentary_holds(evidence: Evidence, choice: Choice | None) -> list[NodeView]:
     """Return the nodes to keep from resyncing while the run waits or compares keys.
 
-    If no master is up, the best replica is left out so that Sentinel can promote it. Without a clear ``choice``, that
-    is the one with the most keys.
+    If no master is up, the best replica is left out so that Sentinel can promote it. The best replica is the master
+    proposed by ``choice`` or, if there is no clear proposal, the node with the most keys.
     """
     best = _best(choice) or max(evidence.loaded, key=key_count, default=None)
     return _at_risk_despite_promotion(evidence, best)
@@ -245,10 +246,10 @@ def _at_risk_despite_promotion(evidence: Evidence, best: NodeView | None) -> lis
 
 
 def left_for_sentinel(evidence: Evidence, choice: Choice | None) -> list[NodeView]:
-    """Return the best replica of an unreachable master, which is normally not held so that Sentinel can promote it.
+    """Return the best replica of an unreachable master, as a list; empty if there is no such replica.
 
-    Its data is still at risk: if the master restarts empty before the failover, the replica resyncs and loses
-    everything. The list is empty if there is no such replica.
+    The run normally does not block this replica's resyncs, so that Sentinel can promote it. Its data is therefore at
+    risk: if the master restarts empty before the failover, the replica resyncs and loses everything.
     """
     others = _at_risk_despite_promotion(evidence, _best(choice))
     return [
@@ -261,9 +262,9 @@ def left_for_sentinel(evidence: Evidence, choice: Choice | None) -> list[NodeVie
 def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) -> list[NodeView]:
     """Return the nodes to keep from resyncing after a run that ends without a recovery.
 
-    Sentinel should still be able to fail over. So if the master restarts empty and two replicas have the same data,
-    only one is held. And a replica is held only if a master is up that could overwrite it. ``keeps_all`` (the option
-    ``keep_diverged``) lifts these limits.
+    Sentinel cannot promote a node that is blocked in this way, so few are chosen. If the master restarts empty and two
+    replicas have the same data, only one replica is blocked. And a replica is blocked only if a master is up that could
+    overwrite it. ``keeps_all`` (the option ``keep_diverged``) lifts these limits.
     """
 
     def is_worth_holding(node: NodeView) -> bool:
@@ -290,11 +291,11 @@ def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) ->
 
 
 def master_to_return_to(evidence: Evidence, former: Address) -> Address | None:
-    """Return the master to which a rollback reattaches a detached replica, or ``None`` to leave it detached.
+    """Return the master that a replica should follow after an aborted recovery disconnected it from ``former``.
 
-    This is the master that all Sentinels report. Failing that, it is the replica's ``former`` master if that is
-    unreachable, since it may return and accept writes. The fallback does not apply during a failover, because Sentinel
-    may be promoting the replica.
+    This is the master that all Sentinels report. Failing that, it is ``former`` if that node is unreachable, since it
+    may return and accept writes. The fallback does not apply during a failover, because Sentinel may be promoting the
+    replica. ``None`` means that the replica stays disconnected.
     """
     if evidence.agreed_master is not None:
         return evidence.agreed_master.address
@@ -303,7 +304,7 @@ def master_to_return_to(evidence: Evidence, former: Address) -> Address | None:
 
 
 def targets_to_offer(evidence: Evidence, choice: Choice) -> list[NodeView]:
-    """Return the nodes to suggest to the operator as ``target`` after a refusal.
+    """Return the nodes to suggest as ``target`` after the run has refused to promote a node by itself.
 
     This is a single node if the evidence favours one. Otherwise it is every master and one node for each distinct
     dataset, with the current master first.
@@ -321,8 +322,9 @@ def targets_to_offer(evidence: Evidence, choice: Choice) -> list[NodeView]:
 def is_contested_by_evidence(evidence: Evidence, master: NodeView) -> bool:
     """Return whether the command suggested for promoting ``master`` should preserve the other nodes' data.
 
-    If so, it gets ``keep_diverged`` instead of ``accept_loss``. False only for the current master, when no other node
-    is loading, was held by an earlier run, or shows signs of extra writes.
+    If so, the command gets ``keep_diverged`` instead of ``accept_loss``. The result is false only if ``master`` is
+    already the master, and no other node is loading, shows signs of extra writes, or was blocked from resyncing by an
+    earlier run.
     """
     return master is not evidence.agreed_master or any(
         has_evidence(evidence, master, node) or is_loading(node) or evidence.was_held_before(node)

@@ -76,7 +76,8 @@ def _has_replica_priority_override(node: NodeView) -> bool:
 def is_marked_for_overwrite(node: NodeView) -> bool:
     """Return whether a recovery has marked this node as safe to overwrite.
 
-    The mark is a fence together with a raised ``replica-priority``, which a switchover never puts on the same node.
+    The mark is stored in the node's settings, so that it survives a killed run: both ``min-replicas-to-write`` and
+    ``replica-priority`` are raised. A switchover never raises both on the same node.
     """
     return is_fenced(node) and _has_replica_priority_override(node)
 
@@ -93,7 +94,7 @@ def has_leftovers(node: NodeView) -> bool:
 def fence_commands(node: NodeView) -> list[RedisCommand]:
     """Return the commands that make a master refuse writes, by raising ``min-replicas-to-write``.
 
-    ``CLIENT PAUSE`` would expire if the run is killed, and let the nodes diverge further.
+    ``CLIENT PAUSE`` is not used: if the run were killed, the pause would expire and the nodes would diverge further.
     """
     added = {MIN_REPLICAS: FENCE_MIN_REPLICAS, MAX_LAG: FENCE_MAX_LAG}
     return [_config_set(name, value + added[name]) for name, value in _original_min_replicas_settings(node)]
@@ -106,7 +107,8 @@ def unfence_commands(node: NodeView) -> list[RedisCommand]:
 def mark_commands(node: NodeView) -> list[RedisCommand]:
     """Return the commands that record in a node's settings that a later run may overwrite its data.
 
-    The list is empty for a node that has priority 0 or is cordoned.
+    The record includes a raised ``replica-priority``. So the list is empty for a node that has priority 0, or whose
+    priority the ``cordon`` module has already raised.
     """
     priority = original_priority(node) or 0
     return (
@@ -123,7 +125,11 @@ def restore_commands(node: NodeView) -> list[RedisCommand]:
 
 
 def current_or_new_hold(node: NodeView) -> Hold:
-    """Return the ``Hold`` encoded in a held node's ``masteruser``, or else a new one with its real ``masteruser``."""
+    """Return the original settings to restore on a node once it is allowed to resync again.
+
+    ``recover`` blocks resyncs with an invalid ``masteruser`` that encodes those settings. If the node is not blocked
+    yet, the result has its current ``masteruser``.
+    """
     return hold_of(node) or Hold(node.config.get("masteruser", ""))
 
 
@@ -140,9 +146,11 @@ def hold_commands(node: NodeView, is_promotable: bool = False) -> list[RedisComm
 
 
 def prevent_promotion_commands(node: NodeView, is_undecided: bool = False) -> list[RedisCommand]:
-    """Return the commands that set a held node's priority to 0, and store the original in ``masteruser``.
+    """Return the commands that set ``replica-priority 0`` on a node whose resyncs are blocked, as its data goes stale.
 
-    ``is_undecided`` records that no master has been chosen yet, so the node's data still count in a later choice.
+    The original priority is encoded in the invalid ``masteruser`` that blocks the resyncs, so that a later run can
+    restore it without a state file. ``is_undecided`` also records there that no master has been chosen yet, so the
+    node's data still count in a later choice.
     """
     return [
         _config_set("masteruser", Hold(current_or_new_hold(node).user, original_priority(node), is_undecided).marker),
@@ -151,9 +159,10 @@ def prevent_promotion_commands(node: NodeView, is_undecided: bool = False) -> li
 
 
 def release_commands(node: NodeView, has_placeholder: bool) -> list[RedisCommand]:
-    """Return the commands that let a held node replicate again.
+    """Return the commands that restore the settings with which ``recover`` blocked a node's resyncs.
 
-    ``masteruser`` is restored last, so that the next run still recognises a half-released node.
+    ``has_placeholder`` says that the node was given a dummy ``masterauth``, which must be cleared. ``masteruser``
+    identifies a blocked node, so it is restored last: if this run is killed halfway, the next can finish the job.
     """
     hold = current_or_new_hold(node)
     return [
@@ -165,9 +174,9 @@ def release_commands(node: NodeView, has_placeholder: bool) -> list[RedisCommand
 
 
 def postpone_sync_commands(master: NodeView) -> list[RedisCommand]:
-    """Return the commands that make a master postpone full syncs until it is released.
+    """Return the commands that make a master postpone full syncs, by setting a huge ``repl-diskless-sync-delay``.
 
-    Writes and connected replicas are not affected.
+    Writes and connected replicas are not affected. :func:`release_commands` undoes the change.
     """
     delay_s = master.number(SYNC_DELAY) or 0
     if not postpones_syncs(master):

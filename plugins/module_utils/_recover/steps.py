@@ -78,13 +78,14 @@ class Recovery:
 
     Attributes:
         advice: The state in which the choice was made, and the request.
-        choice: The latest decision.
+        choice: The latest decision on which node becomes the master.
         should_stop: Says whether the run was cancelled. That ends only the wait for the other nodes.
         is_committed: Whether the promotion may have been sent. From then on nothing is undone.
         has_changed_roles: Whether a node was told to follow another.
         detached: The replicas without a link that were told to follow themselves, each with the master that it had.
         unfinished: The servers that are not fully reconfigured, each with a message.
-        kept: The nodes that stay held, because they may have writes that the master lacks; each with the reason.
+        kept: The nodes that stay blocked from resyncing, because they may have writes that the master lacks; each with
+            the reason.
         overwritten: The nodes that ``accept_loss`` lets be overwritten, each with the reason.
     """
 
@@ -114,10 +115,11 @@ class Recovery:
         return self._evidence.snapshot
 
     def run(self) -> None:
-        """Carry out the recovery.
+        """Promote the chosen node, announce it to the Sentinels, and point the other nodes at it.
 
         Raises:
-            FailoverError: It was refused or rolled back, unless ``is_committed``.
+            FailoverError: The recovery failed. It was refused or rolled back, unless ``is_committed`` says that the
+                promotion may have been sent.
             ServerError: A server stopped answering.
         """
         lock(self.job, self.choice.nodes)
@@ -147,10 +149,10 @@ class Recovery:
             self._repoint_and_wait()
 
     def _repoint_before_reset(self) -> None:
-        """Point the replicas that may sync at the new master, before a Sentinel without peers is reset.
+        """Point the replicas that are safe to overwrite at the new master, ahead of a ``SENTINEL RESET``.
 
-        After ``SENTINEL RESET``, replicas can be discovered only through the master. If the run were killed then, the
-        next run would not find a replica that is still detached.
+        Announcing a master to a Sentinel without peers needs that reset, after which replicas can be discovered only
+        through the master. If the run were killed then, the next run would not find a replica that follows no master.
         """
         self._refresh_and_list_unreachable_nodes()
         nodes, reported = self._evidence.nodes, set(self._reported_as_master)
@@ -200,7 +202,7 @@ class Recovery:
             raise failure("recovery_unfinished" if self.is_committed else "contact_lost", text)
 
     def _detach_replicas(self) -> None:
-        """Detach the replicas whose master is down or loading, so that they cannot resync from older data."""
+        """Disconnect replicas from a master that is down or loading, so that they cannot resync from older data."""
 
         def has_live_master(node: NodeView) -> bool:
             master = self._evidence.master_of(node)
@@ -211,9 +213,9 @@ class Recovery:
         self._make_replicas_of_themselves("detach", nodes)
 
     def _fence_masters(self) -> None:
-        """Block writes on all masters.
+        """Block writes on all masters, so that their data stop diverging.
 
-        The chosen master stays writable if there is no other, or all others are loading.
+        The chosen master stays writable if it is the only master, or if all other masters are loading their data.
         """
         masters = [node for node in self.choice.others if node.is_master]
         if self.choice.master.is_master and not all(map(is_loading, masters)):
@@ -227,10 +229,10 @@ class Recovery:
         self._send({node.address: fence_commands(node) for node in masters if accepts_config_set(node)})
 
     def _choose_again_and_detach_others(self) -> None:
-        """Repeat the choice with fresh offsets, then demote or detach the other nodes without letting them resync.
+        """Choose the master again with fresh offsets, then demote or disconnect the other nodes without a resync.
 
-        Before Redis 7.0 a Lua script can write despite the fence, so the choice is final only once no other master is
-        left.
+        Writes are blocked with ``min-replicas-to-write`` by now, but before Redis 7.0 a Lua script can write despite
+        that. So the choice is final only once no other master is left.
         """
         for _round in range(MAX_DEMOTION_ROUNDS):
             self._refresh_and_choose_master_again()
@@ -267,10 +269,11 @@ class Recovery:
             raise refusal
 
     def _mark_nodes_safe_to_overwrite(self) -> None:
-        """Record which nodes may sync from the new master, and mark those with another replication id in their config.
+        """Record which nodes may sync from the new master.
 
-        The promotion overwrites the new master's ``master_replid2``. If this run is then killed, the next could not
-        relate those nodes to the master, and would take them for diverged.
+        A node whose replication id differs from the master's also gets a mark in its settings, in case this run is
+        killed. The promotion overwrites the master's ``master_replid2``, so without the mark the next run would see no
+        common history, and would treat the node as diverged.
         """
         master, to_preserve = self.choice.master, self._nodes_not_to_overwrite(self.choice)
         allowed_to_sync = [node for node in self.choice.others if not is_loading(node) and node not in to_preserve]
@@ -290,9 +293,10 @@ class Recovery:
         self._send({node.address: mark_commands(node) for node in nodes})
 
     def _roll_back(self) -> None:
-        """Restore the demoted masters and lift their fences.
+        """Make the masters that this run demoted masters again, and let them accept writes.
 
-        Detached replicas may have the newest data, so they stay detached until the holds are decided.
+        Replicas that the run disconnected may have the newest data. They stay disconnected until the caller has decided
+        which of them to protect from a resync.
         """
         for address, answer in self.job.pool.gather({**self._undo, **self._roles_to_restore}, self._restore).items():
             if isinstance(answer, ServerError):
@@ -331,9 +335,11 @@ class Recovery:
             self.job.note(note)
 
     def _promote(self, order: PromotionOrder | None) -> None:
-        """Promote the chosen node, unless it is a master, and lift its fence.
+        """Promote the chosen node, unless it is already a master, and let it accept writes.
 
-        Its hold stays until the Sentinels report it, since one of them could still make it a replica of another node.
+        ``order`` has the prepared promotion commands, or is ``None`` if none are needed. If the node's resyncs are
+        blocked, they stay blocked until the Sentinels report it as the master, because a Sentinel could still make it a
+        replica of another node.
         """
         master = self.choice.master
         self._evidence = replace(self._evidence, earlier=self._evidence.loaded)
@@ -402,7 +408,11 @@ class Recovery:
         return evaluate_candidate(self._evidence, master, ())
 
     def _decide_which_replicas_may_sync(self, choice: Choice, to_preserve: Sequence[NodeView]) -> None:
-        """Let each undecided replica sync from the new master, except those in ``to_preserve``, which stay held."""
+        """Record which replicas may sync from the new master. No command is sent.
+
+        The nodes in ``to_preserve`` are recorded as keeping their own data instead. Other nodes that are loading, or
+        are still masters, are left for a later call.
+        """
         for node in choice.others:
             if node in to_preserve:
                 self.kept[node.address] = choice.lacking[node.address]
@@ -413,15 +423,19 @@ class Recovery:
                     self.overwritten[node.address] = choice.lacking[node.address]
 
     def _is_fully_reconfigured(self, master: NodeView, node: NodeView) -> bool:
-        """Return whether a node replicates from ``master`` or, if it has diverged, points to it at priority 0."""
+        """Return whether ``node`` needs no further change, because it replicates from ``master``.
+
+        A diverged node that keeps its data only has to point to ``master`` and have ``replica-priority 0``.
+        """
         if node.address in self.kept:
             return _is_held_as_diverged_and_unpromotable(node) and is_downstream_of(self._snapshot, master, node)
         return not is_loading(node) and is_linked(node) and is_downstream_of(self._snapshot, master, node)
 
     def _repoint_replicas(self, choice: Choice) -> None:
-        """Send the replicas ``REPLICAOF`` with the new master, and release their holds.
+        """Send the replicas ``REPLICAOF`` with the new master, and allow them to resync again.
 
-        A diverged node that keeps its data is repointed too, as Sentinel would do, but stays held and so cannot sync.
+        A diverged node that keeps its data is repointed too, as Sentinel would do. Its ``masteruser`` stays invalid, so
+        it cannot log in to the master and sync.
         """
         replicas = [node for node in choice.others if not node.is_master and accepts_config_set(node)]
         ready = [node for node in replicas if not is_loading(node)]
@@ -475,16 +489,19 @@ class Recovery:
         ]
 
     def _can_stay_with_unreachable_master(self, node: NodeView) -> bool:
-        """Return whether a replica follows an unreachable master whose return would not put its data at risk.
+        """Return whether a replica follows an unreachable master, and would lose no data if that master returned.
 
-        Detaching has its own risk: if the run is killed before the promotion and the master returns, that master has no
-        replicas, and the next failover loses all its new writes.
+        Such a replica is better left alone. If the run disconnected it and were killed before the promotion, the
+        returning master would have no replicas, and the next failover would lose all its new writes.
         """
         is_orphaned = any(follows(self._snapshot, node, master) for master in self.advice.members.silent)
         return is_orphaned and not may_copy_old_data_at_once(node)
 
     def _make_replicas_of_themselves(self, step: str, nodes: Iterable[NodeView]) -> None:
-        """Make each node a replica of itself: it keeps its data and its replication id, and refuses writes."""
+        """Make each node a replica of itself: it keeps its data and its replication id, and refuses writes.
+
+        ``step`` labels the progress messages.
+        """
         pipelines: dict[Address, list[RedisCommand]] = {}
         for node in nodes:
             port = CLOSED_PORT if self.job.pool.options.node_access.tls else node.address.port
@@ -530,10 +547,10 @@ class Recovery:
 
 
 def _poll_interval_s(waited_s: float) -> float:
-    """Return the poll interval while the nodes are repointed, at most 0.1 s.
+    """Return how long to sleep between polls while nodes are pointed at the new master, at most 0.1 s.
 
-    It is short because an old master that could not be fenced accepts writes from the end of its loading until the next
-    poll.
+    The interval is short because writes cannot always be blocked on an old master that is loading its data. Once
+    loaded, that master accepts writes until the next poll notices it.
     """
     return min(0.1, 0.005 + waited_s / 4)
 

@@ -97,6 +97,8 @@ def unfinished_recovery_error(
 
     The new master may refuse writes, a server may not be reconfigured yet, or a node may have diverged unexpectedly.
     ``choices``, the instructions for the diverged nodes in ``kept``, is appended to the remedy.
+
+    ``unfinished`` has a message for each server that is not reconfigured.
     """
     expected = kept if advice.request.keep_diverged else choice.lacking
     left = {**{address: f"{address} {why}" for address, why in kept.items() if address not in expected}, **unfinished}
@@ -138,8 +140,9 @@ def describe_held_and_at_risk(held: Sequence[Address], exposed: Sequence[Address
 def with_holds(error: FailoverError, holds: str, cost: FailoverError | None, real_run: str) -> FailoverError:
     """Return a copy of ``error`` that also tells the operator which nodes the run keeps from resyncing.
 
-    ``holds`` lists those nodes, and is appended to the message. ``cost`` says that their absence blocks writes or a
-    failover, and is put first. ``real_run`` is the advice to rerun without check mode, or empty.
+    ``holds`` is the text that lists those nodes, and is appended to the message. ``cost``, if given, says that the
+    master cannot accept writes or fail over without them, and is put first. ``real_run`` is the advice to rerun without
+    check mode, or empty.
     """
     if cost is None or error.message.startswith(cost.message):
         cost = FailoverError(error.code, "", "")

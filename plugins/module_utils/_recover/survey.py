@@ -35,10 +35,11 @@ from .settings import SETTINGS
 
 
 def survey(pool: ConnectionPool, request: RecoverRequest) -> tuple[Snapshot, list[Address]]:
-    """Return a snapshot with every node that can be found, and the addresses that the caller has named.
+    """Discover and query all Sentinels and nodes. Return the snapshot, and the node addresses that the user gave.
 
     Raises:
-        RefusedError: No Sentinel knows the master. If all are down, ``nodes`` with ports are enough.
+        RefusedError: No Sentinel knows the master. Not raised if all Sentinels are down and the ``nodes`` option has an
+            address with a port.
     """
     given = [*request.nodes, *([request.target] if request.target else [])]
     listed = take_snapshot(
@@ -75,9 +76,10 @@ def survey(pool: ConnectionPool, request: RecoverRequest) -> tuple[Snapshot, lis
 
 
 def _reference_address(listed: Snapshot, request: RecoverRequest) -> Address:
-    """Return the address that other node addresses are modelled on: its port, and its use of a host name or an IP.
+    """Return the address that gives other nodes their default port, and shows whether to use host names or IPs.
 
-    It is the master that a Sentinel reports or, if all Sentinels are down, the first of ``nodes`` with a port.
+    That is the master that a Sentinel reports or, if all Sentinels are down, the first address with a port in the
+    ``nodes`` option.
     """
     addresses = [view.master.address for view in listed.monitoring_sentinels if view.master]
     if all(view.error_code == "unreachable" for view in listed.sentinels):
@@ -88,7 +90,7 @@ def _reference_address(listed: Snapshot, request: RecoverRequest) -> Address:
 
 
 def _with_all_masters(pool: ConnectionPool, listed: Snapshot) -> tuple[SentinelView, ...]:
-    """Return the Sentinels' views, extended by ``SENTINEL MASTERS``.
+    """Return the state of each Sentinel in ``listed``, with its ``SENTINEL MASTERS`` reply if it monitors several.
 
     The full list shows whether a newly discovered node belongs to another master name.
 
@@ -104,9 +106,10 @@ def _with_all_masters(pool: ConnectionPool, listed: Snapshot) -> tuple[SentinelV
 
 
 def _normalize_address(pool: ConnectionPool, reported: Address, address: Address) -> Address:
-    """Default the port to the master's, and resolve the host name if Sentinel monitors the master by IP address.
+    """Return ``address`` in the same form as ``reported``, the master's address according to Sentinel.
 
-    Such a Sentinel may not accept host names.
+    A missing port becomes the master's port. A host name is resolved if ``reported`` is an IP address, because such a
+    Sentinel may not accept host names.
     """
     return Address(address.host if is_name(reported) else pool.resolve(address.host), address.port or reported.port)
 

@@ -79,7 +79,7 @@ class Triage:
     """Tracks the state of a deployment, and keeps its nodes from being overwritten. Read-only in check mode.
 
     Raises:
-        RefusedError: No Sentinel knows the master, and ``nodes`` cannot stand in for them.
+        RefusedError: No Sentinel knows the master, and the ``nodes`` option is not enough to go on without Sentinel.
     """
 
     def __init__(self, job: Job, request: RecoverRequest, should_stop: Callable[[], bool]) -> None:
@@ -203,7 +203,8 @@ class Triage:
     def best_to_keep(self) -> list[NodeView]:
         """Return the best replica of an unreachable master if ``keep_diverged`` is set, or else an empty list.
 
-        :meth:`endangered` omits that replica so that Sentinel can promote it, but its data is at risk too.
+        The normal protection against resyncs skips that replica so that Sentinel can promote it. But a master that
+        restarts empty could overwrite it, and ``keep_diverged`` asks to preserve all data.
         """
         return left_for_sentinel(*self._own_nodes_and_choice()) if self.request.keep_diverged else []
 
@@ -213,10 +214,10 @@ class Triage:
         return own, choose(own, self.request, given_up(own, bool(self.request.target)))
 
     def leave_holds(self, nodes: Sequence[NodeView]) -> None:
-        """Keep ``nodes`` from resyncing after the run ends, and release this run's other holds.
+        """Keep ``nodes`` from resyncing after the run ends, and unblock the other nodes that this run blocked.
 
-        With ``keep_diverged``, the best replica of an unreachable master is held too, but stays promotable. That is
-        skipped if ``nodes`` is empty: the master might return intact, the held replica would go stale, and a later
+        With ``keep_diverged``, the best replica of an unreachable master is blocked too, but stays promotable. That is
+        skipped if ``nodes`` is empty: the master might return intact, the blocked replica would go stale, and a later
         failover could promote it.
         """
         best = [node.address for node in self.best_to_keep() if nodes]
@@ -233,10 +234,11 @@ class Triage:
     def update_holds(
         self, nodes: Sequence[NodeView], is_lasting: bool = False, keep_priority: Collection[Address] = ()
     ) -> None:
-        """Keep these nodes from resyncing, and release the held replicas whose writes the current master has.
+        """Block ``nodes`` from resyncing, and unblock other replicas if the current master has all their writes.
 
-        With ``is_lasting``, this run's other holds end, too, and earlier ones that stay get priority 0, unless they are
-        in ``keep_priority``.
+        ``is_lasting`` sets up the state to leave when the run ends. The other nodes that this run blocked are then
+        unblocked too. Nodes that stay blocked from earlier runs get ``replica-priority 0``, since their data goes
+        stale, unless they are in ``keep_priority``.
 
         Raises:
             RefusedError: Another run holds the lock.
@@ -263,9 +265,10 @@ class Triage:
             self.refresh()
 
     def end_needless_holds(self, choice: Choice) -> Choice:
-        """Let the nodes that this run held replicate again, if waiting for Sentinel produced a master with all writes.
+        """Undo this run's blocking of resyncs, if the run waited for Sentinel and the master now has every write.
 
-        Otherwise those holds alone would make a recovery look necessary. Return the updated choice.
+        Otherwise the blocked replicas alone would make a recovery look necessary. Return ``choice``, the proposed
+        master, evaluated again if needed.
         """
         if not self._has_given_a_turn or choice.master is not self.evidence.agreed_master or choice.contested:
             return choice
@@ -273,10 +276,10 @@ class Triage:
         return self.choice() or choice
 
     def reattach(self, detached: Mapping[Address, Address]) -> None:
-        """Point the replicas that an aborted recovery detached back at a master, so that it can fail over again.
+        """Reconnect the replicas that an aborted recovery disconnected, so that Sentinel can fail over again.
 
-        ``detached`` maps each replica to its previous master. Replicas that are held to protect their data stay
-        detached, and all do if a hold has failed.
+        ``detached`` maps each replica to its previous master. A replica whose resyncs are blocked to protect its data
+        stays disconnected. If that blocking has failed on any node, all replicas stay disconnected.
         """
         evidence = self.evidence
         if self.holds.failed:
@@ -305,7 +308,7 @@ class Triage:
     def wait(self) -> None:
         """Wait for a running Sentinel failover, for an unreachable master that may be alive, and for loading nodes.
 
-        Nodes whose data are at risk are held meanwhile.
+        Meanwhile, nodes that could lose writes in a resync are blocked from resyncing.
 
         Raises:
             RefusedError: The failover is still running, or a node is alive but cannot be queried.
@@ -356,12 +359,15 @@ class Triage:
         return f"{reason}, so it gets {MAX_RESTART_S} s to come back"
 
     def give_sentinel_its_turn(self, chosen: NodeView) -> None:
-        """Wait until the master answers, a Sentinel leads a failover, a role changes, or ``chosen`` may be promoted.
+        """Give Sentinel time to fail over, or the master time to return, before this run promotes ``chosen``.
 
-        A hold of that replica meanwhile leaves it its priority, so it must not outlast the run, and is not saved.
+        The wait ends when the master answers, a failover starts, a node's role changes, or no reason to wait is left.
+
+        Meanwhile ``chosen`` may be blocked from resyncing, but keeps its priority so that Sentinel can promote it. A
+        promotable replica must not go stale, so the block must end with the run, and is not saved to redis.conf.
 
         Raises:
-            RefusedError: The time is up, the run was cancelled, or another one is at work.
+            RefusedError: The time is up, the run was cancelled, or another run has locked a node.
         """
         job, why, roles = self.job, self.why_sentinel_goes_first(chosen), self._roles()
         sooner = f"To give up writes only on it and promote at once, cancel this run, and add target={chosen.address}"
@@ -402,9 +408,9 @@ class Triage:
         return "Sentinel sees the master down, and is about to replace it" if is_due else ""
 
     def raise_if_cancelled(self) -> None:
-        """Fail with ``interrupted`` if the run was cancelled.
+        """Raise an error with the code ``interrupted`` if the user has cancelled the run.
 
-        The usual cleanup after a refusal follows: writes are unblocked, and only nodes with data at risk stay held.
+        The usual cleanup follows: writes are unblocked, and only nodes with data at risk stay blocked from resyncing.
         """
         if self.should_stop():
             raise failure("interrupted", "the run was cancelled")
@@ -444,10 +450,10 @@ class Triage:
         return why_failing_over(self.evidence.snapshot)
 
     def _hold_nodes_if_master_may_be_alive(self, stalled: str, waited_s: float) -> str:
-        """While an unreachable master may be alive, keep the disconnected nodes at risk from resyncing.
+        """While an unreachable master may be alive, block resyncs on disconnected nodes that could lose writes.
 
-        ``stalled`` is the result of ``why_stalled``. Return the reason to keep waiting, or an empty string if there is
-        none.
+        ``stalled`` is a message if no Sentinel sees that master down, and otherwise empty. ``waited_s`` is how long the
+        run has waited. Return the reason to keep waiting, or an empty string if there is none.
         """
         why = stalled or why_still_alive(self.evidence.snapshot, self.members)
         if not why or (waited_s >= UNREACHABLE_MASTER_WAIT_S and (self.job.check_mode or not stalled)):
@@ -456,9 +462,10 @@ class Triage:
         return why
 
     def _hold_and_fence_if_nodes_loading(self) -> str:
-        """While a candidate loads its data, block resyncs of the nodes at risk, and writes on restarted masters.
+        """Protect the nodes' data while a possible new master is still loading its dataset.
 
-        Return the loading progress, or an empty string if there is nothing to wait for.
+        This blocks resyncs on nodes that could lose writes, and blocks writes on restarted masters. Return a message
+        with the loading progress, or an empty string if there is nothing to wait for.
         """
         choice, target, heals = self.choice(), self.request.target, self.healing()
         undecided = self.evidence.nodes if choice is None or heals else choice.contested
@@ -492,9 +499,9 @@ class Triage:
                     self.job.say("fence", f"{node.address} refuses writes until the nodes have loaded")
 
     def lift_fences(self) -> None:
-        """Allow writes again on the masters that this run has fenced.
+        """Allow writes again on the masters where this run blocked them by raising ``min-replicas-to-write``.
 
-        A fence left by a killed run is lifted too, if that node is the only master.
+        A node that a killed run left in that state is restored too, if it is the only master.
 
         Raises:
             RefusedError: Another run holds the lock.
@@ -525,7 +532,7 @@ class Triage:
         return [node.address for node in self.evidence.nodes if write_count(node) > before.get(node.address, math.inf)]
 
     def compare(self) -> None:
-        """Hold the nodes whose data are at risk, then compare the keys of all nodes that have finished loading."""
+        """Block resyncs that could lose writes, then compare the keys of all nodes that have finished loading."""
         self.update_holds(self.endangered())
         before = {node.address: node for node in self.evidence.loaded}
         self.job.say("compare", f"the offsets are inconclusive, so the data of {joined(before)} are compared")

@@ -58,7 +58,7 @@ def cut_off_master(snapshot: Snapshot, members: Members) -> NodeView | None:
 
 
 def is_sentinels_turn(snapshot: Snapshot, replica: NodeView, refused_s: float, time_left_s: float) -> bool:
-    """Return whether to wait before ``replica`` replaces the unreachable master.
+    """Return whether to wait for Sentinel's failover, or the master's return, instead of promoting ``replica`` now.
 
     Args:
         snapshot: The current state.
@@ -90,8 +90,8 @@ def is_too_stale_for_sentinel(snapshot: Snapshot, replica: NodeView) -> bool:
 def may_copy_old_data_at_once(replica: NodeView) -> bool:
     """Return whether the master could restart with old data and overwrite ``replica`` before the run can react.
 
-    An append-only file rules out the former, and a delayed full resync the latter. The master is unreachable, so the
-    replica's settings stand for its own.
+    With an append-only file, the master returns with current data. With a delay before full resyncs, the run has time
+    to react. The master is unreachable, so it is assumed to have the same settings as the replica.
     """
     is_delayed = replica.config.get(DISKLESS) == "yes" and (replica.number(SYNC_DELAY) or 0) >= REACTION_S
     return not (is_delayed or has_append_only_file(replica))

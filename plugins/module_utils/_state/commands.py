@@ -90,7 +90,10 @@ def why_cannot_close(node: NodeView | None) -> str:
 
 
 def unclosed_warning(address: Address, why: str) -> str:
-    """Return the warning that a promoted node keeps the client connections that it had as a replica."""
+    """Return the warning that a promoted node keeps the client connections that it had as a replica.
+
+    ``why`` is the reason that the connections could not be closed.
+    """
     return warning(
         f"the connections that {address} had as a replica stay open ({why}). StackExchange.Redis then cannot write "
         "for up to a minute, and readers of replicas stay on the master. To end that, send CLIENT KILL TYPE normal "

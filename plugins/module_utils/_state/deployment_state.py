@@ -85,9 +85,10 @@ def _masters(snapshot: Snapshot) -> tuple[Address, ...]:
 
 
 def _restarted_together(snapshot: Snapshot) -> list[NodeView]:
-    """Return the restarted masters that look foreign, provided that the reported master has also restarted.
+    """Return the restarted masters that seem to belong to another deployment, but may be part of this one.
 
-    After a power cut the nodes have new replication ids, so the ids no longer show which nodes belong together.
+    After a power cut the nodes have new replication ids, so the ids no longer show which nodes belong together. The
+    list is empty unless the master that Sentinel reports has restarted too.
     """
     named = snapshot.node(snapshot.master_address)
     if named is None or not named.is_master or not named.was_never_followed:
@@ -151,7 +152,7 @@ def _without_master(snapshot: Snapshot, named: Address) -> tuple[Situation, str]
 
 
 def who_takes_writes(masters: tuple[Address, ...]) -> str:
-    """Say which nodes are masters."""
+    """Return a sentence that names these masters, such as "HOST:PORT takes writes" or "No node takes writes"."""
     if len(masters) < 2:
         return f"{masters[0]} takes writes" if masters else "No node takes writes"
     return f"{'Two' if len(masters) == 2 else len(masters)} nodes take writes: {joined(masters)}"

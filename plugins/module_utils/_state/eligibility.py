@@ -68,9 +68,9 @@ class Eligibility:
         lag_bytes: How far its applied offset was behind the master's; -1 if that is not known.
         sentinel_reasons: Why Sentinels would not choose it, as (code, text).
         own_reasons: Why this module would not promote it, as (code, text).
-        electable: Whether at least one Sentinel could choose it.
-        hidden: Whether the master lists it but no Sentinel does. Sentinel may choose such a replica, but cannot be told
-            to.
+        electable: Whether at least one Sentinel could promote it.
+        hidden: Whether the master lists it but no Sentinel does. Sentinel may promote such a replica, but a switchover
+            cannot make Sentinel pick it.
     """
 
     address: Address
@@ -91,7 +91,8 @@ class Eligibility:
     def in_sync(self) -> bool:
         """Whether the replica is healthy enough for a switchover to wait until it has caught up.
 
-        This includes replicas that are ineligible only because they are cordoned, or would refuse writes as a master.
+        This includes replicas that are ineligible only because the ``cordon`` module has marked them for maintenance,
+        or because they would refuse writes as a master.
         """
         return not self.sentinel_reasons and all(code in (REFUSES_WRITES, CORDONED) for code, _text in self.own_reasons)
 
@@ -110,9 +111,10 @@ class Eligibility:
 
 
 def reason_remedy(snapshot: Snapshot, address: Address, code: str, max_lag_bytes: int) -> str:
-    """Return the remedy for the error code that makes a replica ineligible.
+    """Return advice on fixing the replica at ``address``, which cannot be promoted for the error ``code``.
 
-    If the code reflects the node's state, the specific remedy for that state replaces the code's general one.
+    If the node's current state explains the error, the advice is specific to that state. Otherwise it is the general
+    remedy for the error code.
     """
     state = node_state(snapshot, address, max_lag_bytes)
     if code == "target_down" and (remedy := protected_mode_remedy(snapshot, address)):
@@ -201,7 +203,11 @@ def _is_stale_while_down(master: MasterEntry | None, entry: ReplicaEntry) -> boo
 
 
 def sentinel_reasons(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms: int) -> list[tuple[str, str]]:
-    """Return the (code, text) reasons why this Sentinel would not promote a replica (``sentinelSelectSlave``)."""
+    """Return the (code, text) reasons why this Sentinel would not promote a replica (``sentinelSelectSlave``).
+
+    ``entry`` is the replica's row in ``SENTINEL REPLICAS``. ``link_down_limit_ms`` is the longest downtime of the
+    replication link that Sentinel tolerates.
+    """
     reasons = []
     if entry.down:
         reasons.append(("target_down", f"Sentinel {sentinel} sees it down ({','.join(sorted(entry.flags))})"))
@@ -268,7 +274,7 @@ def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str,
 
 
 def evicts_less(node: NodeView, master: NodeView) -> bool:
-    """Return whether a replica would refuse writes where its master evicts keys."""
+    """Return whether the replica ``node`` has ``maxmemory-policy noeviction``, while ``master`` evicts keys."""
     ours, masters = (it.info.get("maxmemory_policy", NO_EVICTION) for it in (node, master))
     return ours == NO_EVICTION != masters
 

@@ -27,7 +27,7 @@ def servers_on(snapshot: Snapshot, hosts: Iterable[str]) -> list[Address]:
 
 
 def require_known_hosts(snapshots: Collection[Snapshot], hosts: Sequence[str], option: str) -> tuple[str, ...]:
-    """Require a server on at least one of ``hosts``, and return the hosts that have none.
+    """Fail unless one of ``hosts`` runs a node or Sentinel. Return the hosts that run neither.
 
     One match is enough, because the caller may pass all addresses of a single host. ``option`` is the name to show in
     the error.

@@ -29,9 +29,10 @@ def can_sentinels_elect(snapshot: Snapshot) -> bool:
 
 
 def cut_off_before_s(snapshot: Snapshot, replica: NodeView) -> int:
-    """Return how many seconds before the master's last reply to Sentinel a replica lost its link, or 0 if it did not.
+    """Return for how many seconds a replica had already been disconnected when its master last answered Sentinel.
 
-    Sentinel's view of the link may be ten seconds old, so the replica's own counter is also used.
+    Return 0 if the replica was still connected then. Sentinel's view of the link may be ten seconds old, so the
+    replica's own counter is also used.
     """
     earlier_ms = max(_cut_off_by_sentinels_ms(snapshot, replica), _cut_off_by_own_count_ms(snapshot, replica))
     return earlier_ms // 1000 if earlier_ms > DEAD_AFTER_MS else 0
@@ -62,9 +63,9 @@ def _cut_off_by_own_count_ms(snapshot: Snapshot, replica: NodeView) -> int:
 
 
 def _is_since_start(replica: NodeView, link_down_ms: int) -> bool:
-    """Return whether the downtime of a link lies within the replica's uptime.
+    """Return whether ``link_down_ms``, the reported downtime of a replication link, fits in the replica's uptime.
 
-    A replica that never had a link reports -1, or the time since 1970.
+    Any other value is not a real downtime: a replica that never had a link reports -1, or the time since 1970.
     """
     return 0 < link_down_ms <= 1000 * ((replica.uptime_s or 0) + 1)
 

@@ -36,20 +36,26 @@ FENCE_MAX_LAG = 1_000_000_000
 
 
 def is_cordon(priority: int | None) -> bool:
-    """Return whether a ``replica-priority`` marks a cordoned node.
+    """Return whether the ``cordon`` module has raised this ``replica-priority``, so that the node is promoted last.
 
-    A node with priority 0 is never cordoned, so the value is strictly above ``CORDON_PRIORITY``.
+    That module adds ``CORDON_PRIORITY`` to any priority but 0, so a raised value is strictly above that constant.
     """
     return priority is not None and priority > CORDON_PRIORITY
 
 
 def without_override(priority: int) -> int:
-    """Remove a switchover's temporary increase from a ``replica-priority``, but keep that of a cordon."""
+    """Return a ``replica-priority`` without the amount that a switchover adds to make Sentinel prefer another replica.
+
+    An increase made by the ``cordon`` module, for maintenance, is kept.
+    """
     return priority - OVERRIDE_PRIORITY if priority >= OVERRIDE_PRIORITY and not is_cordon(priority) else priority
 
 
 def plain_priority(priority: int) -> int:
-    """Return the ``replica-priority`` that the operator set, without the increase of a switchover or a cordon."""
+    """Return the ``replica-priority`` that the operator set, given a node's current value.
+
+    A switchover and the ``cordon`` module each add a large constant, to make Sentinel prefer other replicas.
+    """
     return priority - CORDON_PRIORITY if is_cordon(priority) else without_override(priority)
 
 
@@ -66,9 +72,10 @@ def own_priority(node: NodeView | None) -> int | None:
 
 
 def is_cordoned(snapshot: Snapshot, address: Address) -> bool | None:
-    """Return whether a node's priority marks it as cordoned, or ``None`` if the priority is unknown.
+    """Return whether the ``cordon`` module has raised a node's ``replica-priority``, so that it is promoted last.
 
-    If the node does not report its priority, the value that the Sentinels last read is used.
+    If the node does not report its priority, the value that the Sentinels last read is used. Return ``None`` if the
+    priority is unknown.
     """
     own = own_priority(snapshot.node(address))
     known = [entry.priority for _view, entry in snapshot.rows(address) if entry.run_id] if own is None else [own]
@@ -95,7 +102,10 @@ def fenced_nodes(snapshot: Snapshot) -> dict[Address, tuple[int, int]]:
 
 
 def wanted_replicas(node: NodeView) -> int:
-    """Return the ``min-replicas-to-write`` that the operator set, ignoring our fence, or 0 if it is disabled."""
+    """Return the ``min-replicas-to-write`` that the operator set, or 0 if ``min-replicas-max-lag`` disables it.
+
+    If a run has temporarily raised the setting to block writes, that increase is subtracted.
+    """
     count, lag = node.number("min-replicas-to-write") or 0, node.number("min-replicas-max-lag") or 0
     if count >= FENCE_MIN_REPLICAS:
         count, lag = count - FENCE_MIN_REPLICAS, lag - FENCE_MAX_LAG if lag >= FENCE_MAX_LAG else lag

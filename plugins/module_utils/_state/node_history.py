@@ -61,8 +61,9 @@ def was_promoted(node: NodeView) -> bool:
 def has_had_no_link(node: NodeView) -> bool:
     """Return whether a node has never replicated from a master since it started.
 
-    This also works after the node was promoted and has served a replica. If it ever had a link, its backlog begins
-    before the promotion. Without a backlog, it forgets its previous replication id.
+    For a node that has been promoted since, the replication backlog tells. A node that once replicated has a backlog
+    that begins before the promotion. A node that never did has a backlog that begins at the promotion, or has no
+    previous replication id.
     """
     own = replication_of(node)
     had_no_backlog = own.second_offset <= 0 or own.backlog_first_offset == own.second_offset
@@ -100,7 +101,8 @@ def _sum_counters(node: NodeView, *names: str) -> int:
 def has_append_only_file(node: NodeView) -> bool:
     """Return whether a node has AOF enabled, according to either ``CONFIG GET`` or ``INFO``.
 
-    Both are needed: only ``recover`` reads the setting of a working master, and ``INFO`` hides it during loading.
+    Both sources are needed: only ``recover`` reads ``appendonly`` from a working master, and ``INFO`` does not show AOF
+    as enabled while the node is loading.
     """
     return node.config.get("appendonly") == "yes" or node.info.get("aof_enabled") == "1"
 

@@ -114,9 +114,9 @@ def protected_mode_remedy(snapshot: Snapshot, address: Address) -> str:
 
 
 def hold_remedy(snapshot: Snapshot) -> str:
-    """Return the remedy for nodes on hold: the ``recover`` command that lets them replicate again.
+    """Return advice for nodes that ``recover`` has blocked from resyncing: the command that lets them replicate again.
 
-    It overwrites their data only if a recovery has already chosen another master, and that master is still up.
+    The command overwrites their data only if a recovery has already chosen another master, and that master is still up.
     """
     held, master = [node for node in snapshot.nodes if is_held(node)], snapshot.node(snapshot.master_address)
     if master is None or not master.is_master or master in held or not all(map(is_held_as_diverged, held)):
@@ -131,8 +131,8 @@ def hold_remedy(snapshot: Snapshot) -> str:
 def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address], may_be_foreign: bool = False) -> str:
     """Return the remedy for a split brain: run ``recover`` before Sentinel demotes these extra masters.
 
-    The demotion would discard the writes that only they have. With ``may_be_foreign``, the advice is conditional,
-    because a master of another deployment must not be put on hold.
+    The demotion would discard the writes that only they have. ``may_be_foreign`` says that they might belong to another
+    deployment, which ``recover`` must not touch, so the advice is then worded as a condition.
     """
     which = f"each of {joined(masters)}" if masters[1:] else masters[0]
     when = (
@@ -148,7 +148,7 @@ def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address], may_be_
 
 
 def has_own_writes(snapshot: Snapshot, second: NodeView) -> bool:
-    """Return whether a second master may have writes that the reported one lacks."""
+    """Return whether ``second``, an extra master in a split brain, may have writes that Sentinel's master lacks."""
     master = snapshot.node(snapshot.master_address)
     if second.replication is None:
         return True

@@ -335,7 +335,8 @@ def link_fault(
 ) -> NodeState | None:
     """Return the state of a replica whose link is down, stale or resyncing, or ``None`` if the link works.
 
-    A switchover passes in its latest replies from both nodes, which are newer than the snapshot.
+    ``replication`` is the replica's ``INFO replication``. It and ``master`` are separate arguments so that a switchover
+    can pass replies that are newer than ``snapshot``.
     """
     if replication.sync_in_progress or not replication.link_up:
         return _unlinked(snapshot, node, replication, master)
@@ -374,7 +375,10 @@ def _linked(
 def _why_behind(
     snapshot: Snapshot, node: NodeView, replica: Replication, master: Replication, later: Replication | None
 ) -> str:
-    """Describe how successive samples show that a replica is not keeping up. Return an empty string if they do not."""
+    """Return a phrase such as "is stuck at offset N" if a replica is not keeping up, or else an empty string.
+
+    ``replica`` and ``master`` are the two nodes' ``INFO replication``. ``later`` is a later sample from the replica.
+    """
     if later is not None and later.applied_offset < master.offset and later.applied_offset <= replica.applied_offset:
         return f"is stuck at offset {later.applied_offset}, the master was at {master.offset}"
     seen = (text for address, text in snapshot.stuck.items() if snapshot.same(address, node.address))

@@ -34,8 +34,8 @@ RECENT_RESTART_S = 900
 def can_key_counts_show_loss(master: NodeView, node: NodeView) -> bool:
     """Return whether a higher key count on ``node`` would be evidence that the master has lost data.
 
-    It may not be if ``node`` has restarted from an old file, which can have keys that were deliberately deleted long
-    ago, such as finished jobs.
+    The count can mislead if ``node`` has restarted from an old file, which can have keys that were deliberately deleted
+    long ago, such as finished jobs.
     """
     is_untried = was_promoted(master) and has_had_no_link(master) and not has_run(master, WRITING_COMMANDS)
     return has_loaded_nothing(master) or is_untried or not is_unlinked_since_start(node)

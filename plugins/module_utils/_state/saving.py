@@ -18,9 +18,10 @@ def lacks_config_file(node: NodeView | None) -> bool:
 
 
 def how_to_save(*nodes: NodeView | None) -> str:
-    """Return the last step of a remedy that changes these nodes, worded to follow "and" or "then".
+    """Return a phrase that tells the operator how to make a ``CONFIG SET`` on these nodes survive a restart.
 
-    That is usually ``CONFIG REWRITE``, but the command fails on a node that has no configuration file.
+    The phrase is worded to follow "and" or "then". It advises ``CONFIG REWRITE`` where possible, but that command fails
+    on a node without a configuration file.
     """
     known = [node for node in nodes if node is not None and node.reachable]
     without = [node.address for node in known if lacks_config_file(node)]

@@ -24,7 +24,8 @@ from .next_commands import recover_command
 def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry, Address | None]]) -> Check | None:
     """Return a critical finding if a promoted node has died and Sentinel cannot replace it, otherwise ``None``.
 
-    This happens if the failover's leader keeps waiting for that node, and the other Sentinels lack a quorum.
+    This happens if the Sentinel that runs the failover keeps waiting for that node, and the other Sentinels lack a
+    quorum.
 
     Args:
         snapshot: Tells which addresses are one server.
