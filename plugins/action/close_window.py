@@ -60,7 +60,7 @@ class ActionModule(WindowAction):
     _VALID_ARGS = frozenset({"window", "show"})
 
     def work(self) -> dict[str, Any]:
-        """Compute the outcome of the maintenance window, print its summary, and write report, history and artifacts."""
+        """Compute the outcome of the role's run, print a summary, and write the report, history and AWX artifacts."""
         description = {
             **self.description,
             "results": self.description.get("results") or [self.description.get("result")],
@@ -102,6 +102,9 @@ class ActionModule(WindowAction):
         """Return the role's final ``result`` and the name of the ``variable`` to store it in.
 
         The result has ``failed``, so a play that continues after a failure can test it with ``is failed``.
+
+        ``of_the_move`` is the switchover's result, used only for the role failover. ``failure`` is the error message,
+        or empty.
         """
         role = self.author.role
         name = (
@@ -165,7 +168,10 @@ class ActionModule(WindowAction):
         return own_specs("report")[name]["default"] if value in (None, "") else value
 
     def _report_options(self, verdict: Verdict, result: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the options of the report. Their templates see the variables that the role report would be given."""
+        """Evaluate the ``report_*`` options, such as the title, at the end of the run.
+
+        The user's templates may refer to ``report_result`` and the other variables that the role report would be given.
+        """
         defaults = {f"report_{name}": rules["default"] for name, rules in own_specs("report").items()}
         scope = {
             **{name: value for name, value in defaults.items() if name not in self.variables},
@@ -242,9 +248,9 @@ class ActionModule(WindowAction):
         return failure
 
     def _unresolved_moves(self, verdict: Verdict) -> list[pending.Pending]:
-        """Return the moves of this run whose outcome is unknown.
+        """Return the switchovers of this run whose outcome is unknown.
 
-        They stay in the pending file for a later run to resolve.
+        They stay in a journal beside the history file, until a later run sees where the master ended up.
         """
         stored = pending.load(self.history).get(self.run_id)
         if stored is None:

@@ -10,7 +10,7 @@ from ..plugin_utils._action.progress import DrainFormatter
 
 
 class ActionModule(MoveAction):
-    """Shows the moves of a drain."""
+    """Runs the module drain, which moves all masters off some hosts, and prints each switchover as it ends."""
 
     module_name = "redis_ha.sentinel.drain"
 

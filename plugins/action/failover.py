@@ -24,7 +24,7 @@ BEFORE = "__redis_ha_before_the_move"
 
 
 class ActionModule(MoveOnceAction):
-    """Shows the steps of a move."""
+    """Runs the module failover, and prints the steps of the switchover as they happen."""
 
     module_name = "redis_ha.sentinel.failover"
 

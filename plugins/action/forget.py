@@ -10,6 +10,6 @@ from ..plugin_utils._action.live import LiveAction
 
 
 class ActionModule(LiveAction):
-    """Shows the progress of forget."""
+    """Runs the module forget, which removes dead servers from the Sentinels' lists, and prints its progress."""
 
     module_name = "redis_ha.sentinel.forget"

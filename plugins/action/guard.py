@@ -64,13 +64,19 @@ def _has_moved_a_master(task_vars: Mapping[str, Any]) -> bool:
 
 
 class ActionModule(LocatingAction):
-    """Reads and checks the variables. Only an action plugin can tell extra variables from others."""
+    """Validates the user's variables before a role or playbook starts, and returns them as options.
+
+    This is an action plugin because a module cannot tell extra variables from others.
+    """
 
     _requires_connection = False
     _VALID_ARGS = frozenset({"role", "connection", "request", "waivers", "playbook", "enters", "selects"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Validate the variables and return the role's options or an error. With ``selects``, resolve ``--limit``."""
+        """Validate the variables, and return the role's options or an error.
+
+        With the task argument ``selects``, choose instead the hosts of ``--limit`` on which the playbook runs.
+        """
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         task_vars = task_vars or {}

@@ -12,7 +12,7 @@ from ..plugin_utils._common.display import quiet
 
 
 class ActionModule(ModuleAction):
-    """Runs the module, which does the work."""
+    """Runs the module health_check, which checks a master, its replicas and its Sentinels."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run health_check. Within the role precheck, also warn if only one of several delegates is usable."""

@@ -20,7 +20,7 @@ class ActionModule(ActionBase):
     _VALID_ARGS = frozenset({"value"})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Return the value. This task does not fail, even if the value is the result of a task that failed."""
+        """Return the task argument ``value`` for ``register``. Never fail, even if it is a failed task's result."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         return quiet({**result, **kept(self._task.args["value"])}, self._display.verbosity)

@@ -17,12 +17,16 @@ from ..plugin_utils._roles import pending
 
 
 class ActionModule(WindowAction):
-    """Writes the file of pending moves beside the history, or the state file of a rolling maintenance."""
+    """Saves a run's progress on the controller, so that a later run can pick up after an interruption."""
 
     _VALID_ARGS = frozenset({"window", "planned", "results", "state"})
 
     def work(self) -> dict[str, Any]:
-        """Save the rolling ``state`` if given, otherwise the pending switchovers. Do nothing in check mode."""
+        """Write the task argument ``state``, if given, to the state file of a rolling maintenance.
+
+        Otherwise note this run's switchovers in a journal beside the history file, if one is configured. Do nothing in
+        check mode.
+        """
         if self.guard.get("check_mode"):
             return {}
         if "state" in self._task.args:

@@ -12,7 +12,7 @@ from ..plugin_utils._records.move import read_move
 
 
 class ActionModule(LiveAction):
-    """Shows the table of nodes and the steps of recover."""
+    """Runs the module recover, which restores a single master after an outage, and prints the nodes and each step."""
 
     module_name = "redis_ha.sentinel.recover"
 

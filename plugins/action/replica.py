@@ -10,6 +10,6 @@ from ..plugin_utils._action.live import LiveAction
 
 
 class ActionModule(LiveAction):
-    """Shows the progress of replica."""
+    """Runs the module replica, which attaches or removes a replica, and prints its progress."""
 
     module_name = "redis_ha.sentinel.replica"

@@ -25,7 +25,7 @@ _DROPPED_RESULT_KEYS = (*_FORWARDED_RESULT_KEYS, "exception", "ansible_facts")
 
 
 class ActionModule(WindowAction):
-    """Runs the steps of a batch, once for all its hosts.
+    """Runs the steps of a rolling maintenance, once for all the hosts that are taken down together.
 
     An error is returned in ``stop`` instead of failing the task, because each host must fail by itself to enter the
     ``rescue`` block.
@@ -36,10 +36,10 @@ class ActionModule(WindowAction):
     _module_warnings_and_diff: dict[str, Any]
 
     def work(self) -> dict[str, Any]:
-        """Run the requested maintenance steps until one fails, or until control must return to the role.
+        """Run the requested maintenance steps until one fails, or until the role has to run tasks on the hosts.
 
-        The role takes over to run a user's hook, or the ``calls`` that a step has queued. ``left`` in the result lists
-        the remaining steps.
+        Those tasks are the user's own, or the backups and restores of redis.conf listed in the result's ``calls``.
+        ``left`` in the result lists the remaining steps.
         """
         wanted, self._module_warnings_and_diff = list(self._task.args["steps"]), {}
         batch, guard = self._task.args["batch"], self.variables[GUARD]
@@ -71,7 +71,11 @@ class ActionModule(WindowAction):
         return {**self._module_warnings_and_diff, **due, "goes_on": any(due.values()), "seen": results, "end": end}
 
     def _batch_fields(self, batch: Mapping[str, Any], is_first: bool) -> dict[str, Any]:
-        """Build the fields of ``Batch`` from this task's arguments, earlier steps' results, and the failed hosts."""
+        """Collect what is known about the hosts under maintenance, as the fields of a ``Batch``.
+
+        This merges the task argument ``batch``, the hosts' failures, and the results of earlier steps unless this is
+        the first task for these hosts (``is_first``).
+        """
         alive, hostvars = list(self.variables["ansible_play_batch"]), self.variables["hostvars"]
         earlier = {"batch": alive, "began_at": batch["now"]} if is_first else self.variables[PREVIOUS_RESULT]["seen"]
         hosts = earlier["batch"]
@@ -84,7 +88,7 @@ class ActionModule(WindowAction):
         }
 
     def _has_hook_after(self, step: str) -> bool:
-        """Return whether any host of the batch has a task file to run after this step."""
+        """Return whether the user has given a task file to run after ``step`` on any host now under maintenance."""
         guards = (self.variables["hostvars"].raw_get(host)[GUARD] for host in self.variables["ansible_play_batch"])
         return step in _HOOK_OPTION_BY_PRECEDING_STEP and any(
             guard["options"][_HOOK_OPTION_BY_PRECEDING_STEP[step]] for guard in guards

@@ -31,10 +31,10 @@ def _workflow_lines(masters: Mapping[str, Any]) -> list[str]:
 
 
 class ActionModule(ModuleAction):
-    """Runs the module, which does the work."""
+    """Runs the module status_info, and prints the health of each master as a table."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Run the module, and show the table."""
+        """Run the module status_info, print the table of masters and their health, and return the result."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         del tmp
         result.update(self.run_module("redis_ha.sentinel.status_info", task_vars))

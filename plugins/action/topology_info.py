@@ -9,4 +9,4 @@ from ..plugin_utils._action.inventory_names import PlainAction
 
 
 class ActionModule(PlainAction):
-    """Runs the module, which does the work."""
+    """Runs the module topology_info, which returns what each Sentinel and node reports."""

@@ -14,7 +14,7 @@ from ..plugin_utils._action.polling import PollingAction
 
 
 class ActionModule(PollingAction):
-    """Waits for every replica."""
+    """Repeats the module wait_for_replicas until the replicas have caught up, or the wait times out or stalls."""
 
     module_name = "redis_ha.sentinel.wait_for_replicas"
     options = WAIT

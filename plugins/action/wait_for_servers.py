@@ -11,7 +11,7 @@ from ..plugin_utils._action.polling import PollingAction
 
 
 class ActionModule(PollingAction):
-    """Waits for every server."""
+    """Repeats the module wait_for_servers until the expected nodes and Sentinels are ready, or the wait gives up."""
 
     module_name = "redis_ha.sentinel.wait_for_servers"
     options = SERVERS

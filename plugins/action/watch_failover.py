@@ -9,4 +9,4 @@ from ..plugin_utils._action.inventory_names import PlainAction
 
 
 class ActionModule(PlainAction):
-    """Runs the module, which does the work."""
+    """Runs the module watch_failover, which observes and times an automatic failover by Sentinel."""

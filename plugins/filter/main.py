@@ -68,7 +68,10 @@ DECISIONS: dict[str, Callable[..., dict[str, Any]]] = {
 
 
 def decide(results: Any, role: str, *arguments: Any) -> dict[str, Any]:
-    """Call the function of ``DECISIONS`` that computes a role's next steps from its registered results."""
+    """Compute the variables that drive a role's next tasks from the ``results`` of its tasks so far.
+
+    ``role`` selects the function in ``DECISIONS``, which also receives any further ``arguments``.
+    """
     return DECISIONS[role](results, *arguments)
 
 

@@ -55,7 +55,7 @@ from ..plugin_utils._guard.variables import Variables
 
 
 class LookupModule(LookupBase):
-    """Collects the variables of the connection."""
+    """Builds the modules' options for connecting to Sentinel and Redis from the user's variables."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
         """Return the connection options as one dictionary, or with the term ``secrets`` the strings to mask."""

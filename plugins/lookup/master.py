@@ -88,7 +88,7 @@ from ..plugin_utils._inventory.majority import agreement
 
 
 class LookupModule(LookupBase):
-    """Asks the Sentinels, and returns what a majority of them says."""
+    """Looks up the current address of a master, as a majority of its Sentinels reports it."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
         """Return the address that a majority of the Sentinels reports for each master name in ``terms``.

@@ -61,8 +61,9 @@ class LookupModule(LookupBase):
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
         """Return the host patterns for a play of our playbooks, according to ``--limit``.
 
-        The term ``all`` gives all candidates instead of the chosen hosts. The terms ``hosts`` and ``serial`` give those
-        play keywords for a planned rolling maintenance.
+        By default these are the hosts that the playbook's first play chose to represent the deployments. The term
+        ``all`` gives every host from which that play may choose. The terms ``hosts`` and ``serial`` give those play
+        keywords for a planned rolling maintenance.
         """
         if terms and terms[0] in ("hosts", "serial"):
             return rolling_plan(variables)[terms[0]]

@@ -59,7 +59,7 @@ from ..plugin_utils._guard.variables import Variables, evaluate
 
 
 class LookupModule(LookupBase):
-    """Looks up a role's variable under its full or its short name."""
+    """Looks up a role's variable under its full name (``failover_target``) or its short name (``target``)."""
 
     def run(self, terms: list[Any], variables: Any = None, **options: Any) -> list[Any]:
         """Return the value or the default of each variable in ``terms``, whether set by its full or its short name.

@@ -153,7 +153,10 @@ NOTHING: dict[str, Any] = {"arrived": False, "key": None, "master": None, "repli
 
 
 def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
-    """Write a random, expiring key on the master, and wait until every replica that is not excused has it."""
+    """Write a random, expiring key on the master, and wait until the key reaches every replica.
+
+    The replicas listed in the option ``excused`` are not waited for.
+    """
     params = module.params
     if params["ttl"] <= params["timeout"]:
         raise invalid(f"ttl={params['ttl']} must be longer than timeout={params['timeout']:g}")

@@ -47,9 +47,9 @@ from ansible.module_utils.basic import AnsibleModule
 
 
 class _WithoutOptions(AnsibleModule):
-    """Never reads the options of the task.
+    """An ``AnsibleModule`` that never reads the task's options.
 
-    They belong to the other module, and only that one knows which are secret.
+    The options belong to the module that this wrapper launches, and only that module knows which are secret.
     """
 
     def _load_params(self) -> None:

@@ -287,7 +287,11 @@ def shown(seen: Watched, later: Watched) -> dict[str, Any]:
 
 
 def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any]:
-    """Return the error keys of the result for a watch that ended in state ``how``; empty if the failover completed."""
+    """Return the result's error keys if Sentinel's failover was not seen to complete; otherwise an empty dictionary.
+
+    ``how`` is the final ``WatchState``, such as that the master never stopped. ``seen`` has the observations, and
+    ``params`` the module's options.
+    """
     if how == WatchState.DONE:
         return {}
     if how == WatchState.NOT_STOPPED:

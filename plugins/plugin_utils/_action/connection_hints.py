@@ -74,7 +74,7 @@ def with_hints(result: dict[str, Any], sentences: Sequence[str]) -> dict[str, An
 
 
 def _error_codes(result: Mapping[str, Any]) -> set[str]:
-    """Return the error codes of a result and of each server in it.
+    """Collect the error code of a module's result, and those of the nodes and Sentinels that the result lists.
 
     ``sentinel_unreachable`` is dropped if another Sentinel has reported the master.
     """

@@ -58,18 +58,19 @@ Run = Callable[[], "dict[str, Any]"]
 
 
 class DelegatingAction(ActionBase):
-    """Falls back to the next delegate host if one fails.
+    """An action plugin that tries the hosts of ``redis_ha_delegate_to`` in turn until one can run the module.
 
-    This applies only to the collection's own tasks, never to the user's.
+    Only the collection's own tasks fall back to another host, never the user's tasks.
     """
 
     _connection: Any
     _is_delegate_chosen = False
 
     def on_delegate(self, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Call ``run`` to execute a module, and return its result with suggested commands adapted to this run.
+        """Execute a module by calling ``run``, and return the module's result.
 
-        The collection's own tasks retry on the next delegate if one is unusable.
+        The collection's own tasks try the next ``delegate_to`` host if one is unusable. Shell commands that the result
+        suggests to the operator are rewritten to use this run's inventory and connection options.
         """
         if "hostvars" not in task_vars:
             return run()
@@ -203,9 +204,10 @@ class DelegatingAction(ActionBase):
             return {"unreachable": True, "msg": _last_line(error)}
 
     def _probe_connection(self) -> None:
-        """Test the connection and turn off SSH retries before running a module that changes servers.
+        """Test the connection to the delegate host, and turn off SSH retries, before a module changes servers.
 
-        At this point it is still safe to fall back to another delegate.
+        If the test fails, nothing has run yet, so another delegate can safely be tried. An SSH retry could run the
+        module twice.
         """
         self._low_level_execute_command("true", sudoable=False)
         if self._connection.transport == "ssh":
@@ -316,9 +318,10 @@ def _describe_unusable_delegates(faults: Mapping[str, Mapping[str, Any]]) -> str
 
 
 def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
-    """Return the failed result when no delegate can run the module.
+    """Return the failed task result for when no delegate host can run the module.
 
-    If one lacks a usable redis-py, that result's keys and error code are kept.
+    ``faults`` maps each host to its failed result. If a host lacks a usable redis-py, that host's error code and remedy
+    are used instead of ``delegate_unavailable``.
     """
     unreachable = {
         "changed": False,
@@ -338,9 +341,9 @@ def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, An
 
 
 def _connection_lost_result(host: str, cause: str) -> dict[str, Any]:
-    """Return the failed result when the connection broke while the module may have been changing servers.
+    """Return the failed result for a connection to ``host`` that broke while a module may have been changing servers.
 
-    It has no ``outcome``.
+    The result has no ``outcome``, because nobody knows how far the module got.
     """
     return {
         "changed": True,

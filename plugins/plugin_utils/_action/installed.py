@@ -55,5 +55,5 @@ class ModuleAction(NamingAction):
         return result
 
     def _update_module_args(self, module_name: str, *args: Any, **kwargs: Any) -> None:
-        """Let errors and the system log name the user's module instead of the launcher."""
+        """Make errors and the system log name the real module, not the wrapper ``run_installed`` that launches it."""
         super()._update_module_args(self._launched_module if module_name == LAUNCHER else module_name, *args, **kwargs)

@@ -143,9 +143,9 @@ class InvocationReader:
     connection: Result
 
     def of_role(self, role: str, options: Result) -> Invocation:
-        """Describe how a role or playbook of this collection was started.
+        """Return the command line and options that started ``role``, for follow-up commands such as a failback.
 
-        ``options`` are copied into the commands that it prints.
+        ``options`` are the role's options that those commands must repeat.
         """
         run, playbook = self._invocation_from_command_line(), self._evaluate_variable("redis_ha_playbook")
         is_limited = bool(run.limit) and playbook in catalog.PLAYBOOKS and playbook != "fleet"
@@ -189,7 +189,10 @@ class InvocationReader:
         )
 
     def of_module(self, host: str, becomes: bool) -> Invocation:
-        """Describe how the user called a module on ``host``, ad hoc or in a task, for building commands to paste."""
+        """Describe how the user called a module on ``host``, ad hoc or in a task, for building commands to paste.
+
+        ``becomes`` says whether the task uses ``become``; the commands then get ``--become``.
+        """
         run, text = self._invocation_from_command_line(), context.CLIARGS.get("module_args") or ""
         typed = _parse_extra_vars(self.loader, text) if text else {}
         references = {

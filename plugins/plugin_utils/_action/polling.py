@@ -26,7 +26,10 @@ class Wait(Protocol):
     """Decides after each poll (one run of the module) whether to keep waiting."""
 
     def assess(self, now_s: float, result: Mapping[str, Any]) -> tuple[str, list[str]]:
-        """Evaluate one poll's result. Return a ``Verdict`` on whether to keep waiting, and the lines to print."""
+        """Evaluate one poll's result. Return a ``Verdict`` on whether to keep waiting, and the lines to print.
+
+        ``result`` comes from one run of the module, and ``now_s`` is the current time in seconds.
+        """
 
     def waited_s(self, now_s: float) -> float:
         """Return the seconds elapsed since the first poll."""

@@ -67,7 +67,7 @@ MAX_SILENCE_S = 2.5
 
 
 class MoveFormatter:
-    """Turns the entries of one run into lines, in the order in which they arrive."""
+    """Formats the progress events of one switchover as terminal lines, in the order in which they arrive."""
 
     def __init__(self, is_brief: bool = False, with_steps: bool = True) -> None:
         self.step = ""
@@ -100,7 +100,7 @@ class MoveFormatter:
 
 
 class DrainFormatter:
-    """Turns the moves of a drain into lines, each as soon as it has ended."""
+    """Formats one terminal line for each finished switchover while the masters are moved off a host."""
 
     def __init__(self) -> None:
         self.step = ""
@@ -114,7 +114,7 @@ class DrainFormatter:
 
 
 class LineFormatter:
-    """Puts the time and the step before each line."""
+    """Formats a module's progress messages for the terminal, each prefixed with its time and step."""
 
     step = ""
 
@@ -156,9 +156,9 @@ class GrowingFile:
 
 
 class ProgressPrinter:
-    """Shows what a run does, in a thread of its own, while the caller waits for the run.
+    """Prints a module's progress from a background thread while the caller waits for the module.
 
-    An error in here never ends the run.
+    An error while printing never stops the module.
 
     Args:
         show: Shows a line on the terminal.

@@ -56,7 +56,7 @@ def host_names(templar: Any, variables: Mapping[str, Any]) -> HostNames:
 
 
 def runs_once(task: Any, templar: Any, variables: Mapping[str, Any]) -> bool:
-    """Return whether this host is the only one in its batch that runs the task."""
+    """Return whether the task runs on only one of the play's current hosts."""
     if (guard := evaluate(templar, variables.get(GUARD))) and guard.get("is_once"):
         return True
     # ansible_play_batch would not do here: it shrinks when a host fails.

@@ -36,13 +36,14 @@ from .terminal import Terminal
 
 
 class WindowAction(ActionBase):
-    """Reads the option ``window``.
+    """Base class of the action plugins that write a role's history, state file and report on the controller.
 
-    It writes as the user who has started Ansible, whatever the inventory says of ``become``.
+    The role describes its run (a maintenance window) in the task argument ``window``. Files are written as the user who
+    started Ansible, regardless of ``become``.
 
     Attributes:
         description: The option ``window``, in which the role describes its run.
-        guard: The result of the role's first task.
+        guard: The result of the role's first task, which validates the variables and returns the options.
         variables: The variables of the task.
     """
 
@@ -125,7 +126,10 @@ class WindowAction(ActionBase):
         return reader.of_role(self.author.role, failback_options(self.author.role, {**self.options, **hooks}))
 
     def failback(self, moves: Sequence[Move], has_one_master: bool) -> str:
-        """Return the command that moves these masters back; empty if there is none."""
+        """Return the shell command that undoes the switchovers in ``moves``; empty if none can be undone.
+
+        ``has_one_master`` is true if the role acts on a single master. The command then runs the playbook ``failover``.
+        """
         if not any(move.moved for move in moves):
             return ""
         return self.command(lambda run: failback(moves, run, has_one_master))

@@ -44,9 +44,10 @@ def server_ids(masters: Result) -> set[tuple[str, str]]:
 
 
 def is_waived(name: str, status: str, waivers: Collection[str]) -> bool:
-    """Return whether the health check ``name`` is listed in ``waivers`` and its ``status`` can be waived.
+    """Return whether the user has chosen to ignore this finding of the health check ``name``.
 
-    A critical status always can. A warning can only if the check reports a condition that may be deliberate.
+    The check must be listed in ``waivers``. Its ``status`` must be ``critical``, or ``warning`` for a check whose
+    finding may be deliberate.
     """
     return name in waivers and (status == "critical" or (status == "warning" and name in MAY_BE_DELIBERATE))
 

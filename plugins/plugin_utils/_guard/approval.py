@@ -62,8 +62,8 @@ class ApprovedPlan:
     """The plan of a dry run, parsed from its AWX artifact.
 
     Attributes:
-        request: The digest of its options.
-        not_after: A time in UTC, or empty.
+        request: A hash of the dry run's options.
+        not_after: The dry run's deadline in UTC; empty if there is none.
         changes: What the run may do, as ``_roles/changes.py`` lists it. ``None`` in a plan without a format number.
     """
 
@@ -76,7 +76,7 @@ class ApprovedPlan:
 def bind(
     resolver: Resolver, role: str, options: Mapping[str, Any], check_mode: bool, run_once: bool
 ) -> dict[str, dict[str, Any]]:
-    """Apply the approved plan of an earlier dry run, if there is one, to a role's options.
+    """Restrict a role's options to the plan that a dry run made earlier in the AWX workflow, if there is such a plan.
 
     Return a dictionary with the resulting ``options`` and with ``approval``. In ``approval``, ``is_dry_run`` says
     whether this run only plans, and ``is_needed`` whether the ``approve`` tasks of the role window must run.
@@ -141,7 +141,7 @@ def _inventory_hostname_if_fleet_run(resolver: Resolver) -> str:
 
 
 def _is_first_window_of_workflow_job(resolver: Resolver) -> bool:
-    """Return whether this job is part of an AWX workflow and no role has finished a maintenance window in it yet.
+    """Return whether this is a job of an AWX workflow in which none of our maintenance roles has finished yet.
 
     A second role in the job may find the master where the first one moved it. The dry run moved nothing, so holding the
     second role to its plan would stop the job halfway.

@@ -36,7 +36,7 @@ class Role:
         runs: The roles that it runs.
         short: The options that a playbook takes by their own names, without the role's prefix.
         renamed: Option -> its short name, where the two differ.
-        move: Option of a move -> the option of the role that sets it. Empty if the role moves no master.
+        move: Maps each switchover option of the modules to the role's name for it. Empty if the role moves no master.
     """
 
     runs: tuple[str, ...] = ()
@@ -50,11 +50,12 @@ class Playbook:
     """A playbook of the collection.
 
     Attributes:
-        roles: The roles whose short names it takes. The first is the one that it runs.
-        only_looks: Whether it changes nothing. Then it accepts the options of all other playbooks.
+        roles: The roles whose options the playbook accepts without a prefix (``target`` for ``failover_target``). The
+            playbook runs the first role.
+        only_looks: Whether the playbook is read-only. Such a playbook tolerates the options of all other playbooks.
         own: Options that no role has, with their defaults. Their variables are ``redis_ha_NAME``.
-        words: Options of its module that it takes only with the role's prefix. It refuses them without; other playbooks
-            leave such names alone.
+        words: Module options that this playbook accepts only with the role's prefix, and rejects without the prefix.
+            Other playbooks ignore the bare names.
     """
 
     roles: tuple[str, ...] = ()

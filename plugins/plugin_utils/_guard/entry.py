@@ -72,20 +72,21 @@ def runs_freely(task: Any, task_vars: Mapping[str, Any]) -> bool:
 
 
 def with_earlier_results(task_vars: dict[str, Any], role: str) -> dict[str, Any]:
-    """Return ``task_vars`` with the results of the role's previous run restored, if this host acts for others.
+    """Return ``task_vars`` with the result variables of the role's previous run restored, where they were overwritten.
 
-    Such a host enters the role twice, and the first entry overwrites results such as ``failover_result``. An option may
-    still refer to them, as the target of a failback does.
+    A host that runs the role on behalf of several hosts enters the role twice: to compare options, and then to do the
+    work. The first entry overwrites results such as ``failover_result``, to which an option like the target of a
+    failback may still refer.
     """
     earlier = task_vars.get(f"__{role}_guard", {}).get("earlier") if JOINED in task_vars else None
     return {**task_vars, **earlier} if earlier else task_vars
 
 
 class Entry:
-    """The first task of a role, on one host.
+    """Decides in a role's first task whether this host runs the role alone or first coordinates with other hosts.
 
     Attributes:
-        joined: The value of ``JOINED``; empty unless the host acts for others in this role.
+        joined: The merged options and warnings if this host runs the role on behalf of several hosts; otherwise empty.
         is_free: Whether other hosts may run the role meanwhile, each by itself.
         has_company: Whether the options of other hosts must be compared before the role can begin.
     """
@@ -165,9 +166,10 @@ class Entry:
         )
 
     def next_step_after_refusal(self) -> dict[str, Any]:
-        """Return the task file that this host runs next after its variables were rejected.
+        """Return the task file that this host runs next after its variables failed validation.
 
-        A lone host fails at once. In a batch, it first goes through the comparison with the other hosts.
+        A lone host fails at once. If several hosts run the role together, this host first takes part in the task that
+        compares their options.
         """
         return self._next_tasks("../../window/tasks/fail.yml")
 

@@ -28,6 +28,8 @@ def remember(task_vars: Mapping[str, Any]) -> None:
 
     This covers the host that runs the role and the hosts that will get its results. The hashes go to files, because a
     task result would expose hashes of secrets.
+
+    Hooks are the user's own task files, which a role runs before or after its work.
     """
     batch, leader = task_vars.get("__window_batch", {}), task_vars["inventory_hostname"]
     if not batch.get("has_hooks"):

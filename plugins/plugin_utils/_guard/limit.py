@@ -40,7 +40,7 @@ def play_hosts(play_vars: Mapping[str, Any], among: Sequence[str] | None = None)
 
     Args:
         play_vars: The variables of the play. Ansible has already applied the limit to its ``ansible_play_hosts_all``.
-        among: The deployments of a fleet.
+        among: For a run over many deployments (a fleet), the inventory hosts that represent them.
     """
     limit, selected = play_vars.get("ansible_limit"), play_vars["ansible_play_hosts_all"]
     if among is not None:
@@ -146,10 +146,10 @@ class Limit:
         self._cached_is_shared = functools.cache(self._group_uses_sentinels_outside_limit)
 
     def choose(self) -> dict[str, Any]:
-        """Choose the hosts of ``--limit`` on which the playbook runs, and return the value for ``SELECTION``.
+        """Choose the hosts on which the playbook runs from those that ``--limit`` matches.
 
-        ``limit`` lists the matched hosts, and ``chosen`` maps each chosen host to its deployment. Only the playbook
-        ``status`` gets more than one host.
+        In the result, ``limit`` lists the matched hosts, and ``chosen`` maps each chosen host to its deployment. Only
+        the playbook ``status`` gets more than one host.
         """
         if not self._selected or self._playbook in OFFLINE_PLAYBOOKS:
             return {"limit": [], "chosen": dict.fromkeys(self._controller or self._selected[:1], False)}
@@ -163,7 +163,11 @@ class Limit:
         return {"limit": self._selected, "chosen": {name: asdict(selection) for name, selection in chosen.items()}}
 
     def borrowed(self, hosts: Iterable[str], set_by_the_play: Collection[str]) -> dict[str, dict[str, Any]]:
-        """Map each host on which the playbook runs to the variables that it inherits from localhost."""
+        """Map each host on which the playbook runs to the variables that it inherits from localhost.
+
+        Under ``--limit`` a playbook runs on a selected host instead of localhost, but still needs localhost's
+        variables. The names in ``set_by_the_play`` are left out.
+        """
         return {
             host: {name: value for name, value in self._cached_borrowed(host).items() if name not in set_by_the_play}
             for host in (self._selected if self._playbook == "rolling_maintenance" else hosts)

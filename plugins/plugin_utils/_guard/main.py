@@ -31,7 +31,7 @@ RoleOptions = dict[str, dict[str, Any]]
 
 
 class GuardError(Exception):
-    """The run must not begin. ``code`` is one of docs/reference/errors.md."""
+    """Validation has failed, so the run must not begin. ``code`` is an error code of docs/reference/errors.md."""
 
     def __init__(self, code: str, message: str) -> None:
         super().__init__(message)
@@ -40,14 +40,14 @@ class GuardError(Exception):
 
 @dataclass(frozen=True)
 class Asked:
-    """The options of the action plugin ``guard``.
+    """The arguments of the action plugin ``guard``, which validates the variables before a role or playbook starts.
 
     Attributes:
         playbook: The name of the playbook of this collection that runs; ``True`` if it gives none, ``False`` in any
             other play.
         began_s: The moment from which durations count, in seconds since 1970.
-        joined: The options that are made of those of several hosts, as in ``Admitted.roles``. ``None`` while these
-            hosts are not yet compared.
+        joined: The options merged from all hosts that share one run of the role, keyed as in ``Admitted.roles``.
+            ``None`` until those hosts have been compared.
     """
 
     role: str = ""
@@ -74,7 +74,7 @@ class Admitted:
 
 
 def admit(variables: Source, asked: Asked) -> Admitted:
-    """Check the names and the values of the variables, and read the options.
+    """Validate the variables for the role or playbook named in ``asked``, and return the options and warnings.
 
     Raises:
         GuardError: A variable is unknown, invalid, or not supported by this playbook.
@@ -133,7 +133,11 @@ def _collect_known_names(variables: Source, asked: Asked, playbook: str) -> Know
 
 
 def _read_options(reader: Reader, asked: Asked, name_errors: tuple[str, ...]) -> RoleOptions:
-    """Read the options of the role, and of the roles that it runs."""
+    """Read the options of the role named in ``asked``, and of the roles that this role calls.
+
+    If an option is invalid, any ``name_errors`` (messages about misspelt variables) are raised instead, as the likely
+    cause.
+    """
     try:
         return reader.roles(asked.role) if asked.role else {}
     except OptionError:
@@ -143,7 +147,10 @@ def _read_options(reader: Reader, asked: Asked, name_errors: tuple[str, ...]) ->
 
 
 def _select_masters(resolver: Resolver, role: str, roles: RoleOptions) -> None:
-    """Fill in which masters to act on, for the roles that can act on several."""
+    """Update the options in ``roles`` with the masters that drain, move_back, cordon or forget should act on.
+
+    The masters come from an explicit ``master_name``, or for move_back from an earlier failover job in AWX.
+    """
     if role == "drain" and resolver.playbook in ("drain", "fleet"):
         roles["options"] = _restrict_drain_to_master(resolver, roles["options"])
     if role == "move_back" and not (roles["options"]["targets"] or roles["options"]["state_file"]):
@@ -162,7 +169,11 @@ def _validate_connection(resolver: Resolver, asked: Asked, roles: RoleOptions) -
 
 
 def _apply_batch_and_approval(resolver: Resolver, asked: Asked, roles: RoleOptions, run_once: bool) -> None:
-    """Update ``roles`` with the other hosts' options and any approved plan, and add the switchover's arguments."""
+    """Complete the role's options in ``roles``, in place.
+
+    Merge in the options of the other hosts that share this run, apply any plan approved in an AWX workflow, and store
+    the arguments for the switchover module under ``move``.
+    """
     roles |= {name: {**roles[name], **joined} for name, joined in (asked.joined or {}).items()}
     if asked.joined is not None and asked.role in BOUND_ROLES:
         roles |= bind(resolver, asked.role, roles["options"], asked.check_mode, run_once)

@@ -74,13 +74,14 @@ SIMILAR = 0.85
 
 @dataclass(frozen=True)
 class Known:
-    """The valid names.
+    """The valid variable names, against which the user's variables are checked for typos.
 
     Attributes:
         roles: Variables of the roles. They may be set anywhere.
         plain: Options that the playbooks of this collection take by their short names; empty in any other play.
         others: Names that belong to something else, as the caller has declared.
-        words: The names of options without any prefix. Behind a prefix of this collection, such a name is meant for it.
+        words: The option names without any prefix. A variable made of one of our prefixes and such a name is assumed to
+            be meant for this collection.
         idle: The prefixes of the roles that do not run. A name that only resembles one of their variables does no harm.
     """
 
@@ -92,7 +93,7 @@ class Known:
 
     @functools.cached_property
     def running(self) -> frozenset[str]:
-        """The variables of the roles that run, and the shared ones."""
+        """The variable names of the roles that this run uses, plus the shared ``redis_ha_*`` names."""
         return frozenset(name for name in self.roles if not name.startswith(self.idle))
 
     def is_unrelated(self, name: str) -> bool:
@@ -105,7 +106,7 @@ class Known:
 
 @dataclass(frozen=True)
 class Findings:
-    """What is wrong with the names that were given.
+    """The errors and warnings about unknown or misspelt variable names.
 
     Attributes:
         refused: The reasons to refuse the run, one sentence each.
@@ -139,7 +140,11 @@ def is_one_typo(typed: str, meant: str) -> bool:
 
 
 def nearest(typed: str, known: Iterable[str], similar: float = SIMILAR) -> str:
-    """Return the known name that was probably meant; empty if none is similar enough."""
+    """Return the known name that was probably meant; empty if none is similar enough.
+
+    ``similar`` is the minimum ``difflib`` similarity to ``typed``, from 0 to 1. A name that is one typo away always
+    matches.
+    """
     names = sorted(known)
     typos = [name for name in names if is_one_typo(typed, name)]
     if typos:
@@ -149,7 +154,7 @@ def nearest(typed: str, known: Iterable[str], similar: float = SIMILAR) -> str:
 
 
 def examine(names: Iterable[str], extra: Collection[str], known: Known) -> Findings:
-    """Compare the names of variables with the valid ones.
+    """Look for unknown or misspelt variable names, and return the errors and warnings about them.
 
     Args:
         names: All variables of the host on which the play runs.

@@ -130,7 +130,10 @@ class Reader:
         return {**found, "options": options, "report": report}
 
     def runs_once(self, role: str) -> bool:
-        """Return the role's ``run_once`` option (true if it has none): whether the batch is one deployment."""
+        """Return the role's ``run_once`` option, which treats all current hosts of the play as one deployment.
+
+        A role without that option gives true.
+        """
         return "run_once" not in own_specs(role) or bool(self._option(role, "run_once"))
 
     def options_from_module_defaults(self) -> set[str]:
@@ -226,7 +229,7 @@ class Reader:
             raise OptionError(f"{name}={shown(value)}: write {' or '.join(choices)}, or both")
 
     def _check_read_late(self, role: str) -> None:
-        """Validate the ``READ_LATE`` options, which tasks read directly from variables.
+        """Validate the options, such as ``delegate_to``, that later tasks read directly from variables.
 
         Raise :class:`OptionError` if a value would be ignored because a blank extra variable or the role's own variable
         overrides it.

@@ -29,14 +29,14 @@ from .variables import Variables, evaluate
 
 
 class Route(NamedTuple):
-    """The master that a host names, and its Sentinels as host and port."""
+    """The master name and the Sentinels, as (host, port), that one host's variables specify."""
 
     master_name: str
     sentinels: frozenset[tuple[str, int]]
 
 
 class OtherHosts:
-    """The other hosts of a play, as the first task of a role sees them on one host."""
+    """Reads the variables of the play's other hosts, to find conflicts before this host starts a role."""
 
     def __init__(self, task: Any, templar: Any, task_vars: Mapping[str, Any]) -> None:
         self._task, self._templar, self._variables = task, templar, task_vars

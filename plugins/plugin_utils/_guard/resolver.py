@@ -27,7 +27,7 @@ class OptionError(Exception):
 
 
 class Source(Protocol):
-    """The variables of a task. ``variables.Variables`` describes the members."""
+    """The interface for reading a task's variables, implemented by ``variables.Variables``."""
 
     all: Mapping[str, Any]
     extra: frozenset[str]
@@ -50,7 +50,7 @@ class Source(Protocol):
 
 
 class Found(NamedTuple):
-    """A value, and the name by which it was given. The value is ``None`` if it was not given."""
+    """An option's value and the name of the variable that supplied it. The value is ``None`` if the option is unset."""
 
     name: str
     value: Any

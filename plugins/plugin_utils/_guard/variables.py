@@ -51,9 +51,10 @@ def borrows(task_vars: Mapping[str, Any]) -> bool:
 
 
 class Variables:
-    """Evaluates variables as ``debug`` does, but as if no extra variable of this collection were blank.
+    """Reads and evaluates a task's variables, treating blank extra variables of this collection as unset.
 
-    AWX gives an unanswered question as a blank or null extra variable, which would beat the inventory.
+    AWX passes an unanswered survey question as a blank or null extra variable, which would otherwise override the
+    inventory.
 
     Args:
         templar: The templar of the plugin.

@@ -39,7 +39,7 @@ def asks_for_something(value: Any) -> bool:
 
 
 def warnings_of(resolver: Resolver, role: str, connects: bool) -> tuple[str, ...]:
-    """Return the warnings for a role whose options have been read without an error.
+    """Return warnings about variables that are valid but may not do what the user means, such as an empty template.
 
     Args:
         resolver: Finds the variables.

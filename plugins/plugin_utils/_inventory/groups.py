@@ -18,7 +18,7 @@ PARTS = {MASTER: "master_of_", REPLICA: "replicas_of_", SENTINEL: "sentinels_of_
 
 
 class GroupNameTakenError(ValueError):
-    """Two different things would have the same group name."""
+    """Two different masters, deployments or sets of servers would get the same inventory group name."""
 
 
 class Groups:

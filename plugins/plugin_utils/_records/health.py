@@ -31,7 +31,7 @@ class Replication:
 
 @dataclass(frozen=True)
 class NodeRow:
-    """A data node in a snapshot."""
+    """The state of one Redis master or replica, as topology_info and health_check report it."""
 
     address: str
     role: str
@@ -51,7 +51,7 @@ class NodeRow:
 
 @dataclass(frozen=True)
 class SentinelRow:
-    """A Sentinel in a snapshot. ``sentinels`` are the others that it knows."""
+    """The state of one Sentinel in a module's result. ``sentinels`` lists the peers that this Sentinel knows."""
 
     address: str
     error: str
@@ -62,7 +62,7 @@ class SentinelRow:
 
 @dataclass(frozen=True)
 class MasterView:
-    """The snapshot of one master. ``master`` is empty if the Sentinels do not agree on one."""
+    """The nodes and Sentinels of one master name. ``master`` is the master's address; empty if Sentinels disagree."""
 
     raw: Result
     master: str

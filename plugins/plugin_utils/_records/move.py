@@ -86,9 +86,9 @@ class Move:
 
     @property
     def _is_unjudged(self) -> bool:
-        """Whether this record lacks a module's decision, in ``way_back``, on whether a failback is safe.
+        """Whether no module has decided if a failback is safe, so that an empty ``way_back`` command proves nothing.
 
-        That is the case for drills, and for switchovers that are unfinished or were interrupted.
+        That is the case for failover drills, and for switchovers that are unfinished or were interrupted.
         """
         return self.interrupted or self.outcome in (BEGUN, "drilled", "not_proven")
 
@@ -108,7 +108,7 @@ class Move:
 
     @property
     def problem(self) -> str:
-        """The message without the remedy that the modules append to it."""
+        """The error message without the advice on how to fix it (the remedy), which the modules append."""
         return self.msg.removesuffix(self.remedy).strip()
 
     @property
@@ -155,7 +155,10 @@ def read_moves(results: Iterable[Any], name: str = "") -> list[Move]:
 
 
 def intent(name: str, old_master: str, now: str, planned_master: str, versions: Mapping[str, str]) -> Move:
-    """Create the record that is stored before a switchover, so that a later run can detect an interruption."""
+    """Create the record that is stored before a switchover, so that a later run can detect an interruption.
+
+    ``name`` is the master name, and ``versions`` maps each node's address to its product and version.
+    """
     return Move(
         name, BEGUN, old_master=old_master, planned_master=planned_master, started_at=now, server_versions=versions
     )

@@ -40,7 +40,7 @@ class MovePlan:
 
 @dataclass(frozen=True)
 class Replica:
-    """A replica after the move."""
+    """The state of one replica after a switchover, as the module failover reports it."""
 
     host: str
     port: str
@@ -56,7 +56,7 @@ class Replica:
 
 @dataclass(frozen=True)
 class Findings:
-    """The key ``seen`` of a failed move: the checks that refused it, and the nodes on which CONFIG REWRITE fails."""
+    """The details of a failed switchover (result key ``seen``): failed checks, and nodes where CONFIG REWRITE fails."""
 
     reasons: tuple[Check, ...] = ()
     unwritable: tuple[str, ...] = ()

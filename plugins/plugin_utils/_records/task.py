@@ -46,8 +46,8 @@ class TaskResult:
     def failure(self, final_key: str) -> str:
         """Return the error message if the module has failed; empty if it succeeded or was skipped.
 
-        ``failed`` does not tell it after ``failed_when: false``, and a module that was killed or crashed returns no
-        ``error`` either.
+        A result without ``final_key`` counts as a failure too: ``failed_when: false`` clears ``failed``, and a module
+        that was killed or crashed returns no ``error``.
 
         Args:
             final_key: A key that the module returns whenever it comes to its end.

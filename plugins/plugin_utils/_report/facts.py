@@ -20,7 +20,7 @@ from .wording import ATTENTION, GOOD, NEUTRAL, count, duration
 
 @dataclass(frozen=True)
 class Fact:
-    """One key figure, with an explanation."""
+    """One key figure of a switchover report, such as the length of the write pause, with an explanation."""
 
     label: str
     value: str

@@ -23,7 +23,7 @@ from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
 
 @dataclass(frozen=True)
 class Deployment:
-    """The result of one deployment in a fleet run.
+    """The result of one Sentinel deployment in a run over many deployments (a fleet).
 
     Attributes:
         name: The inventory host that stands for the deployment.
@@ -97,7 +97,7 @@ def sanitize_move(move: Move) -> Move:
 
 
 def summarize(deployments: Sequence[Deployment]) -> FleetSummary:
-    """Summarise all deployments. A possible loss of writes comes first."""
+    """Build the banner of the report on many deployments. A possible loss of writes is mentioned first."""
     masters = [master for deployment in deployments for master in deployment.masters]
     tone = _tone(deployments, masters)
     planned = any(master.outcome == "planned" for master in masters)

@@ -39,7 +39,10 @@ def outcome_word(run: ParsedRun) -> str:
 
 
 def loss_sentence(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
-    """Return the severity and the text of the warning about lost writes; both empty if no write can be lost."""
+    """Return the severity and the text of the warning about lost writes; both empty if no write can be lost.
+
+    ``traced`` has the servers' states over time, which tell for how long two masters accepted writes.
+    """
     if run.lossless or not (run.moved or run.lossless is False):
         return "", ""
     if run.strategy == "coordinated":

@@ -152,7 +152,7 @@ class Trace:
 
 @dataclass
 class _Track:
-    """A lane to which changes are still being added."""
+    """A row of the timeline chart under construction, which collects the state changes of one server or the module."""
 
     kind: str
     role: str
@@ -203,7 +203,7 @@ def _tells_of_a_failover(it: ParsedEntry) -> bool:
 
 
 class _Walk:
-    """Builds a ``Trace`` by replaying the timeline of a run, entry by entry."""
+    """Replays the events of a switchover in order, to build the data of the timeline chart (a ``Trace``)."""
 
     def __init__(self, run: ParsedRun) -> None:
         self._run = run

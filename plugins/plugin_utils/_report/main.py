@@ -37,9 +37,11 @@ def report(
 ) -> dict[str, str]:
     """Render the report on one switchover or drill. Return ``html``, ``markdown``, ``headline`` and ``master_name``.
 
+    ``result`` comes from the module failover, and ``before`` and ``after`` from health_check.
+
     Args:
-        drill: The result of the role drill; empty without a drill. The report is on that automatic failover then, and
-            ``result`` is the planned move that stands beside it.
+        drill: The result of the role drill, which stops a master to time Sentinel's failover; empty without a drill. If
+            given, the report is about that failover, and ``result`` is the switchover shown for comparison.
     """
     run = read_run(result, before, after, master_name, failure, operator, job)
     pages = _pages(run, drill, clean(title, 200), clean(made_at, 60), names)

@@ -38,7 +38,7 @@ _WORDS = {
 
 @dataclass(frozen=True)
 class Visit:
-    """One batch of a rolling maintenance, with the position of its bar in the chart.
+    """A bar in the chart of a rolling maintenance, for one set of hosts that were taken down together.
 
     ``took_ms`` is ``None`` if the duration is unknown.
     """
@@ -52,7 +52,7 @@ class Visit:
 
     @property
     def word(self) -> str:
-        """Return the outcome without the stage at which the maintenance has stopped."""
+        """Return the outcome of these hosts' maintenance, with any "stopped ..." text shortened to ``stopped``."""
         return "stopped" if self.outcome.startswith("stopped") else self.outcome
 
     @property
@@ -61,7 +61,7 @@ class Visit:
 
 
 def visits(rows: Sequence[Mapping[str, Any]]) -> list[Visit]:
-    """Convert the batch timings of a rolling maintenance into chart bars, scaled to the total duration."""
+    """Convert the start and end times of the hosts' maintenance into chart bars, scaled to the total duration."""
     spans = [(time_s(row.get("began_at")), time_s(row.get("ended_at"))) for row in rows]
     known = [moment for span in spans for moment in span if moment is not None]
     first_s, whole_s = min(known, default=0.0), max(max(known, default=0.0) - min(known, default=0.0), 1.0)

@@ -56,7 +56,7 @@ NOT_CHECKED = parse(Health, None)
 
 @dataclass(frozen=True)
 class ParsedEntry:
-    """One entry of the timeline.
+    """One event in the timeline of a switchover, logged by the module or published by a Sentinel.
 
     Attributes:
         at_ms: Milliseconds since the run began.
@@ -81,7 +81,7 @@ class ParsedEntry:
 
     @property
     def event(self) -> Event:
-        """Return the entry of a Sentinel, parsed as an event."""
+        """Parse this timeline entry as a Sentinel Pub/Sub event, such as ``+switch-master``."""
         try:
             return parse_event(self.kind, self.detail)
         except ValueError:  # not in the form of an event: a hostile or damaged line
@@ -94,8 +94,8 @@ class ParsedRun(Switchover):
 
     Attributes:
         lossless: Whether no acknowledged write was lost; ``None`` if nothing was moved.
-        write_gap_ms: How long clients could not write: from the fence until every Sentinel reports the new master and
-            it takes writes.
+        write_gap_ms: How long clients could not write: from blocking writes on the old master until every Sentinel
+            reports the new master and that master accepts writes.
         promotion: Who makes the replica a master: `program` or `sentinel`.
         started_at: When the run began, in UTC, as text for a person. `fenced_at` and `ended_at` have the same form.
         server_versions: Address -> product and version of the server.
@@ -121,7 +121,7 @@ class ParsedRun(Switchover):
 
     @property
     def options(self) -> tuple[tuple[str, str], ...]:
-        """Return the options of the request that a report may show, each with its value."""
+        """Return the switchover's options that the report may show, each with its value."""
         asked = ((name, format_option(self.request.get(name))) for name in REQUEST)
         switched_off = [NO_REWRITE] if self.request.get("rewrite_config") is False else []
         return (*((name, value) for name, value in asked if value), *switched_off)
@@ -157,7 +157,7 @@ class ParsedRun(Switchover):
 
     @property
     def sentinels(self) -> tuple[str, ...]:
-        """Return every Sentinel that the result names, the leading one first."""
+        """Return the addresses of all Sentinels in the result, starting with the Sentinel that led the failover."""
         told = {
             entry.subject
             for entry in self.entries(

@@ -78,7 +78,10 @@ def render(run: ParsedRun, title: str = "", made_at: str = "", names: HostNames 
 
 
 def fill(template: str, headline: str, context: dict[str, Any], names: HostNames) -> Pages:
-    """Fill the HTML template and the Markdown template of one name: `report`, `drill` or `fleet`."""
+    """Render the HTML and Markdown versions of ``template`` (report, drill or fleet) with the variables in ``context``.
+
+    ``names`` supplies the inventory hostnames that are shown beside addresses.
+    """
     style = (TEMPLATES / "report.css").read_text(encoding="utf-8")
     whole = {
         **context,
@@ -172,7 +175,7 @@ def event_lines(timeline: tuple[ParsedEntry, ...]) -> Safe:
 
 
 def lane_text(lane: Lane, traced: Trace) -> str:
-    """Return the states of a server in the order of time, as one line."""
+    """Format one row of the timeline chart as a line of text: a server's states, with the time of each change."""
     parts = []
     for number, segment in enumerate(lane.segments):
         since = f"{moment(segment.start_ms - traced.zero_ms)}: " if number else ""

@@ -77,7 +77,7 @@ class Participant:
 
 @dataclass(frozen=True)
 class Message:
-    """One message, or a note (then source and target are the same).
+    """An arrow in the sequence diagram, or a note if source and target are the same.
 
     Attributes:
         times: How often it was sent within 100 ms.
@@ -97,7 +97,7 @@ class Message:
 
 @dataclass(frozen=True)
 class SequenceDiagram:
-    """The participants, and the messages between them."""
+    """The content of a switchover's sequence diagram: its columns, and the commands and replies between them."""
 
     participants: tuple[Participant, ...]
     messages: tuple[Message, ...]
@@ -127,7 +127,7 @@ def sequence_diagram(run: ParsedRun, traced: Trace) -> SequenceDiagram:
 
 
 class _Participants:
-    """The participants, and the column that each server has."""
+    """Assigns each server to a column of the sequence diagram."""
 
     def __init__(self, run: ParsedRun) -> None:
         heir = run.new_master if run.moved else run.plan.new_master or run.new_master
@@ -167,9 +167,9 @@ class _Participants:
 
 
 def _merged(messages: Iterator[Message]) -> Iterator[Message]:
-    """Merge equal messages that follow each other within 100 ms.
+    """Merge identical consecutive arrows of the sequence diagram that are within 100 ms of each other.
 
-    They went to replicas or Sentinels that share a column.
+    Such repeats occur when a command goes to several replicas or Sentinels that share a column.
     """
     last: Message | None = None
     for message in messages:
@@ -212,7 +212,7 @@ class _ModuleEntry:
 
     @property
     def subject(self) -> str:
-        """Return the column of the server that the entry is about; the module's own column if that server has none."""
+        """Return the diagram column of the server that this event concerns, or else the module's own column."""
         return self.columns.key(self.it.subject) or PROGRAM
 
     @property

@@ -26,7 +26,7 @@ LONG_SILENCE_MS = 400.0
 
 @dataclass(frozen=True)
 class Column:
-    """A participant on the page."""
+    """The label and position of one participant in the SVG sequence diagram."""
 
     x: float
     role: str
@@ -37,7 +37,7 @@ class Column:
 
 @dataclass(frozen=True)
 class Arrow:
-    """A message on the page; for a note, `x` to `end_x` is its box."""
+    """The position of one message in the SVG sequence diagram. For a note, ``x`` and ``end_x`` bound its box."""
 
     y: float
     x: float
@@ -65,7 +65,7 @@ class Silence:
 
 @dataclass(frozen=True)
 class SequenceSvg:
-    """The sequence, ready to be drawn."""
+    """The computed layout of the sequence diagram, from which the template draws the SVG."""
 
     width: int
     height: float
@@ -76,7 +76,7 @@ class SequenceSvg:
 
 
 def draw_sequence(sequence: SequenceDiagram) -> SequenceSvg:
-    """Compute the position of every message."""
+    """Compute the SVG layout of a sequence diagram: the coordinates of every column, arrow and note."""
     participants = sequence.participants
     spacing = (WIDTH - TIME_WIDTH) / max(1, len(participants))
     names = short_names(it.name for it in participants if ":" in it.name)

@@ -19,7 +19,7 @@ from .wording import duration
 
 @dataclass(frozen=True)
 class State:
-    """A state of the deployment as a whole.
+    """A box in the report's state diagram: one state of the whole deployment during a switchover.
 
     Attributes:
         key: Its name in diagrams.
@@ -36,7 +36,7 @@ class State:
 
 @dataclass(frozen=True)
 class Transition:
-    """The change from one state to another."""
+    """An arrow between two states in the report's state diagram."""
 
     source: str
     target: str
@@ -45,7 +45,7 @@ class Transition:
 
 @dataclass(frozen=True)
 class StateDiagram:
-    """The states of the deployment: Ready -> Promoting -> Ready, or another end."""
+    """The report's diagram of the deployment's states: Ready -> Promoting -> Ready if the switchover succeeds."""
 
     states: tuple[State, ...]
     steps: tuple[Transition, ...]
@@ -61,7 +61,7 @@ class StateDiagram:
 
     @property
     def inner_steps(self) -> tuple[Transition, ...]:
-        """Return the steps within Promoting."""
+        """Return the transitions between the substates that the diagram nests inside the state "Promoting"."""
         inside = {state.key for state in self.inner_states}
         return tuple(step for step in self.steps if step.source in inside and step.target in inside)
 

@@ -24,7 +24,7 @@ _NO_EFFECT = "none"
 
 @dataclass(frozen=True)
 class Todo:
-    """Something that is left to do."""
+    """An item in the report's list of what the operator still has to do."""
 
     what: str
     remedy: str
@@ -32,7 +32,7 @@ class Todo:
 
 @dataclass(frozen=True)
 class StepTaken:
-    """One step of the run.
+    """One step of the switchover, as the report lists it.
 
     Attributes:
         purpose: What it is for.

@@ -45,7 +45,7 @@ NARROW = Style("narrow", 336, 0, 44, 22, 0.13, 30)
 
 @dataclass(frozen=True)
 class Bar:
-    """One state of a lane, in one panel."""
+    """A rectangle in the timeline chart, which shows how long a server or the module stayed in one state."""
 
     x: float
     width: float
@@ -73,7 +73,7 @@ class LaneRow:
 
 @dataclass(frozen=True)
 class Tick:
-    """A moment on the axis."""
+    """A labelled tick on the time axis of the timeline chart."""
 
     x: float
     label_x: float
@@ -82,7 +82,7 @@ class Tick:
 
 @dataclass(frozen=True)
 class Panel:
-    """A stretch of time with a scale of its own."""
+    """A section of the timeline chart with its own time scale, so that a short period can be magnified."""
 
     x: float
     width: float
@@ -100,7 +100,7 @@ class Panel:
 
 @dataclass(frozen=True)
 class Stop:
-    """The write pause, marked over all lanes and named above them."""
+    """The labelled band that marks the write pause across all rows of the timeline chart."""
 
     x: float
     width: float
@@ -110,7 +110,7 @@ class Stop:
 
 @dataclass(frozen=True)
 class Flag:
-    """A named moment: a line through all lanes, with the name to the right of its upper end."""
+    """A labelled vertical line that marks a key moment, such as the promotion, in the timeline chart."""
 
     x: float
     y: float
@@ -124,7 +124,7 @@ class Flag:
 
 @dataclass(frozen=True)
 class Legend:
-    """What a colour and a pattern stand for."""
+    """An entry in the timeline chart's legend, which explains the colour and pattern of one state."""
 
     state: str
     label: str
@@ -133,7 +133,7 @@ class Legend:
 
 @dataclass(frozen=True)
 class TimelineSvg:
-    """The timeline, ready to be drawn."""
+    """The computed layout of the timeline chart, from which the template draws the SVG."""
 
     style: Style
     height: float
@@ -302,7 +302,10 @@ def _bar(lane: Lane, panel: Panel, state: str, start_ms: float, end_ms: float) -
 
 
 def _colour(lane: Lane, state: str) -> str:
-    """Return the colour of a state. The steps of the module alternate between two colours, whatever they are called."""
+    """Return the colour of the bar for ``state`` in one row (``lane``) of the timeline chart.
+
+    In the module's own row, the steps alternate between two colours.
+    """
     if lane.kind != "program":
         return state
     felt = [segment.state for segment in lane.segments if segment.state not in _QUIET_STAGES]

@@ -37,15 +37,15 @@ _LOGIN_ERRORS = ("sentinel_auth", "sentinel_tls", "sentinel_not_permitted")
 
 @dataclass(frozen=True)
 class Member:
-    """A host that has reached the role, as the action ``guard`` describes it.
+    """The connection settings and options of one of several play hosts that enter a role together.
 
     Attributes:
-        route: A digest of its connection settings. Two routes may lead to the same deployment.
+        route: A hash of the host's connection settings. Different settings may still reach the same deployment.
         addresses: Its name and its addresses.
         settings: Variable -> value, for the options of the role and of its checks.
         sentinels: The Sentinels that it names, as ``host:port``, by each name and address that the inventory has for
             them.
-        nameless: Why it cannot run the role by itself, if it names no master.
+        nameless: The error message if the host's variables lack a required master name; otherwise empty.
     """
 
     host: str
@@ -68,12 +68,14 @@ class Member:
 
 
 def plan(hostvars: HostVars, batch: Sequence[str], own: Result, has_identified: bool = False) -> dict[str, Any]:
-    """Group the hosts of a play's batch by deployment, and choose the leader that runs the role for each group.
+    """Group the play's current hosts (``batch``) by deployment, and choose one host per group to run the role.
 
-    ``own`` is the current host's result of the action ``guard``. If the returned ``to_identify`` lists hosts, they must
-    query their Sentinels, and this function is called again with ``has_identified``. Otherwise the result has each
-    leader's merged options and warnings (``joined``), each host's leader or error (``leaders``, ``refusals``), and
-    whether one run covers the whole batch (``is_once``).
+    That host is called the leader. ``own`` is the current host's result of the role's validation task. If the returned
+    ``to_identify`` lists hosts, they must query their Sentinels, and this function is called again with
+    ``has_identified``.
+
+    Otherwise the result has each leader's merged options and warnings (``joined``), each host's leader or error
+    (``leaders``, ``refusals``), and whether one run covers all hosts (``is_once``).
     """
     role, task = own["role"], own["task"]
     guards = _collect_guard_results(hostvars, batch, role, task)
@@ -102,13 +104,16 @@ def plan(hostvars: HostVars, batch: Sequence[str], own: Result, has_identified: 
 
 
 def _collect_guard_results(hostvars: HostVars, batch: Sequence[str], role: str, task: str) -> dict[str, Result]:
-    """Return the guard's result for each host that has reached this call of the role, and not just an earlier one."""
+    """Map each host in ``batch`` to its result of the role's first task, which validates the variables.
+
+    ``task`` identifies that task, so that results left by an earlier call of the same role are ignored.
+    """
     guards = {host: hostvars[host].get(f"__{role}_guard") or {} for host in batch}
     return {host: guard for host, guard in guards.items() if guard.get("task") == task}
 
 
 def _read_members(guards: Mapping[str, Result]) -> list[Member]:
-    """Describe each host that the guard has accepted."""
+    """Return a ``Member`` for each host whose variables are valid. ``guards`` maps hosts to validation results."""
     return [
         Member(host, **guard["member"], nameless=guard.get("nameless", ""))
         for host, guard in guards.items()
@@ -117,20 +122,30 @@ def _read_members(guards: Mapping[str, Result]) -> list[Member]:
 
 
 def _collect_invalid_hosts(role: str, guards: Mapping[str, Result], groups: Sequence[list[Member]]) -> dict[str, Any]:
-    """Return a refusal for each host whose variables are invalid, or in whose group no host names a master."""
+    """Map hosts to errors, for hosts whose variables are invalid or whose deployment was given no master name.
+
+    ``guards`` has each host's validation result, and ``groups`` has the hosts grouped by deployment.
+    """
     refusals = {host: guard["refusal"] for host, guard in guards.items() if "refusal" in guard}
     nameless = (member for group in groups if group[0].nameless for member in group)
     return refusals | {member.host: refused(role, "option_invalid", member.nameless) for member in nameless}
 
 
 def _select_acting_groups(role: str, groups: Sequence[list[Member]]) -> list[list[Member]]:
-    """Keep the groups that name a master. A check runs once for each set of options within such a group."""
+    """Return the groups of hosts for which the role will run, once per group.
+
+    ``groups`` has the hosts by deployment; groups that lack a required master name are dropped. For the pre-check and
+    post-check, groups are split further, so that each distinct set of options is checked.
+    """
     named = [group for group in groups if not group[0].nameless]
     return [same for group in named for same in _by_settings(group)] if role in CHECK_ROLES else named
 
 
 def _instruct_leader(role: str, group: Sequence[Member], is_once: bool) -> dict[str, Any]:
-    """Build the variable with which the first host of a group enters the role again, to act for all of them."""
+    """Return the merged options and warnings with which the first host of ``group`` runs the role for the whole group.
+
+    ``is_once`` says whether that single run covers all current hosts of the play.
+    """
     return {
         "role": role,
         "is_once": is_once,
@@ -154,12 +169,11 @@ def _by_route(members: Sequence[Member]) -> list[list[Member]]:
 
 
 def _by_servers(routes: Sequence[list[Member]], hostvars: HostVars) -> list[list[Member]]:
-    """Merge groups of hosts whose different connection settings turn out to reach the same masters.
+    """Merge groups of hosts (``routes``) whose different connection settings turn out to reach the same masters.
 
-    A group whose Sentinels did not answer joins the deployment that has a server on its first host.
-
-    Sentinels that reject the login are running, and may be those of a second deployment on that host. So their
-    addresses must match, too.
+    A group whose Sentinels did not answer joins the deployment that has a server on the group's first host. If the
+    Sentinels rejected the login, they may belong to a second deployment on that host, so a Sentinel address must match
+    too.
     """
     seen = [(hostvars[route[0].host]["__window_topology"].get("masters") or {}, route) for route in routes]
     groups: list[tuple[Result, list[Member]]] = []
@@ -199,7 +213,10 @@ def _by_settings(group: Sequence[Member]) -> list[list[Member]]:
 
 
 def _differences(leader: Member, other: Member) -> list[str]:
-    """Return the variables in which two hosts differ, except those that are merged across hosts or harmless."""
+    """Return the names of the role variables whose values differ between two hosts of one deployment.
+
+    Variables that are merged across hosts (such as ``avoid``), or whose difference is harmless, are left out.
+    """
     if other not in _comparable_hosts((leader, other)):
         return []
     return [
@@ -210,10 +227,10 @@ def _differences(leader: Member, other: Member) -> list[str]:
 
 
 def _conflicts(group: Sequence[Member]) -> Iterator[tuple[Member, Member, list[str]]]:
-    """Yield (host, other host, variable names) for each disagreement that makes a shared run unsafe.
+    """Yield (host, other host, variable names) for each disagreement that makes one run for all hosts unsafe.
 
-    For example, the leader sets ``accept_loss`` and another host does not. Following the leader could lose writes that
-    the other host wants kept. Different targets conflict too.
+    The first host of ``group`` runs the role for the others. If only that host sets ``accept_loss``, for example, the
+    run could lose writes that another host wants kept. Different targets conflict too.
     """
     leader = group[0]
     for other in group[1:]:
@@ -228,9 +245,10 @@ def _conflicts(group: Sequence[Member]) -> Iterator[tuple[Member, Member, list[s
 
 
 def _comparable_hosts(group: Sequence[Member]) -> list[Member]:
-    """Return the hosts whose options must be compared with the leader's.
+    """Return the hosts of ``group`` whose options are compared with those of the first host, which runs the role.
 
-    If the leader names a deployment, hosts that do not are left out. They only add to merged options such as ``avoid``.
+    If the first host's variables name Sentinels and a master, hosts that lack either are left out. Those hosts only add
+    to merged options such as ``avoid``.
     """
     return [member for member in group if member.is_complete == group[0].is_complete and not member.nameless]
 
@@ -242,7 +260,7 @@ def _is_risk(variable: str, member: Member) -> bool:
 
 
 def _override_warnings(group: Sequence[Member]) -> Iterator[str]:
-    """Yield a warning if the leader's options override different values on other hosts of the group."""
+    """Yield a warning if other hosts' options are ignored because the first host of ``group`` runs the role for all."""
     leader, *others = group
     names = {it.host: [name for name in _differences(leader, it) if not name.endswith(_WHERE_TO_ACT)] for it in others}
     if hosts := [host for host in names if names[host]]:
@@ -251,7 +269,11 @@ def _override_warnings(group: Sequence[Member]) -> Iterator[str]:
 
 
 def _refusal(role: str, groups: Sequence[Sequence[Member]]) -> tuple[str, str] | None:
-    """Return (error code, message) if the hosts' deployments or options rule out a shared run; else ``None``."""
+    """Return (error code, message) if the role cannot run once for each group of hosts; otherwise ``None``.
+
+    ``groups`` has the hosts by deployment. Errors are conflicting options within a group, and several deployments under
+    ``run_once`` unless the role only checks.
+    """
     if len(groups) > 1 and role not in CHECK_ROLES and any(member.run_once for group in groups for member in group):
         return "several_deployments", (
             f"Nothing was changed: {abridged([group[0].host for group in groups])} differ in their master, "
@@ -311,26 +333,39 @@ def result_variable(role: str) -> str:
 
 
 def refused(role: str, error: str, message: str) -> dict[str, Any]:
-    """Build the error and the ``refused`` result with which roles/window/tasks/fail.yml fails a host."""
+    """Build the error and the role's result for a host on which the role refuses to start.
+
+    ``error`` is the error code. roles/window/tasks/fail.yml stores the result and fails the host.
+    """
     result = {"changed": False, "failed": True, "outcome": "refused", "error": error, "msg": message}
     return {"error": error, "msg": message, "variable": result_variable(role), "result": result}
 
 
 def result_source_host(batch: Result, host: str) -> str:
-    """Return the leader from which ``host`` copies the role's results and hook variables; empty if it copies none."""
+    """Return the host that ran the role on behalf of ``host``; empty if ``host`` has no results to copy from there.
+
+    ``batch`` is the grouping of hosts that :func:`plan` returned.
+    """
     leader = batch["leaders"].get(host, "")
     return "" if leader == host and not batch["is_once"] else str(leader)
 
 
 def results(batch: Result, variables: Result) -> dict[str, Any]:
-    """Pick the role's result variables, including those of its checks and report, from the leader's variables."""
+    """Pick the role's results, with those of its checks and report, from the ``variables`` of the host that ran it.
+
+    ``batch`` is the result of :func:`plan`, and supplies the role's name.
+    """
     role = batch["role"]
     prefixes = (role,) if role in CHECK_ROLES else (role, *CHECK_ROLES, "report")
     return {name: variables[name] for name in sorted(ROLE_RESULTS) if name in variables and name.startswith(prefixes)}
 
 
 def failure(hostvars: HostVars, batch: Result, host: str, alive: Sequence[str]) -> dict[str, Any]:
-    """Return the error that ``host`` must fail with: its own refusal or its leader's failure; empty on success."""
+    """Return the error with which ``host`` must fail after one host ran the role for several; empty on success.
+
+    Either ``host`` was rejected beforehand, or the host that ran the role has failed or is no longer among the play's
+    ``alive`` hosts. ``batch`` is the grouping of hosts that :func:`plan` returned.
+    """
     if host in batch["refusals"]:
         return dict(batch["refusals"][host])
     leader = batch["leaders"][host]

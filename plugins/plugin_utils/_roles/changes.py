@@ -81,9 +81,10 @@ failover and drill need none: ``expected_master`` and ``target`` enforce their p
 
 
 def planned_changes(window: Result) -> list[str]:
-    """Return the changes that a role plans, one string each.
+    """Return the changes that a role plans, one string each, for comparing with an approved plan.
 
-    ``window`` has the ``role``, the result of its ``guard`` task, and its ``plan``.
+    ``window`` describes the run: the name of the ``role``, its validated options (in ``guard``), and its dry run's
+    ``plan``.
     """
     if window["role"] not in _PLAN_DESCRIBER_BY_ROLE:
         return []
@@ -93,10 +94,10 @@ def planned_changes(window: Result) -> list[str]:
 
 
 def pinned_moves(plan: Result) -> dict[str, Any]:
-    """Return each master's current and planned address (``masters``, ``targets``), to bind a run to its dry run.
+    """Return each master's current and planned address (``masters``, ``targets``), to make a run follow its dry run.
 
-    Only the strategy ``fenced`` gets a target. With the others Sentinel chooses the replica, and a target may be
-    refused.
+    Only the strategy ``fenced``, which pauses writes and promotes a chosen replica, gets a target. With the other
+    strategies Sentinel chooses the replica, and a target may be refused.
     """
     moves = [move for move in _planned_moves(plan) if move.destination not in ("", move.old_master)]
     return {
@@ -109,7 +110,7 @@ def review(window: Result, confirmed: Result) -> dict[str, Any]:
     """Compare the plan of a run with the approved one. A run may do less, as after an interruption, but nothing else.
 
     Args:
-        window: As for :func:`planned_changes`.
+        window: The run's role, validated options and plan, as for :func:`planned_changes`.
         confirmed: What this function returned before the operator typed yes. If empty, the plan of an earlier job
             counts.
 

@@ -22,7 +22,7 @@ CURED_BY_A_MOVE = ("master_writable",)
 
 
 def waivers_for_a_move(health: Health, waivers: Sequence[str]) -> list[str]:
-    """Return the user's waivers, plus the failed checks that the switchover itself will fix."""
+    """Return the health checks to ignore: the user's ``waivers``, plus failures that a switchover fixes."""
     failed = {check.name for check in health.problems}
     return [*waivers, *(name for name in CURED_BY_A_MOVE if name in failed and name not in waivers)]
 
@@ -33,9 +33,10 @@ def waived_for_a_move(health: Health, waivers: Sequence[str]) -> dict[str, Any]:
 
 
 def precheck(result: Result, options: Result, before_a_move: bool = False, is_verbose: bool = False) -> dict[str, Any]:
-    """Evaluate a health_check result as a pre-check. Return terminal ``lines`` and a ``failure`` (empty on a pass).
+    """Judge from a health_check result whether the master is ready for a switchover.
 
-    ``cause`` is that message without the remedies.
+    Return terminal ``lines``, a ``failure`` message (empty on a pass), and ``cause``, which is that message without the
+    advice on fixing it. With ``before_a_move``, failures that the switchover itself will fix are ignored.
     """
     if "checks" not in result:
         message = result.get("msg") or NOT_KNOWN_WHY

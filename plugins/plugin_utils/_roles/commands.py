@@ -157,7 +157,11 @@ def rewrite(result: Result, commands: Sequence[Result], run: Invocation, remote_
 
 
 def advice_of(result: Result) -> str:
-    """Return a result's remedy, or else the part of a recovery's message about nodes that stay held; or ``""``."""
+    """Return the advice for the operator in a module's result; empty if there is none.
+
+    This is the key ``remedy``, or else the part of a recovery's ``msg`` about nodes that are kept from replicating so
+    that their data is not overwritten.
+    """
     return str(result.get("remedy") or "".join(str(result.get("msg")).partition(KEPT)[1:]))
 
 
@@ -165,6 +169,8 @@ def workflow_advice(commands: Sequence[str], is_again: bool = False) -> str:
     """Translate recovery commands into advice on which AWX workflow to launch, since AWX users have no shell.
 
     Return an empty string if no command recovers or replaces a dead master.
+
+    With ``is_again``, the advice says to launch the workflow "again".
     """
     recoveries = [line for line in commands if f"{COLLECTION}.recover " in line]
     if not recoveries and not any("strategy=plain" in line for line in commands):
@@ -230,8 +236,9 @@ def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: st
 
     Args:
         run: How the run was started.
-        deadlines: The variables to clear, because they have passed.
-        expected_master: Where the master was, if the same command would move it a second time.
+        deadlines: The names of deadline variables, such as ``not_after``, to clear because their time has passed.
+        expected_master: The master's address before the run. If given, the command cannot move the master a second
+            time.
     """
     if not run.playbooks:
         return ""
@@ -298,8 +305,8 @@ def _extra_variables_for(run: Invocation, names: PlaybookVariables, wanted: Mapp
 
 
 def _is_connection_option(spellings: Sequence[str]) -> bool:
-    """Return whether these variable names belong to a connection option.
+    """Return whether ``spellings``, the variable names that set one option, are those of a connection option.
 
-    No role has its own variable for such an option.
+    Such an option has exactly the names ``NAME`` and ``redis_ha_NAME``, and none with a role's prefix.
     """
     return tuple(spellings) == (spellings[0], f"redis_ha_{spellings[0]}")

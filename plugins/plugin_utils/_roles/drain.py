@@ -32,6 +32,9 @@ def flow(
 
     ``all_masters`` is a plan made without ``master_names``, if that option limits the drain. ``cause`` and ``error``
     are the message and the error code of a failed task.
+
+    A drain moves all masters off some hosts. The three results are those of the module drain: the dry run, the real
+    run, and a second dry run that verifies the outcome.
     """
     plan, moved, after = parse(Drain, plan_result), parse(Drain, move_result), parse(Drain, after_result)
     stay = unselected_masters(plan, parse(Drain, all_masters))
@@ -102,12 +105,20 @@ def _without_remedies(result: Drain) -> str:
 
 
 def must_stop(plan: Drain, stop_on_failure: bool) -> bool:
-    """Return whether to stop before any move: planning failed, or a master is stuck and ``stop_on_failure`` is set."""
+    """Return whether to stop after the drain's dry run (``plan``), before any master is moved off the hosts.
+
+    A failed dry run stops the role. If the only problem is that some masters cannot be moved, ``stop_on_failure``
+    decides.
+    """
     return plan.has_failed and (stop_on_failure or plan.error != "masters_left")
 
 
 def drain_summary(result: Drain, stay: Sequence[str] = ()) -> dict[str, Any]:
-    """Return the artifact that a drain exports to the next job of an AWX workflow."""
+    """Return the artifact that a drain exports to the next job of an AWX workflow.
+
+    The artifact lists the masters that moved off the hosts and those that did not. ``stay`` names the masters that the
+    user did not select.
+    """
     return {
         "changed": result.changed,
         "counts": dict(result.counts),

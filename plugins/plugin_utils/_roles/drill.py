@@ -32,12 +32,12 @@ from .history import read_history
 
 @dataclass(frozen=True)
 class DrillRun:
-    """The options of the role, and the results of its tasks so far.
+    """The options and task results of the role drill, which stops a master to time Sentinel's automatic failover.
 
     Attributes:
         hosts: Inventory host -> its addresses.
         history: The text of the history file.
-        other_steps: The tasks that start the watch, wait for it, and clean up after it.
+        other_steps: The results of the tasks that start watch_failover, wait for that module, and clean up.
         back: The switchover that moved the master back.
         cause: The result of the task that failed.
     """
@@ -78,7 +78,7 @@ class DrillRun:
 
 
 def refusal(run: DrillRun) -> str:
-    """Return why the drill may not begin; empty if it may."""
+    """Return why the failover drill must not stop the master; empty if the drill can begin."""
     expected = run.expected_master
     if not run.allowed:
         return (
@@ -213,7 +213,10 @@ def _switchover_to_compare_with(run: DrillRun) -> dict[str, Any] | None:
 
 
 def history_moves(result: Result, back: Result) -> list[dict[str, Any]]:
-    """Return a drill's history entries: the automatic failover, which never counts as lossless, and the failback."""
+    """Return a drill's history entries: the automatic failover, which never counts as lossless, and the failback.
+
+    ``result`` is the drill's result, and ``back`` that of the switchover back to the original master, if there was one.
+    """
     drilled = {**result, "outcome": "drilled" if result["proven"] else "not_proven", "lossless": False}
     return [{**move, "name": result["master_name"]} for move in (drilled, back) if move.get("outcome")]
 

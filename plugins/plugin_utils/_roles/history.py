@@ -42,7 +42,7 @@ class History:
 
 @dataclass(frozen=True)
 class Author:
-    """The origin of a move: the role, the deployment's inventory host in a fleet, the user, and the AWX job id."""
+    """Who started a switchover: the role, the user, the AWX job, and in a multi-deployment run the inventory host."""
 
     role: str
     deployment: str = ""

@@ -22,8 +22,8 @@ from .rolling.state_file import read_record
 def plan_failback(seen: Result) -> dict[str, Any]:
     """Plan a failback: find the masters that are not on their target, and the ``drain`` calls that move them there.
 
-    Each host is drained by a run of its own, because a master from another host may have to move to it.
-    A master whose target is on its own host is among the moves ``within_hosts``.
+    Each host gets a separate call, because a host that one master leaves may be the target of another. Masters that
+    only move to another port of the same host are listed in ``within_hosts``.
 
     Args:
         seen: ``targets`` (name -> ``host:port``), ``state`` (text of a state file, for a run without targets),

@@ -44,7 +44,7 @@ class Pending:
     moves: tuple[Move, ...]
 
     def with_results(self, results: Iterable[Move]) -> Pending:
-        """Return a copy in which the moves noted as begun are replaced by their results, where the outcome is known."""
+        """Return a copy with the switchovers recorded as begun replaced by their ``results``, where known."""
         known = [move.with_run_id(self.run) for move in results if move.outcome != "unknown"]
         names = {move.name for move in known}
         kept = [move for move in self.moves if move.name not in names]
@@ -53,7 +53,9 @@ class Pending:
     def settle(
         self, seen: Sequence[Move], servers: Iterable[str], recorded: Sequence[Move] = ()
     ) -> tuple[list[Move], Pending]:
-        """Work out how an interrupted run's moves ended. Return those ready for the history, and the rest as pending.
+        """Work out how the switchovers of an interrupted run ended, from where later runs found the masters.
+
+        Return the resolved switchovers, for the history file, and a ``Pending`` with those that are still unknown.
 
         Args:
             seen: What the later run has done with each master. Its ``old_master`` is where it found the master.

@@ -21,7 +21,7 @@ _ANSIBLE_RESULT_KEYS = ("item", "ansible_loop_var", "invocation", "diff")
 
 
 def flow(seen: Result) -> dict[str, Any]:
-    """Compute the variables of the role recover: the masters to recover, their plans, and ``close_window``'s input.
+    """Compute the variables of the role recover: the masters to recover, their plans, and the data for the report.
 
     Args:
         seen: The role's ``options``; the ``status`` of all masters, unless one is named; the results of the loops
@@ -84,7 +84,11 @@ def _holds_after_plan_message(rows: Sequence[Result]) -> str:
 
 
 def _window_summary(seen: Result, rows: Sequence[Result], refusal: str) -> dict[str, Any]:
-    """Return the input of ``close_window`` that describes how the recovery of each master went."""
+    """Summarize a recovery for the action ``close_window``, which writes the final summary, report and history.
+
+    ``seen`` has the role's options and task results, and ``rows`` the module's result for each master. ``refusal`` says
+    why the role did not start, or is empty.
+    """
     is_job = bool(seen.get("is_job"))
     return {
         "results": [{**row, **_remedy_of(row, is_job), "notes": _notes_with_unreachable_nodes(row)} for row in rows],
@@ -119,9 +123,10 @@ def _write_counts(plan: Result) -> dict[str, int]:
 
 
 def _remedy_of(row: Result, is_job: bool) -> dict[str, Any]:
-    """Return the ``remedy`` key for one master's recovery, with advice for AWX if ``is_job`` is set.
+    """Return ``{"remedy": advice for the operator}`` for ``row``, the result of one master's recovery.
 
-    Even a successful recovery has a remedy if some nodes stay held.
+    Even a successful recovery has advice if some nodes are kept from replicating to preserve their data. In an AWX job
+    (``is_job``), that advice also names the workflow to launch.
     """
     in_awx = workflow_advice(row.get("remedy_commands") or ()) if is_job and not row.get("error") else ""
     return {"remedy": f"{advice_of(row)} {in_awx}".strip() or None}

@@ -21,7 +21,7 @@ from .window import failure_of
 
 @dataclass(frozen=True)
 class Replacement(TaskResult):
-    """The plan, as the module replace_host_info returns it."""
+    """The work that remains to replace an old host with a new one, as the module replace_host_info reports it."""
 
     nodes: tuple[Result, ...]
     sentinels: tuple[str, ...]
@@ -32,7 +32,7 @@ class Replacement(TaskResult):
 
 
 def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) -> dict[str, Any]:
-    """Build the plan of the role replace_host and the input of ``close_window`` from its task results so far.
+    """Build the plan of the role replace_host, and the data for its final report, from the task results so far.
 
     Args:
         results: ``plan``, ``finished``, ``attached``, ``compared``, ``drained``, ``detached``, ``forgotten`` and

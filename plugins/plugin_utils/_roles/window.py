@@ -26,7 +26,9 @@ NO_MESSAGE = "The task failed without a message."
 
 @dataclass(frozen=True)
 class Window:
-    """A role's description of its run. The option ``window`` of the action ``close_window`` documents each field.
+    """What one run of a role (a maintenance window) has done, as input for the summary, report and history.
+
+    The option ``window`` of the action ``close_window`` documents each field.
 
     Attributes:
         moves: What this run has done with each master, including those that it left unchanged.
@@ -63,7 +65,7 @@ class Verdict:
         outcome: ``done``, ``planned`` or ``unchanged``; after a failure ``stopped``, or ``refused`` if nothing was
             touched.
         earlier: The moves of interrupted runs, which this run has found.
-        own: The moves of this window.
+        own: The switchovers of this run itself.
         failback: The command that moves the masters back; empty if there is none.
     """
 
@@ -76,7 +78,7 @@ class Verdict:
 
     @property
     def moves(self) -> tuple[Move, ...]:
-        """Return every move, in the order of time."""
+        """Return the switchovers of interrupted earlier runs and of this run, oldest first."""
         return (*self.earlier, *self.own)
 
     @property
@@ -90,7 +92,10 @@ class Verdict:
 
     @property
     def visits(self) -> list[Result]:
-        """Return a row for each maintained batch of hosts, in order, followed by a row for each other host."""
+        """Return the rows of a rolling maintenance's report, each with ``hosts`` and their ``outcome``.
+
+        Hosts that were taken down together share a row. Hosts without a recorded attempt follow, one per row.
+        """
         begun = {host for visit in self.window.visits for host in visit["hosts"]}
         others = [host for host in self.window.hosts if host not in begun]
         rest = ({"hosts": [host], "outcome": "done" if host in self.window.done else "not begun"} for host in others)
@@ -98,7 +103,7 @@ class Verdict:
 
 
 def read_window(description: Result, master_name: str = "", check_mode: bool = False) -> Window:
-    """Parse the option ``window`` of the action ``close_window``.
+    """Parse a role's ``description`` of its finished run, from which the summary, report and history are made.
 
     ``master_name`` is used for results that name no master.
     """
@@ -142,8 +147,8 @@ def hook_cause(failed: Result, has_no_log: object, action: str = "") -> dict[str
     Args:
         failed: The result of the task.
         has_no_log: Its keyword ``no_log``.
-        action: Its action, if it may be the role's own task. That inherits ``no_log`` from a play, and its error code
-            is needed.
+        action: The failed task's module name, if the task may be one of the collection's own. Such a result is not
+            hidden: the task only inherits ``no_log`` from the play, and its error code is needed.
     """
     if has_no_log and not action.startswith("redis_ha.sentinel."):
         return {"msg": "a task with no_log has failed"}
@@ -248,9 +253,10 @@ def _count(moves: Sequence[Move], window: Window) -> str:
 
 
 def history_of(verdict: Verdict, has_one_master: bool) -> list[Move]:
-    """Return the history entries of a run: its moves, plus a nameless entry for the run as a whole if needed.
+    """Return the history entries of a run: its switchovers, plus an entry for the run as a whole if needed.
 
-    That entry is added if there are no moves, or if the run did more than move masters, such as maintaining hosts.
+    That entry has no master name. It is added if there are no switchovers, or if the run did more, such as maintaining
+    hosts. An unchanged master is listed only if the role acts on a single master (``has_one_master``).
     """
     window = verdict.window
     own = list(window.moves) if has_one_master else concerned(window.moves)
@@ -260,7 +266,10 @@ def history_of(verdict: Verdict, has_one_master: bool) -> list[Move]:
 
 
 def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
-    """Return the verdict for the terminal: a line for each master, the headline, and the notes."""
+    """Format the overall result of a run for the terminal: a line for each master, the headline, and the notes.
+
+    If ``with_masters`` is false, only the masters that an interrupted run has moved get a line.
+    """
     shown = [move for move in verdict.moves if with_masters or move.interrupted]
     rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
     return [*rows, verdict.headline, *(labelled("note", note) for note in shared_notes(verdict.moves))]

@@ -60,16 +60,21 @@ def root_causes(failed: Sequence[Check]) -> list[Check]:
 
 
 def _symptoms(failed: Sequence[Check], warnings: Sequence[Check] = ()) -> list[Check]:
-    """Return the findings whose root cause is among ``failed``.
+    """Return the failed checks and warnings that are only consequences of another check in ``failed``.
 
-    A waived cause is not in ``failed``, so its symptoms are reported as findings in their own right.
+    A check that the user has waived is not in ``failed``, so its consequences are reported as problems in their own
+    right.
     """
     causes = {check.name for check in failed if not check.caused_by}
     return [check for check in (*failed, *warnings) if check.caused_by in causes]
 
 
 def _findings(labelled: Iterable[tuple[str, Check]], symptoms: Sequence[Check]) -> list[str]:
-    """Format each finding with its remedy. Findings that differ only in their server are printed once."""
+    """Format health check problems, given as (status label, check), as terminal lines with advice on fixing them.
+
+    Problems that differ only in their server are printed once. The checks in ``symptoms`` are only named, below the
+    check that caused them.
+    """
     alike: dict[tuple[str, str], list[Check]] = {}
     for label, check in labelled:
         alike.setdefault((label, _without_server(check)), []).append(check)
@@ -89,7 +94,10 @@ def _findings(labelled: Iterable[tuple[str, Check]], symptoms: Sequence[Check]) 
 
 
 def _without_server(check: Check) -> str:
-    """Return a key that groups findings which differ only in their server, and have no command to paste."""
+    """Return a check's text without the server's address, as a key for grouping the same problem on several servers.
+
+    The address is kept if the check concerns several servers or suggests a command, since each command must be printed.
+    """
     text = repr((check.name, check.detail, check.remedy, check.difference_rows))
     return text.replace(check.servers[0], "") if len(check.servers) == 1 and not check.remedy_commands else text
 

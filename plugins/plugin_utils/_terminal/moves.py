@@ -104,8 +104,8 @@ def master_lines(master: Move, action: str = "") -> list[str]:
     """Return the terminal lines for one master: the outcome of its move, and the remedy if something is left.
 
     Args:
-        master: Its row in the result.
-        action: What the plan says is to be done with it.
+        master: The result of this master's switchover.
+        action: The planned action in a dry run; ``join`` means waiting for a failover that is already in progress.
     """
     stays = master.old_master == master.new_master
     way = f"{master.name}  " + (

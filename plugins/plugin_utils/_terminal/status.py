@@ -64,7 +64,11 @@ def _topology_and_check_lines(name: str, details: Mapping[str, Any], is_verbose:
 
 
 def candidate_lines(plan: MovePlan, refusal: str, candidates: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Explain which replica would be promoted, the expected write pause, and why the others were passed over."""
+    """Explain which replica would be promoted, the expected write pause, and why the others were passed over.
+
+    ``candidates`` are the replicas that were considered. ``refusal`` says why a switchover is not possible, or is
+    empty.
+    """
     chosen = plan.new_master if plan.action == "move" else ""
     reason = refusal or f"a run would {plan.action} first"
     lines = [

@@ -103,9 +103,9 @@ def _message_of(cause: TaskResult, results: TaskResults) -> str:
 
 
 def _failure_overrides(stage: str, results: TaskResults, result: Switchover) -> dict[str, Any]:
-    """Return the result keys to override after a failure in this stage.
+    """Return the keys, such as ``error`` and ``remedy``, to set in the role's result after a failure in ``stage``.
 
-    An outcome that the module itself has returned is kept.
+    If the failover module itself failed and reported an outcome, nothing is overridden.
     """
     return {
         "precheck": _refusal_result(
@@ -148,7 +148,9 @@ def _refusal_result(phase: str, error: str, remedy: str) -> dict[str, Any]:
 
 
 def _late_sync_overrides(results: TaskResults) -> dict[str, Any]:
-    """Return the keys that turn ``incomplete`` into ``switched`` if the module timed out but the post-check passed.
+    """Return the result keys that change the outcome from ``incomplete`` to ``switched`` after replicas synced late.
+
+    This applies when the failover module timed out but the post-check then passed.
 
     If the post-check passed only because of waivers, the result names the replicas that are still missing.
     """

@@ -73,7 +73,10 @@ def flow(registered: Result) -> dict[str, Any]:
 
 
 def _rebuild_deferred_error(results: TaskResults) -> Failure:
-    """Rebuild the full error of a refused plan or pre-check, whose task left the remedy for the final summary."""
+    """Rebuild the full error of a failed dry run or pre-check, including the advice on how to fix it.
+
+    The task that failed omitted the advice, so that only the final summary prints it.
+    """
     cause = results.plan.raw or results.before.raw
     if not results.plan and "checks" in cause:
         options = {"master_name": results.master_name, "waivers": results.precheck_waivers}

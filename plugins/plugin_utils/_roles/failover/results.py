@@ -70,16 +70,16 @@ class Failure:
 
 @dataclass(frozen=True)
 class TaskResults:
-    """The results that a run of the role has so far. What has not run yet is empty.
+    """The registered results of the tasks of the role failover. A task that has not run yet has an empty result.
 
     Attributes:
         confirm: Whether the role asks a person before the move.
         answer: What that person has typed.
         plan: What the module returned in check mode, before the move.
         move: What the module returned.
-        finish: What the module returned when it was called to restore what was left.
+        finish: The result of the extra module run that restores settings left over from the switchover.
         before: The pre-check, or the snapshot in its place. ``look_after`` is the snapshot in place of the post-check.
-        error: The task that failed before the window was closed.
+        error: The task that failed before the role wrote its summary and report.
         hook_error: The task that failed in a hook after that.
     """
 

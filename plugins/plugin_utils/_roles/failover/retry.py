@@ -34,7 +34,7 @@ ACTIONS_WITHOUT_MOVE = frozenset({"nothing", "repair"})
 
 @dataclass(frozen=True)
 class Request:
-    """The options that constrain the old and the new master."""
+    """The switchover options that say where the master must be beforehand, and where it may move."""
 
     target: str
     avoid: Names
@@ -135,9 +135,10 @@ def _result_keys_if_config_rewrite_failed(retry: Switchover) -> dict[str, Any]:
 
 
 def _result_keys_if_target_unverified(request: Request, place: Switchover, result: Switchover) -> dict[str, Any]:
-    """Return keys that mark the retry ``incomplete``, unless the new master satisfies ``target`` and ``avoid``.
+    """Return result keys that mark a retried switchover ``incomplete`` if the master may not be where the user asked.
 
-    ``place`` is a dry run of the original request. If it finds nothing to move, the result is empty.
+    ``result`` is the retry's result, and ``place`` is a later dry run with the original ``target`` and ``avoid``. If
+    that dry run finds nothing to move, the request is satisfied and no keys are returned.
     """
     if place.plan.action in ACTIONS_WITHOUT_MOVE:
         return {}

@@ -25,7 +25,7 @@ FIT_REPLICAS = "fit_replicas"
 
 @dataclass(frozen=True)
 class Blocker:
-    """A row of ``promotion_blockers`` in the result of health_check."""
+    """A reason why one replica cannot be promoted, from ``promotion_blockers`` in the result of health_check."""
 
     address: str
     error: str
@@ -35,7 +35,10 @@ class Blocker:
 
 @dataclass(frozen=True)
 class Repair:
-    """A master that no replica can take over from, the hosts that may repair that, and the checks that fail for it."""
+    """A master without a promotable replica, which maintaining the replicas' ``hosts`` first may fix.
+
+    ``checks`` names the health checks that are allowed to fail until then.
+    """
 
     group: MasterGroup
     hosts: tuple[str, ...]
@@ -71,9 +74,10 @@ def plan_repairs(
 
 
 def reopen_hosts(record: Record, repairs: Sequence[Repair]) -> Record:
-    """Return the state with the hosts of unpromotable replicas marked as not done, so they are maintained again.
+    """Return the maintenance state with the hosts of unpromotable replicas marked as not done, to be maintained again.
 
-    If an earlier run could not drain the master's host, that host is no longer in progress, and waits for them.
+    If an earlier run stopped because the master could not leave its host, that host is no longer marked as in progress,
+    so that the replicas' hosts go first.
     """
     done = tuple(host for host in record.done if not any(host in repair.hosts for repair in repairs))
     is_untouched = not (record.is_drained or record.pending)
@@ -88,10 +92,11 @@ def judge_batch(
     later_hosts: Sequence[str],
     tolerated: Collection[str],
 ) -> tuple[str, list[str]]:
-    """Return why the run must stop after the maintenance of ``batch``, if it must, and the warnings to show.
+    """Decide whether unpromotable replicas on the hosts just maintained (``batch``) must stop the rolling maintenance.
 
-    It stops if the master has yet to move, and the same change on ``later_hosts`` would leave no replica to move to.
-    The replicas in ``tolerated`` only cause a warning.
+    Return (error message or "", warnings). ``blockers`` says which replicas cannot be promoted. The run stops if the
+    master has yet to move, and the same change on ``later_hosts`` would leave no replica to promote. The replica
+    addresses in ``tolerated`` only cause a warning.
     """
     blocked = {it.address for it in blockers}
     failures, warnings = [], []

@@ -25,7 +25,7 @@ from .order import MasterGroup, Node
 
 @dataclass(frozen=True)
 class Call:
-    """The host and the arguments of one call of pending_edits.sh."""
+    """The host and arguments for one run of pending_edits.sh, which protects redis.conf edits from CONFIG REWRITE."""
 
     host: str
     arguments: str
@@ -33,7 +33,10 @@ class Call:
 
 @dataclass(frozen=True)
 class Answer:
-    """The result of pending_edits.sh on one host. ``rc`` is ``None`` if the host was unreachable or become failed."""
+    """The result on one host of pending_edits.sh, the script that protects redis.conf edits from CONFIG REWRITE.
+
+    ``rc`` is ``None`` if the host was unreachable or become failed.
+    """
 
     item: Call
     rc: int | None
@@ -47,11 +50,14 @@ class Answer:
         return self.item.host or "all hosts"
 
     def files(self, word: str) -> list[str]:
-        """Return the paths from the script's output lines of the form ``WORD PATH``."""
+        """Return the paths that pending_edits.sh printed as ``WORD PATH``, for a ``word`` such as ``copied``."""
         return [line.partition(" ")[2] for line in self.stdout.splitlines() if line.startswith(f"{word} ")]
 
     def pairs(self, word: str) -> list[tuple[str, str]]:
-        """Return (value, path) from the script's output lines of the form ``WORD VALUE PATH``."""
+        """Return (value, path) from each output line ``WORD VALUE PATH`` of pending_edits.sh that begins with ``word``.
+
+        For example, the lines that begin with ``kept`` have a config file's checksum and path.
+        """
         return [rest.partition(" ")[::2] for rest in self.files(word)]
 
     @property
@@ -66,6 +72,9 @@ def calls(
     """Build one call of pending_edits.sh for each of ``hosts``, covering the config files of its ``nodes``.
 
     On the hosts in ``with_role``, the script also writes each node's current replication role into its file.
+
+    The script protects redis.conf edits that await a restart from CONFIG REWRITE. ``action`` is ``look`` (inspect the
+    files), ``copy`` (back them up) or ``put_back`` (restore them).
     """
     words: dict[str, list[str]] = {}
     for node in nodes:
@@ -86,9 +95,10 @@ def checksums(answers: Iterable[Answer]) -> dict[str, str]:
 
 
 def survey(answers: Sequence[Answer], hosts: Sequence[str]) -> tuple[dict[str, Any], list[str]]:
-    """Summarize the inspection of the config files by pending_edits.sh. Return the findings and the plan's lines.
+    """Work out on which ``hosts`` edits of redis.conf can be protected from CONFIG REWRITE.
 
-    The findings are the ``hosts`` whose edits can be kept, and whether a killed run has left copies (``are_copied``).
+    ``answers`` are the results of inspecting the files with pending_edits.sh. Return a dictionary with those ``hosts``
+    and ``are_copied`` (whether a killed run has left backups), and the lines to print in the plan.
     """
     out_of_reach = {answer.item.host for answer in answers if answer.failure or not answer.pairs("kept")}
     return {
@@ -114,7 +124,11 @@ def _findings(answer: Answer) -> Iterator[str]:
 
 
 def left_out(groups: Iterable[MasterGroup], hosts: Sequence[str], moving: Sequence[str]) -> list[str]:
-    """Warn about hosts outside ``hosts`` whose redis.conf edits are erased when the masters leave ``moving``."""
+    """Return a warning for each host outside the maintenance on which a switchover would erase edits of redis.conf.
+
+    Moving a master off the hosts in ``moving`` runs CONFIG REWRITE on all of its nodes, but only the files on ``hosts``
+    are backed up.
+    """
     files: dict[str, list[str]] = {}
     for node in (node for group in groups if group.master_on(moving) for node in group.nodes):
         if node.host not in hosts and node.config_file:

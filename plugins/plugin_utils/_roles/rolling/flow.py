@@ -53,8 +53,9 @@ class Batch:
         health: The post-check of each master.
         takeover_failure: Why a replica that cannot take over after its maintenance stops the run.
         blocked_before: The replicas that could not take over before the maintenance began.
-        edits: The hosts whose pending edits are kept, and whether a killed run has left copies.
-        edits_failure: Why the pending edits could not be kept.
+        edits: The hosts whose redis.conf edits are protected from CONFIG REWRITE, and whether a killed run has left
+            backups.
+        edits_failure: Why backing up or restoring redis.conf has failed.
         task_failures: The messages of the user's failed tasks, by host and stage.
     """
 
@@ -85,7 +86,11 @@ class Batch:
 
 
 def step(progress: Batch) -> dict[str, Any]:
-    """Plan one batch: the masters to move, their targets and the servers to wait for, or the reason to refuse it."""
+    """Plan the maintenance of the hosts that go down together next.
+
+    Return the masters to move, their targets, the servers to wait for afterwards, and a ``refusal`` message if taking
+    the hosts down is unsafe.
+    """
     batch = progress.batch
     found: dict[str, Any] = {
         "refusal": "",
@@ -147,6 +152,8 @@ def _users_left_behind(progress: Batch, leaving: list[MasterGroup], chosen: Mapp
 
     For example, a user was created with ACL SETUSER and never saved. The replicas lost it when they restarted, so
     restarting the master would drop the last copy. The switchover itself refuses only while that user is connected.
+
+    ``leaving`` has the masters that must move, and ``chosen`` maps their names to the replicas to promote.
     """
     for group, health in zip(leaving, progress.takeover):
         if "checks" not in health.raw:
@@ -190,7 +197,7 @@ STAGES = {
 
 
 def stop(progress: Batch) -> dict[str, str]:
-    """Return the ``stage`` and the ``msg`` of the batch's first failure; both empty if nothing has failed."""
+    """Return ``stage`` and ``msg`` of the first failure in the current hosts' maintenance; both empty if none."""
     found = [
         ("late", too_late(progress.not_after, progress.began_at)),
         ("drain", "; ".join(filter(None, map(_drain_failures, progress.finished)))),
@@ -211,7 +218,11 @@ def stop(progress: Batch) -> dict[str, str]:
 
 
 def judge_takeover(progress: Batch, prechecks: list[Health], accept_loss: bool) -> tuple[str, list[str]]:
-    """Return the failure, if any, and the warnings about replicas of this batch that cannot take over."""
+    """Return (error message or "", warnings) about replicas on the hosts just maintained that cannot be promoted.
+
+    ``prechecks`` are health checks made after the maintenance. With ``accept_loss``, the check ``takeover_data`` is
+    ignored.
+    """
     blockers = read_blockers(prechecks, [*progress.waivers, *(["takeover_data"] if accept_loss else [])])
     record = read_record(progress.state)
     masters = {health.item: health.snapshot for health in prechecks}
@@ -233,7 +244,7 @@ def hook_failure(failed: Result, stage: str, has_no_log: object) -> dict[str, An
 
 
 def _task_failures(progress: Batch, stage: str) -> str:
-    """Return the messages of the failed tasks of a stage, host by host."""
+    """Join each host's error from the user's own tasks of one ``stage``: ``before``, ``maintenance`` or ``after``."""
     return "; ".join(f"{host}: {failed[stage]}" for host, failed in progress.task_failures.items() if failed.get(stage))
 
 
@@ -244,7 +255,10 @@ def _drain_failures(drain: Drain) -> str:
 
 
 def conclude(progress: Batch) -> dict[str, Any]:
-    """Return the state to store after this batch, the hosts done and left, and any failure's stage and message."""
+    """Sum up a rolling maintenance after the current hosts have finished or failed.
+
+    Return the new content of the state file, the hosts done and left, and any failure's stage and message.
+    """
     try:
         record = with_moves(read_record(progress.state), progress)
     except RefusalError as refusal:
@@ -265,7 +279,10 @@ def conclude(progress: Batch) -> dict[str, Any]:
 
 
 def _with_batch_timing(record: Record, progress: Batch, stage: str) -> Record:
-    """Add this batch's start, end and outcome to the state, unless it stopped before touching its hosts."""
+    """Return the maintenance state with the start time, end time and outcome for the current hosts added.
+
+    ``stage`` is the stage that failed, or empty. Nothing is added if the deadline or the initial check stopped the run.
+    """
     if stage in ("late", "look") or not progress.began_at:
         return record
     visit = {
@@ -280,7 +297,7 @@ def _with_batch_timing(record: Record, progress: Batch, stage: str) -> Record:
 
 
 def with_moves(record: Record, progress: Batch) -> Record:
-    """Add the moves that this batch's drains have made so far to the state."""
+    """Return the maintenance state ``record`` with the switchovers made so far for the current hosts added."""
     run = progress.run
     own = [move for move in record.pending if move == move.with_run_id(run)]
     earlier = [move for move in record.pending if move not in own]
@@ -297,7 +314,11 @@ def with_moves(record: Record, progress: Batch) -> Record:
 
 
 def _with_batch_started(record: Record, progress: Batch, to_do: Result) -> Record:
-    """Mark the batch's hosts as in progress in the state, and store its upcoming moves as pending."""
+    """Return the maintenance state with the current hosts marked as in progress.
+
+    The switchovers planned in ``to_do`` are recorded as pending, so that a later run can finish them after an
+    interruption.
+    """
     began_at, run = progress.began_at, progress.run
     intents = (
         intent(name, old, began_at, to_do["targets"].get(name, ""), progress.topology.masters[name].server_versions)
@@ -312,7 +333,11 @@ def _with_batch_started(record: Record, progress: Batch, to_do: Result) -> Recor
 
 
 def flow(results: Result) -> dict[str, Any]:
-    """Return a batch's plan, any failure, and the state to store before the drain, after it, and at the end."""
+    """Compute the plan and any failure for the hosts now under maintenance, from the module results so far.
+
+    The result also has the content of the state file for three moments: before the masters move (``begun``), afterwards
+    (``drained``), and when the hosts are finished (in ``end``).
+    """
     progress = parse(Batch, results)
     to_do, ended = step(progress), conclude(progress)
     found = {"step": to_do, "stop": stop(progress), "end": ended, "finish": [], "begun": {}, "drained": {}}

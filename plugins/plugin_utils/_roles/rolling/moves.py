@@ -27,7 +27,10 @@ from .state_file import Record, read_record
 
 
 def finishing_drains(pending: Iterable[Move]) -> list[dict[str, Any]]:
-    """Return the options of the drains that finish an interrupted run's moves, one for each old master's host."""
+    """Return options for the module drain that finish the ``pending`` switchovers of an interrupted run.
+
+    There is one set of options for each host that a master was leaving.
+    """
     by_host: dict[str, list[Move]] = {}
     for move in pending:
         by_host.setdefault(host_part(move.old_master), []).append(move)
@@ -42,11 +45,13 @@ def finishing_drains(pending: Iterable[Move]) -> list[dict[str, Any]]:
 
 
 def with_results(record: Record, intents: Sequence[Move], rows: Sequence[Move], run: str, is_later: bool) -> Record:
-    """Return the state with pending moves replaced by a drain's results. Applying them twice changes nothing.
+    """Return the maintenance state with switchovers recorded as begun replaced by the results of the module drain.
+
+    Applying the same results twice changes nothing.
 
     Args:
         record: The state so far.
-        intents: The pending moves that the results are about.
+        intents: The records that were stored before these switchovers began.
         rows: What the drain has done with each master.
         run: A unique id of this drain. If it is empty, the moves get no id, and so no line in the history.
         is_later: Whether the intents are those of an earlier run. If the drain is refused then, the move may still be
@@ -78,7 +83,10 @@ def _with_dated_notes(move: Move) -> Move:
 
 
 def give_back(seen: Result) -> dict[str, Any]:
-    """Compute the variables for the failback that ends a rolling maintenance. ``move_back`` writes its history.
+    """Compute the variables for the failback that ends a rolling maintenance.
+
+    The role ``move_back`` makes those switchovers and adds them to the history file. The script pending_edits.sh backs
+    up and restores redis.conf around them, so that CONFIG REWRITE erases no edits.
 
     Args:
         seen: ``state`` (the text of the state file), ``now``, ``masters`` (of topology_info), and as soon as they exist

@@ -87,7 +87,11 @@ class MasterGroup:
         return is_silent or not all(node.is_eligible for node in self.on(hosts))
 
     def restored(self, hosts: Sequence[str], old_master: str = "") -> MasterGroup:
-        """Return the group as it will be once ``hosts`` are back and an interrupted move off ``old_master`` is done."""
+        """Predict the state of this master's nodes and Sentinels once ``hosts`` are up again, to plan a resumed run.
+
+        ``old_master`` is the master's address before an interrupted switchover, if any. That switchover is assumed to
+        be finished, so all nodes count as eligible for promotion.
+        """
         return replace(
             self,
             master=self.master or old_master,
@@ -261,7 +265,7 @@ def _too_few_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
 
 
 def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
-    """Return an error if Sentinels on unknown hosts could go down with the batch and break the quorum; else empty.
+    """Return an error if taking the hosts in ``batch`` down might break the Sentinel quorum; otherwise empty.
 
     A Sentinel that matches no inventory host may run on any host that has no other Sentinel. That is assumed only while
     one Sentinel is dead and another is known to share a host with a node, because Sentinels on their own machines,
@@ -315,7 +319,7 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
 
 
 def cordoned_hosts(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:
-    """Return those of ``hosts`` that have a cordoned node."""
+    """Return those of ``hosts`` with a cordoned node, whose ``replica-priority`` was set to avoid its promotion."""
     return sorted({node.host for group in groups for node in group.on(hosts) if node.is_cordoned})
 
 
@@ -370,7 +374,7 @@ def _may_join(groups: Sequence[MasterGroup], batch: Sequence[str], host: str, mi
 def targets(
     groups: Sequence[MasterGroup], batch: Sequence[str], done: Iterable[str], lacking: Collection[str] = ()
 ) -> dict[str, str]:
-    """Choose the replica to promote for each master on the batch's hosts, as master name -> address.
+    """Choose the replica to promote for each master on the hosts about to go down, as master name -> address.
 
     Replicas on hosts that are already maintained are preferred, so that no master moves twice.
 
@@ -407,7 +411,9 @@ def targets(
 def expected(
     groups: Sequence[MasterGroup], batch: Sequence[str], min_sentinels: int
 ) -> dict[str, dict[str, list[str]]]:
-    """Return the nodes and Sentinels to wait for after a batch, for each master that has a server on its hosts.
+    """Return, by master name, the nodes and Sentinels to wait for after the hosts in ``batch`` were maintained.
+
+    Only masters with a server on those hosts are included.
 
     A node on another host that was out of sync before is not waited for.
 

@@ -65,7 +65,7 @@ class PlanInput:
         sentinels: The Sentinels as the operator has named them.
         state: The text of the state file.
         health: The pre-check of each master.
-        answers: The results of pending_edits.sh on the hosts.
+        answers: The results of inspecting each host's redis.conf with pending_edits.sh.
     """
 
     maintenance: str
@@ -92,7 +92,11 @@ class PlanInput:
 
 
 def plan(results: Result) -> dict[str, Any]:
-    """Plan the rolling maintenance: the batches of hosts and the initial state, or a ``refusal`` with the reason."""
+    """Plan a rolling maintenance from the role's options and checks in ``results``.
+
+    Return the hosts in batches that go down together and the initial content of the state file, or a ``refusal`` with
+    the reason.
+    """
     inputs = parse(PlanInput, results)
     inventory = list(inputs.hosts)
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
@@ -149,7 +153,7 @@ def plan(results: Result) -> dict[str, Any]:
 
 
 def _starting_record(inputs: PlanInput, wanted: Sequence[str], groups: Sequence[MasterGroup]) -> tuple[Record, bool]:
-    """Return the state with which this run starts, and whether it resumes an earlier run."""
+    """Return the progress record with which the maintenance of ``wanted`` hosts starts, and whether it is resumed."""
     stored = read_record(inputs.state)
     if inputs.resume_with_new_hosts and not stored.ended_at and stored.maintenance == inputs.maintenance:
         refuse_other_deployment(stored, groups, inputs.hosts)
@@ -196,10 +200,11 @@ def _with_edited_hosts_again(inputs: PlanInput, record: Record) -> tuple[Record,
 def _remaining_batches(
     inputs: PlanInput, groups: Sequence[MasterGroup], record: Record, cordoned: Sequence[str], repairs: Sequence[Repair]
 ) -> list[list[str]]:
-    """Return the hosts that are left, in batches. Those that an earlier run has begun come first.
+    """Return the hosts still to maintain, in groups that go down together. Hosts that an earlier run began come first.
 
-    The checks of a master that this maintenance itself has left unhealthy do not count. The run finishes its move and
-    its host, and waits for it.
+    Failed health checks are ignored for a master that the interrupted maintenance itself left unhealthy, because this
+    run finishes that work. Next come the hosts in ``repairs``, whose replicas cannot be promoted, or else the
+    ``cordoned`` hosts, which are marked to avoid promotion.
 
     Raises:
         RefusalError: A check has failed, or a host cannot be taken down.
@@ -237,7 +242,10 @@ def _refuse_outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> None
 
 
 def _refuse_existing_cordons(cordoned: Sequence[str]) -> None:
-    """Refuse a new maintenance if a host is cordoned already, because the run would uncordon it afterwards."""
+    """Refuse a new maintenance if hosts are already ``cordoned``, that is, marked so that their nodes avoid promotion.
+
+    The run would remove that mark afterwards, although somebody else has set it.
+    """
     if cordoned:
         raise RefusalError(
             f"rolling_cordon would lift the cordon that is on {', '.join(cordoned)} already. "
@@ -286,9 +294,9 @@ def _refuse_after_deadline(inputs: PlanInput, now: str) -> None:
 
 
 def _refuse_held_nodes(inputs: PlanInput) -> None:
-    """Refuse the maintenance while ``recover`` keeps a node from replicating.
+    """Refuse the maintenance if an earlier ``recover`` has kept a node from replicating to preserve the node's data.
 
-    A restart may lose that node's data, and it would never sync.
+    A restart may lose that data, and the wait for the node to sync would never succeed.
     """
     for health in inputs.health:
         for check in health.of_status("warning"):

@@ -51,8 +51,8 @@ class Record:
             ``second_masters``.
         in_hand: The hosts that were begun and are not done.
         cordoned: The hosts that the run cordoned when it stopped, because their replicas could not take over.
-        is_drained: Whether every master has left those hosts, so that their servers may be stopped.
-        pending: The intents of the moves whose results are not known yet.
+        is_drained: Whether every master has left the hosts in ``in_hand``, so that their servers may be stopped.
+        pending: The switchovers that were recorded as begun, and whose results are not known yet.
         sentinels: Every Sentinel. The one that the operator has named may be stopped when a run resumes.
         asked_sentinels: Those that the operator has named.
         is_open: Whether the last report of the maintenance is still to be written.
@@ -112,7 +112,7 @@ class Record:
 
     @property
     def worked_on_at(self) -> str:
-        """Return the time at which the last batch ended, or else at which the maintenance began."""
+        """Return when work on the most recent hosts ended, or else when the rolling maintenance began."""
         return str(self.visits[-1].get("ended_at") or self.began_at) if self.visits else self.began_at
 
 
@@ -212,10 +212,10 @@ def _require_keys(found: Mapping[str, Any]) -> None:
 def resume_or_begin(
     record: Record, maintenance: str, wanted: Sequence[str], groups: Sequence[MasterGroup], now: str, give_back: bool
 ) -> Record:
-    """Return the stored state if its maintenance is unfinished, or else the state for a new maintenance.
+    """Return the stored state ``record`` if its maintenance is unfinished, or else the state for a new maintenance.
 
-    If all hosts are done, the maintenance is unfinished only as long as masters are to be given back, or its report is
-    to be written.
+    ``maintenance`` names the work to do on the ``wanted`` hosts, such as ``restart``. Once all hosts are done, a
+    maintenance is unfinished only if its report, or the failback that ``give_back`` asks for, is outstanding.
 
     Raises:
         RefusalError: The unfinished maintenance is about other hosts, or does something else on them.
@@ -238,9 +238,10 @@ def resume_or_begin(
 
 
 def with_changed_hosts(record: Record, wanted: Sequence[str], inventory: Sequence[str]) -> Record:
-    """Make ``wanted`` the hosts that an unfinished maintenance still has to do, even if it has done them before.
+    """Return the state of an unfinished maintenance with ``wanted`` as the hosts still to do, even those done before.
 
-    A host that was begun stays on the list, because its servers may be stopped or cordoned.
+    A host whose maintenance was begun stays on the list, because its servers may still be stopped or marked to avoid
+    promotion.
 
     Raises:
         RefusalError: Such a host is no longer in the inventory.
@@ -256,16 +257,20 @@ def with_changed_hosts(record: Record, wanted: Sequence[str], inventory: Sequenc
 
 
 def without_refusals(record: Record) -> Record:
-    """Drop the switchovers that earlier runs never started. Those runs have reported them, and this one tries again."""
+    """Return the maintenance state without the switchovers that earlier runs refused or never started.
+
+    Those runs have already reported them, and the current run tries them again.
+    """
     moves = (move for move in record.moves if move.changed or move.outcome not in ("refused", "not_begun"))
     return replace(record, moves=tuple(moves))
 
 
 def refuse_other_deployment(record: Record, groups: Sequence[MasterGroup], hosts: Mapping[str, Iterable[str]]) -> None:
-    """Refuse a state file that shares no server with this deployment. Two inventories may use the same host names.
+    """Refuse a state file (``record``) that shares no server with the deployment described by ``groups``.
 
-    Sentinel lists an old master and a stopped server, too. A server may have changed to another address of its
-    inventory host.
+    Host names alone prove nothing, because two inventories may use the same names. Stopped servers and old masters
+    still match, because Sentinel keeps listing them. So does a server that has changed to another address of its
+    inventory host in ``hosts``.
 
     Raises:
         RefusalError: The record is about another deployment.
@@ -299,8 +304,9 @@ def finish(record: Record, done: Iterable[str]) -> Record:
 def stored_sentinels(state: object, asked: Sequence[str], hosts: Mapping[str, Iterable[str]]) -> list[str]:
     """Return the Sentinels in the state file if this run resumes an unfinished host; otherwise an empty list.
 
-    ``asked`` must equal the Sentinels that the interrupted run was given. The same name could mean another deployment's
-    Sentinel, so one must also be a remote IP address, or a stored server must be on one of ``hosts``.
+    ``asked``, the Sentinels given to this run, must equal those given to the interrupted run. A name such as localhost
+    could still mean another deployment. So ``asked`` must also include a remote IP address, or a server in the state
+    file must be on one of the inventory's ``hosts``.
     """
     try:
         record = read_record(state)

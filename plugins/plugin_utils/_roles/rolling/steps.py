@@ -24,12 +24,12 @@ from .state_file import read_record
 
 
 class StopError(Exception):
-    """The maintenance stops at this batch. The message says why."""
+    """The rolling maintenance must stop at the current hosts. The message says why."""
 
 
 @dataclass
 class Steps:
-    """Runs the steps of one batch.
+    """Runs the steps of a rolling maintenance for one batch: a set of hosts that are taken down together.
 
     Attributes:
         seen: The fields of ``Batch``. Each step adds its results.
@@ -39,7 +39,7 @@ class Steps:
         store: Writes the state file. Returns why that has failed, or an empty text.
         show: Prints lines.
         now: The time in UTC.
-        calls: The calls of pending_edits.sh that the role must make before the next step.
+        calls: The runs of pending_edits.sh, which backs up or restores redis.conf, that are due before the next step.
     """
 
     seen: dict[str, Any]
@@ -52,9 +52,10 @@ class Steps:
     calls: list[dict[str, str]] = field(default_factory=list)
 
     def run(self, step: str) -> None:
-        """Run the named step of the batch.
+        """Run one step, such as ``check``, ``drain`` or ``verify``, for the hosts under maintenance.
 
-        A step that may rewrite redis.conf must come between its ``copy_to_...`` step and a ``put_back`` step.
+        A step that may rewrite redis.conf must come between a ``copy_to_...`` step, which backs the file up, and a
+        ``put_back`` step, which restores the user's edits.
 
         Raises:
             StopError: This step has failed, or anything before it.
@@ -75,7 +76,7 @@ class Steps:
         }[step]()
 
     def receive(self, results: Iterable[Result]) -> None:
-        """Check the results of the last calls of pending_edits.sh, and raise ``StopError`` if one has failed."""
+        """Raise ``StopError`` if the ``results`` of pending_edits.sh show a failed backup or restore of redis.conf."""
         self._stop_for_edits(failures(parse(Answer, result) for result in results))
 
     def stopped_result(self) -> dict[str, Any]:
@@ -91,7 +92,7 @@ class Steps:
         return {**end, "state": stored.as_result(), "done": list(stored.done), "left": left}
 
     def _compute_batch_state(self) -> dict[str, Any]:
-        """Return the batch's plan, failure and state, recomputed from the module results so far."""
+        """Recompute the plan, any failure and the state file's content for the hosts under maintenance."""
         return flow({**self.seen, "now": self.now()})
 
     def _finish_interrupted_moves(self) -> None:
@@ -102,7 +103,7 @@ class Steps:
         ]
 
     def _precheck_hosts(self) -> None:
-        """Check that the batch's hosts can be taken down, and print its plan. Raise ``StopError`` if they cannot."""
+        """Check that the next hosts can be taken down, and print which masters will move; else raise ``StopError``."""
         self.seen["topology"] = self.run_module("topology_info", {})
         step = self._batch_state_or_raise_if_failed()["step"]
         if USERS not in self.seen["waivers"]:
@@ -129,9 +130,10 @@ class Steps:
             self._copy(lambda group: group.on(self.seen["batch"]))
 
     def _copy(self, rewritten: Callable[[MasterGroup], Iterable[Node]]) -> list[MasterGroup]:
-        """Queue the calls that back up the config files of the nodes which ``rewritten`` selects from each group.
+        """Queue backups of redis.conf for the role to make, so that CONFIG REWRITE cannot erase the user's edits.
 
-        Return the current topology, or an empty list if no host's files are accessible.
+        ``rewritten`` selects the affected nodes of each master. Return the current topology, or an empty list if no
+        host's files are accessible.
         """
         hosts = self.seen["edits"].get("hosts") or ()
         groups = self._read_groups_anew() if hosts else []
@@ -144,9 +146,10 @@ class Steps:
         self.calls = self.seen.pop("put_back", [])
 
     def _put_back_with_role(self) -> None:
-        """Queue the calls that restore the config files, with the current replication role for the batch's nodes.
+        """Queue the restore of the redis.conf backups, with an up-to-date ``replicaof`` on the hosts under maintenance.
 
-        Those nodes restart next, and an edited file may name a stale role even if nothing has rewritten it.
+        The nodes on those hosts restart next, and an edited file may name a stale role even if nothing has rewritten
+        the file.
         """
         if self.seen.get("put_back") and self.options["rewrite_config"]:
             follows = {node.address: node.follows for group in self._read_groups_anew() for node in group.nodes}
@@ -165,7 +168,10 @@ class Steps:
             raise StopError(failure)
 
     def _cordon_and_drain_hosts(self) -> None:
-        """Cordon the hosts, and move every master off them."""
+        """Move every master off the hosts under maintenance, saving the state file before and after.
+
+        With the option ``cordon``, the nodes on these hosts are first marked so that Sentinel promotes them last.
+        """
         self._save_state(self._batch_state_or_raise_if_failed()["begun"])
         step = self._compute_batch_state()["step"]
         if step["touched"] and not step["is_down"]:
@@ -193,7 +199,10 @@ class Steps:
             self._batch_state_or_raise_if_failed()
 
     def _check_takeover(self) -> None:
-        """Check that the maintained replicas could be promoted. This follows the last hook, which may set them up."""
+        """Check that the replicas on the hosts just maintained could be promoted; if not, warn or raise ``StopError``.
+
+        The check runs after the user's last task file, which may still configure those replicas.
+        """
         names = self._batch_state_or_raise_if_failed()["step"]["touched"]
         health = [parse(Health, self._run_health_check(name, "before", patience=0)) for name in names]
         failure, warnings = judge_takeover(parse(Batch, self.seen), health, bool(self.move_options.get("accept_loss")))
@@ -204,10 +213,11 @@ class Steps:
             raise StopError(failure)
 
     def _cordon_harmed_hosts(self) -> str:
-        """Cordon the hosts at which the run stops, and return a sentence that tells the operator.
+        """Make Sentinel promote last (cordon) the replicas that the maintenance has left unfit to be a master.
 
-        Sentinel does not know that a replica is too small. If the master died, it could promote that replica, which
-        would then evict keys on all nodes. The cordon is not saved, so that redis.conf stays as the tasks left it.
+        Return a sentence that tells the operator. For example, Sentinel does not know that a replica's ``maxmemory`` is
+        now too small, and promoting that replica would evict keys on all nodes. The cordon is not saved, so that
+        redis.conf stays as the user's tasks left it.
         """
         progress = parse(Batch, self.seen)
         groups = read_groups(progress.topology.masters, named_hosts_first(progress.batch, progress.hosts))
@@ -222,7 +232,10 @@ class Steps:
         return "The host is cordoned, so that Sentinel promotes it last. The resumed run lifts the cordon"
 
     def _owns_cordon(self) -> bool:
-        """Return whether this maintenance is responsible for the cordon on the batch's hosts, and has to lift it."""
+        """Return whether this maintenance itself cordons the current hosts, and so has to undo that afterwards.
+
+        A cordon changes ``replica-priority`` so that Sentinel promotes a node last.
+        """
         return bool(self.options["cordon"] or set(read_record(self.seen["state"]).cordoned) & set(self.seen["batch"]))
 
     def _save_cordoned(self, hosts: tuple[str, ...]) -> None:
@@ -241,7 +254,7 @@ class Steps:
         self._save_state(self._batch_state_or_raise_if_failed()["end"]["state"])
 
     def _batch_state_or_raise_if_failed(self) -> dict[str, Any]:
-        """Recompute and return the batch's plan and state. Raises ``StopError`` if any step has failed so far."""
+        """Return the current plan and state for the hosts under maintenance; raise ``StopError`` if a step failed."""
         decisions = self._compute_batch_state()
         if decisions["stop"]["msg"]:
             raise StopError(decisions["stop"]["msg"])
