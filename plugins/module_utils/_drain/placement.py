@@ -56,7 +56,7 @@ class DrainRequest:
 
     @property
     def named_hosts(self) -> dict[str, tuple[str, ...]]:
-        """The options that name hosts, with their values."""
+        """The values of the options ``hosts``, ``avoid`` and ``prefer``, by option name."""
         return {"hosts": self.hosts, "avoid": self.avoid, "prefer": self.each.prefer}
 
     def of(self, master_name: str) -> Request:
@@ -90,7 +90,7 @@ class Row:
 
     @property
     def action(self) -> str:
-        """The action of the plan; ``refused`` if the move is refused."""
+        """The name of the action planned for this master, or ``refused`` if a check rules out its switchover."""
         return str(self.plan.action) if self.plan else "refused"
 
     @property

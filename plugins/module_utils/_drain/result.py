@@ -51,7 +51,7 @@ COPIED_KEYS = (
 class Ended:
     """A move of a drain that has ended, ``at_ms`` after the start of the drain.
 
-    It is number ``count`` of ``of`` moves.
+    ``count`` and ``of`` give the drain's progress, as in "switchover 3 of 10".
     """
 
     at_ms: float

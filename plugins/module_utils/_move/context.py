@@ -42,7 +42,7 @@ class Shared:
     """Resources shared by switchovers that run in parallel, as in a drain. A standalone run uses the defaults.
 
     Attributes:
-        snapshot: A recent snapshot, so that nobody has to be asked again.
+        snapshot: A recent snapshot, so that no server has to be queried again.
         listen: Subscribes to a Sentinel over a connection that all runs share. ``None`` if the run opens its own.
         write_pause: A context for the time in which writes are stopped and the module moves the master. Only one run at
             a time is inside it, so each write pause is as short as that of a single run.
@@ -75,7 +75,7 @@ class Run:
         record: What the result is made from.
         shared: What this run shares with runs that move other masters.
         unsubscribed: The Sentinels that send no events. ``None`` before the run has subscribed.
-        clients: The connections of the old master right before the fence.
+        clients: The connections of the old master right before writes were stopped.
         checked_replid: Its replication id then. A master draws a new one whenever it starts, or is promoted.
         prepared_orders: The promotion commands for each replica, built from its connections right before writes
             stopped.
@@ -115,7 +115,7 @@ class Run:
 
     @contextmanager
     def step(self, step: Step) -> Iterator[None]:
-        """Run the ``with`` block as part of a step, and add its time to that step."""
+        """Run the ``with`` block as part of the switchover phase ``step``, and add its duration to that phase."""
         began_s = self.clock.now_s()
         self.record.enter_step(step.name)
         self.timeline.begin(step.name, at_s=began_s)
@@ -218,7 +218,7 @@ class Wait:
         return self._run.clock.now_s() - self._began_s
 
     def report(self) -> None:
-        """Report what is waited for, if two seconds have passed since the last report."""
+        """Show the user ``pending``, the reason for the wait, if two seconds have passed since the last report."""
         now_s = self._run.clock.now_s()
         if not self.pending or now_s < self._report_at_s:
             return

@@ -101,7 +101,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
 def _was_too_slow(record: Record) -> bool:
     """Return whether the module planned to promote the replica itself, but Sentinel got there first.
 
-    This host would probably be too slow for the next move, too. Sentinel is slower, but it promotes the target for
+    The module would probably lose that race again in the next move. Sentinel takes longer, but promotes the target for
     certain: the priorities of all other replicas are raised first.
     """
     return (

@@ -58,7 +58,7 @@ class Record:
             time.
         earlier_pause_ms: The longest write pause of an attempt that was rolled back.
         agreed_at_s: When every Sentinel reported the new master, and it was a master.
-        unpaused_at_s: When a pause that was held until then had ended.
+        unpaused_at_s: When the old master's ``CLIENT PAUSE`` ended, if it was kept on after the demotion.
         refusal: Why the new master refuses writes, if it did when it was last asked.
         writable_at_s: When a new master that had refused writes was first seen to take them.
         stuck: Why the Sentinels do not replace a new master that has died.
@@ -136,7 +136,7 @@ class Record:
 
     @property
     def has_begun(self) -> bool:
-        """Return whether the deployment may be in the middle of a move."""
+        """Return whether the switchover has started: writes were stopped, or a Sentinel began a failover."""
         return self.stage >= Stage.BEGUN
 
     @property
@@ -195,7 +195,7 @@ class Record:
         self.demoted_first, self.second_master = demoted_first, promotion.second_master
 
     def master_is(self, master: Address | None) -> None:
-        """Record where the master is, although this run has not moved it there. Return ``None`` if there is none."""
+        """Record the current master when this run did not promote it. ``master`` is ``None`` if there is no master."""
         self.new_master = master
 
     def sentinel_prevailed(self, master: Address) -> None:
@@ -377,5 +377,5 @@ class Record:
 
 
 def why_two_masters(other: Address) -> str:
-    """Say why writes may be lost if another replica was a master, too."""
+    """Return the message that writes may be lost because the replica ``other`` also acted as a master."""
     return f"{other} was made a master too: writes that it took before it became a replica again may be lost"

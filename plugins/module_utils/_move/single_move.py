@@ -83,10 +83,10 @@ def _carry_out(run: Run, plan: Plan) -> None:
 
 
 def move(run: Run, plan: Plan) -> None:
-    """Carry out a plan that moves the master, or finishes a move.
+    """Run the switchover with the strategy in ``plan``, or finish an interrupted switchover if ``plan`` says so.
 
     Raises:
-        FailoverError: It did not end well; the error says how it ended.
+        FailoverError: The switchover failed; the error describes the outcome.
     """
     if plan.action == Action.FINISH:
         finish(run, plan)

@@ -73,8 +73,8 @@ def time_to_wait_s(rows: Sequence[ClientRow], now: Refusals, before: Refusals) -
 
     Args:
         rows: The connections before they are closed.
-        now: What the node has refused by now.
-        before: What it had refused when the run began.
+        now: The demoted master's current counters of rejected commands.
+        before: The same counters when the run began.
     """
     refused = [name for name, count in now.commands.items() if count and name in MAY_WRITE]
     active = [row for row in rows if may_write(row) and row.idle_s <= ACTIVE_S]
@@ -93,7 +93,7 @@ class Stranded:
     Args:
         address: The demoted master.
         clock: The clock.
-        refusals: What it had refused when all its connections were closed.
+        refusals: That node's counters of rejected commands when all its connections were closed.
         wait_s: How long to wait for the first client to come back.
         longest_s: When to give up, counted from now.
 

@@ -73,8 +73,8 @@ class Demotion:
     """The state after the demotion: the old master is a replica of the replica to promote.
 
     Attributes:
-        final: The last position that the old master reached as a master.
-        caught_up: Candidates that were seen to have every acknowledged write. Whichever of them is promoted, nothing is
+        final: The last replication position that the old master reached as a master.
+        caught_up: Replicas that were seen to have every acknowledged write. Whichever of them is promoted, nothing is
             lost.
         proof: Why no acknowledged write can be missing there, in words.
         poll: The last poll of the Sentinels before the demotion.
@@ -90,7 +90,7 @@ class Demotion:
 
 @dataclass(frozen=True)
 class ReservedEpoch:
-    """An epoch that every Sentinel except the leader has been told is in use.
+    """An epoch (Sentinel's failover counter) announced as taken to all Sentinels but the one leading the failover.
 
     A failover that one of them begins from now on gets a higher epoch.
 

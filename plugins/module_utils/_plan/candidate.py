@@ -53,7 +53,7 @@ class Move:
         others: All other replicas that should follow the new master afterwards.
         electable: The other replicas that a Sentinel could choose.
         leaders: Sentinels that could lead, and that permit SENTINEL FAILOVER.
-        promoter: Who promotes if the master is fenced.
+        promoter: Whether the module or Sentinel promotes in the ``fenced`` strategy, which stops writes first.
         notes: Notes and warnings for the user.
         unsuited: The replicas that cannot take over. They are treated like those that lag.
         known_losses: The replicas that are known to lack data, each with the evidence.
@@ -88,13 +88,13 @@ class Move:
 
     @cached_property
     def lagging(self) -> tuple[Address, ...]:
-        """Return the replicas that Sentinel could choose but must not, because the run does not wait for them."""
+        """Return the replicas that Sentinel could promote but must not, as the run does not wait for their sync."""
         waited = {it.address for it in self.waited}
         return tuple(it.address for it in self.electable if it.address not in waited)
 
     @property
     def outranking(self) -> tuple[Eligibility, ...]:
-        """Return the electable replicas whose ``replica-priority`` is as good as the target's, or better (lower)."""
+        """Return the other replicas that Sentinel could promote whose priority is the target's or better (lower)."""
         return tuple(it for it in self.electable if it.priority <= self.target.priority)
 
     @property
@@ -114,7 +114,7 @@ class Move:
 
     @property
     def priority_overrides(self) -> tuple[PriorityOverride, ...]:
-        """Return the priorities to raise so that Sentinel itself chooses the replica to promote."""
+        """Return the ``replica-priority`` increases on other replicas that make Sentinel promote ``target``."""
         return tuple(PriorityOverride(it.address, it.priority) for it in self.outranking if not it.hidden)
 
 

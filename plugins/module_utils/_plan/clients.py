@@ -71,7 +71,7 @@ def rows_of(master: NodeView | None) -> tuple[ClientRow, ...]:
 
 
 def group_key(row: ClientRow) -> tuple[str, str, str]:
-    """Return the host, user and library under which the table lists a connection."""
+    """Return the host, user and library of a ``CLIENT LIST`` row, by which connections are grouped for the user."""
     return row.host, row.user[:LONGEST_NAME], f"{library_name(row)} {row.library_version}".strip()[:LONGEST_NAME]
 
 
@@ -132,7 +132,7 @@ def with_arrivals(
     """Set ``reached_new_master`` for each group of clients, from the connections seen after the switchover.
 
     Args:
-        groups: The table before the move.
+        groups: The old master's clients before the switchover, grouped by host, user and library.
         arrived: The new connections of the new master. An older one may only read, as it did from the replica.
         stayed: The connections of the old master. Their groups may read from replicas, or be refused with their next
             write.

@@ -107,7 +107,7 @@ class Plan:
         promotion_reason: Why the module or Sentinel promotes.
         promoted: Whether an interrupted run has already made the new master a master.
         epoch: The epoch in which some Sentinels already report the new master of an interrupted run.
-        fence: How writes are stopped; ``None`` without a fence.
+        fence: How writes are stopped; ``None`` if the module does not stop them.
         lease_ms: How long a pause lasts if it is not renewed.
         fence_budget_ms: How long writes may stay stopped before the switchover is aborted.
         self_recovery_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if

@@ -44,7 +44,8 @@ def best_suited(
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
     """Return the top-ranked replicas in ``allowed``, and notes on why others were passed over.
 
-    The first replica is the one to promote. The list is empty if none can be promoted.
+    ``compared`` has each replica's differences from the master.
+    The first replica returned is the one to promote. The list is empty if none can be promoted.
     """
     eligible = [it for it in allowed if it.eligible]
     able = [it for it in eligible if not obstacles(request, compared[it.address])]

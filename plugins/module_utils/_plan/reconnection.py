@@ -23,7 +23,10 @@ RECONNECT_POLL_S = 0.2
 
 
 def awaits_reconnection(snapshot: Snapshot, request: Request) -> bool:
-    """Whether a switchover is to begin, and a Sentinel is reconnecting to a replica or has yet to see its link."""
+    """Return whether a new switchover should wait because a Sentinel's view of a reachable replica is out of date.
+
+    That is so while the Sentinel reconnects to the replica, or has not yet seen its replication link come up.
+    """
     return _begins_switchover(snapshot, request) and any(
         _is_reconnecting(entry) or _has_missed_first_link(entry, node)
         for node in snapshot.nodes
@@ -52,9 +55,10 @@ def _is_reconnecting(entry: ReplicaEntry) -> bool:
 
 
 def _has_missed_first_link(entry: ReplicaEntry, node: NodeView) -> bool:
-    """Whether a Sentinel last asked a freshly demoted master just before its link came up.
+    """Return whether a Sentinel's ``entry`` says that ``node`` never reached its master, although the link is now up.
 
-    Until then, Redis 6.0 says that the link has been down since 1970. Sentinel asks such a replica again every second.
+    A freshly demoted Redis 6.0 reports its replication link as down since 1970 until it first connects.
+    Sentinel asks such a replica again every second.
     """
     is_linked = node.replication is not None and node.replication.link_up
     return is_linked and not entry.down and entry.link_down_ms >= NEVER_LINKED_MS

@@ -209,7 +209,8 @@ def any_candidate_will_do(move: Move) -> bool:
 def fenced_overrides(move: Move) -> tuple[PriorityOverride, ...]:
     """Return the ``replica-priority`` changes that keep Sentinel from choosing a wrong replica in a fenced switchover.
 
-    They cover the lagging replicas, or all competing replicas if Sentinel must choose one in particular.
+    "Fenced" means that the module stops writes first. The changes cover the lagging replicas, or all competing
+    replicas if Sentinel must choose one in particular.
     """
     will_do = any_candidate_will_do(move)
     return tuple(it for it in move.priority_overrides if it.address in move.lagging or not will_do)
@@ -230,7 +231,10 @@ def _precautionary_overrides(move: Move) -> list[PriorityOverride]:
 
 
 def fenced_blockers(move: Move) -> list[Check]:
-    """Return the failed checks that rule out the ``fenced`` strategy. Some of them rule out every strategy."""
+    """Return the failed checks that rule out the ``fenced`` strategy, in which the module stops writes first.
+
+    Some of these checks rule out every strategy.
+    """
     snapshot = move.snapshot
     master, candidate = snapshot.node(snapshot.master_address), snapshot.node(move.target.address)
     blockers = critical(check_master_node(snapshot)) + _master_blockers(master)
@@ -455,7 +459,8 @@ def _require_acceptance(move: Move) -> None:
 def _last_asked_first(snapshot: Snapshot, leaders: list[SentinelView]) -> tuple[Address, ...]:
     """Return the addresses of ``leaders``, with the Sentinel that clients query first moved to the end.
 
-    It should lead last if Sentinel promotes (see :func:`choose_promoter`).
+    ``leaders`` are the Sentinels that could run the failover. The one that clients query first is the last choice
+    when Sentinel does the promotion (for the reason, see :func:`choose_promoter`).
     """
     addresses = [view.address for view in leaders]
     first = snapshot.sentinels[0].address

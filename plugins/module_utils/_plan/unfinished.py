@@ -273,7 +273,8 @@ def _was_most_recent_master(snapshot: Snapshot, request: Request, old: Address, 
 def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | None:
     """Plan the rest of a switchover that was interrupted while notifying the Sentinels. Return ``None`` if none was.
 
-    Also ``None`` if that node is promoted and ``expected_master`` names it: a Sentinel has then merely missed the news.
+    Also return ``None`` if the announced master is already promoted and ``expected_master`` names it. A Sentinel has
+    then merely missed the announcement.
 
     Raises:
         RefusedError: ``expected_master`` is neither the old nor the new master, and the move does not satisfy

@@ -48,7 +48,10 @@ Sentinel then promotes the replica itself, which is slower.
 
 
 def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:
-    """Estimate the write pause of a fenced switchover, without the time needed to disconnect clients."""
+    """Estimate how long writes stay stopped while the replica ``candidate`` is promoted.
+
+    ``promotion`` says whether the module or Sentinel promotes. The time to disconnect clients is not included.
+    """
     if promotion == PromotedBy.SENTINEL:
         return SENTINEL_WRITE_PAUSE_MS
     node = snapshot.node(candidate)
@@ -58,7 +61,10 @@ def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: Promot
 
 
 def clients_pause_ms(rows: Sequence[ClientRow], release: Release) -> int:
-    """Return the milliseconds that disconnecting the master's clients is expected to add to the write pause."""
+    """Return the milliseconds that disconnecting the master's clients is expected to add to the write pause.
+
+    ``rows`` is the master's ``CLIENT LIST``. ``release`` says which connections are closed, and when.
+    """
     chosen = len(release.to_list(rows))
     closed = max(chosen, sum(row.is_blocked for row in rows))
     return release.wait_ms + int(CONNECTION_MS * len(rows) + SOCKET_CLOSE_MS * closed + release.cost.each_ms * chosen)
