@@ -62,11 +62,11 @@ class PromotionOrder:
     def send(self, timeout_s: float | None = None) -> PromotionOrder:
         """Promote the node, and return the ``PromotionOrder`` that was actually executed.
 
-        If the transaction is rejected, promote without it and leave all clients to ``close_the_rest``. Nothing is
-        resent after a lost connection.
+        If the server rejects the transaction that both promotes and closes client connections, only promote, and leave
+        the connections to ``close_the_rest``. Nothing is resent after a lost connection.
 
         Raises:
-            ServerError: The promotion has failed, or is in doubt.
+            ServerError: The promotion has failed, or no reply arrived and the node may or may not be promoted.
         """
         try:
             self.confirm(self.client.execute_many_once(self.commands, timeout_s))

@@ -53,7 +53,7 @@ class Route:
     candidate: Address
 
     def new_master_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:
-        """Return the ``PUBLISH`` command that announces the candidate as the master of ``epoch``."""
+        """Return the ``PUBLISH`` command that tells a Sentinel that the chosen replica is master in ``epoch``."""
         return self._hello(epoch, master_name, self.candidate, epoch)
 
     def epoch_hello(self, master_name: str, epoch: int) -> tuple[str, str, str]:

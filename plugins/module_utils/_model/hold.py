@@ -33,7 +33,9 @@ _HELD_MASTERUSER_REGEX = re.compile(rf"{re.escape(HOLD_PREFIX)}{HOLD_FORMAT}:(?:
 
 @dataclass(frozen=True)
 class Hold:
-    """The original settings of a held node, which are encoded in its ``masteruser`` and restored on release.
+    """The original settings of a node whose replication ``recover`` has blocked to protect its data.
+
+    The block, called a hold, is a ``masteruser`` that no server knows. That name encodes the settings to restore.
 
     Attributes:
         user: The node's own ``masteruser``; empty if it had none.
@@ -53,7 +55,7 @@ class Hold:
 
     @property
     def marker(self) -> str:
-        """Encode this hold as the value to set as the node's ``masteruser``."""
+        """Encode the node's original settings as a ``masteruser`` that cannot log in, which blocks replication."""
         priority = "" if self.priority is None else f"{self.priority}{'u' if self.is_undecided else ''}"
         return f"{HOLD_PREFIX}{HOLD_FORMAT}:{priority}:{self.user}"
 

@@ -129,7 +129,10 @@ class Release:
         )
 
     def holds_pause(self, fenced_for_ms: float) -> bool:
-        """Return whether writes stay paused after the demotion, until the Sentinels report the new master."""
+        """Return whether writes stay paused after the demotion, until the Sentinels report the new master.
+
+        ``fenced_for_ms`` is how long writes to the old master have been stopped so far.
+        """
         return self.holds_after_ms is not None and fenced_for_ms >= self.holds_after_ms
 
     def for_next_attempt(self) -> Release:

@@ -24,7 +24,7 @@ LARGEST_BATCH = 100
 
 
 def batch_size(cost: ClosingCost) -> int:
-    """Return how many connections are closed at a time."""
+    """Return how many client connections to close at a time, so that closing blocks the server only briefly."""
     return max(1, min(LARGEST_BATCH, cost.most_within(BATCH_MS)))
 
 

@@ -314,11 +314,11 @@ class Replication:
         return Position(self.replid, self.offset)
 
     def has_applied(self, wanted: Position) -> bool:
-        """Return whether this replica has applied everything up to a position of its master."""
+        """Return whether this replica has applied all writes up to the replication id and offset in ``wanted``."""
         return self.replid == wanted.replid and self.applied_offset >= wanted.offset
 
     def continues(self, wanted: Position) -> bool:
-        """Return whether the node had reached the position ``wanted`` under its previous replication id."""
+        """Return whether the node had reached the offset in ``wanted`` under its previous replication id."""
         return self.replid2 == wanted.replid and self.second_offset > wanted.offset
 
     def holds(self, wanted: Position) -> bool:
