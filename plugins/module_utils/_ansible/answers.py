@@ -32,7 +32,7 @@ def without_steps(result: Result) -> dict[str, Any]:
 
 
 class Answer(NamedTuple):
-    """The two functions that build a module's ``msg`` and its ``brief`` result.
+    """The two functions that build a module's ``msg``, and its shortened result for the option ``brief``.
 
     Attributes:
         sentence: Makes ``msg`` from a result that has none, and from the options.
@@ -87,7 +87,7 @@ def _describe_plan(plan: Result, name: str, old: str, new: str) -> str:
 
 
 def _brief_move(result: Result, *more: str) -> dict[str, Any]:
-    """Shorten a switchover's result for ``brief``, keeping the main keys and those in ``more``.
+    """Shorten a switchover's result for the option ``brief``, keeping the main keys and the keys named in ``more``.
 
     The reason for a failure or for a possible loss of writes is always kept.
     """
@@ -97,7 +97,10 @@ def _brief_move(result: Result, *more: str) -> dict[str, Any]:
 
 
 def _brief_drain(result: Result) -> dict[str, Any]:
-    """Shorten a drain's result for ``brief``. Masters with no change, failure or possible data loss are left out."""
+    """Shorten the result of the module ``drain`` for the option ``brief``.
+
+    Masters with no change, failure or possible data loss are left out.
+    """
     concerned = [
         _brief_move(it, "name", "planned_master")
         for it in result["masters"]
@@ -107,7 +110,10 @@ def _brief_drain(result: Result) -> dict[str, Any]:
 
 
 def _brief_recovery(result: Result) -> dict[str, Any]:
-    """Shorten the result of ``recover`` for ``brief``. Keep the table of nodes if the operator still has to decide."""
+    """Shorten the result of the module ``recover`` for the option ``brief``.
+
+    The table of nodes is kept if the operator still needs it to decide how to recover.
+    """
     table = ["nodes", "table", "certainty"] if result["outcome"] in ("planned", "refused", "aborted") else []
     found = [key for key in ("held", "kept", "endangered", "suggested_target") if result.get(key)]
     return _brief_move(result, "discarded", "silent", *table, *found)
@@ -155,7 +161,11 @@ def _topology(result: Result, _params: Result) -> str:
 
 
 def _brief_topology(result: Result) -> dict[str, Any]:
-    """Shorten the result of ``topology_info`` to each server's address, error, role and cordon, or reported master."""
+    """Shorten the result of ``topology_info`` for the option ``brief``.
+
+    Every server keeps its address and any error. A node also keeps ``role`` and ``cordoned`` (whether the operator has
+    excluded it from promotion), and a Sentinel the master that it reports.
+    """
     masters = {
         name: {
             "master": view["master"],

@@ -17,7 +17,7 @@ from ansible.module_utils.basic import env_fallback
 
 @dataclass(frozen=True)
 class Option:
-    """One option. Its texts are in the markup of ansible-doc.
+    """The definition of one connection option that the modules share. Its texts are in the markup of ansible-doc.
 
     Attributes:
         type: Its type, as Ansible names it.

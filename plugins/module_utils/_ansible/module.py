@@ -45,7 +45,7 @@ class _Fallback:
     found_nothing = False
 
     def in_spec(self, spec: dict[str, Any]) -> dict[str, Any]:
-        """Return the spec of the option with this fallback in place of Ansible's own."""
+        """Return a copy of an option's argument spec in which this object replaces Ansible's ``env_fallback``."""
         return {**spec, "fallback": (self._from_environment, spec["fallback"][1])}
 
     def _from_environment(self, *names: str) -> Any:
@@ -165,12 +165,10 @@ def _hide_pasted_passwords(module: AnsibleModule) -> None:
 
 
 def stop_on_signals() -> Callable[[], bool]:
-    """Catch SIGTERM, SIGINT and SIGHUP.
+    """Catch SIGTERM, SIGINT and SIGHUP, and return a function that tells whether the module should stop.
 
-    Return a function that says whether one of them has come, or the controller is gone.
-
-    The module calls that function only where it can end safely. Ended in the middle of a move, it would leave more to
-    repair than if it went on.
+    That function returns true once a signal has arrived or the Ansible controller has disconnected. The module calls it
+    only where stopping is safe, because a half-finished switchover is harder to repair than a finished one.
     """
     stop = threading.Event()
     numbers = [signal.SIGTERM, signal.SIGINT]

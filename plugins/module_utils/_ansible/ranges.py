@@ -34,7 +34,7 @@ RANGES: dict[str, tuple[float, float]] = {
 
 
 def check_ranges(params: Mapping[str, Any]) -> None:
-    """Check every number against its range.
+    """Check that each numeric module option is within its allowed range.
 
     Raises:
         RefusedError: A number is out of its range.

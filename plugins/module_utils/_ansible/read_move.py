@@ -38,7 +38,7 @@ def failover_request(params: Mapping[str, Any], now_s: float = 0.0, find: FindSe
     Args:
         params: The parameters of the module.
         now_s: The wall clock, in seconds since 1970.
-        find: As for :func:`target_of`. It is called only when every other option is right.
+        find: Looks up the server on a host if ``target`` has no port. Called only once all other options are valid.
 
     Raises:
         RefusedError: A value cannot be used.
@@ -73,7 +73,7 @@ def target_of(option: str, value: Any, name: str, find: FindServer | None) -> Ad
 
 
 def waivers_of(params: Mapping[str, Any]) -> tuple[str, ...]:
-    """Read the option ``waivers``.
+    """Validate and return the option ``waivers``: the names of the checks whose failure the operator accepts.
 
     Raises:
         RefusedError: It names something that is no check.
@@ -95,7 +95,7 @@ def library_entries(value: Any) -> tuple[str, ...]:
 
 
 def move_request(params: Mapping[str, Any], now_s: float) -> Request:
-    """Validate the switchover options that ``failover`` and ``drain`` share. Return a ``Request`` without a master.
+    """Validate the options that ``failover`` and ``drain`` share. Return a ``Request`` with no master name yet.
 
     Args:
         params: The parameters of the module.

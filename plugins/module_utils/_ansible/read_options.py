@@ -56,7 +56,7 @@ def blank_guards(params: Mapping[str, Any]) -> list[str]:
 
 
 def master_name(params: Mapping[str, Any]) -> str:
-    """Return the name of the master.
+    """Return the value of the module option ``master_name``.
 
     Raises:
         RefusedError: The name is empty.

@@ -163,9 +163,10 @@ class Reader:
         return texts
 
     def _count(self, size_bytes: int = 0, elements: int = 0) -> None:
-        """Add an announced size to the reply's total, and enforce the limits before the data is received.
+        """Add the size from a RESP header to the current reply's total, and raise an error if the reply is too large.
 
-        A large reply also waits here for its turn, since only two are read at a time.
+        This happens before the data is received. For a large reply the call may block, since only two threads may read
+        large replies at a time.
         """
         self._bytes += size_bytes
         self._elements += elements
@@ -237,7 +238,7 @@ def _not_resp(received: bytearray) -> Exception:
 
 
 class _BoundedReads:
-    """Takes the place of the reading methods of a redis-py connection.
+    """A mixin that replaces a redis-py connection's read methods, to limit the time and size of each reply.
 
     The timeout of the socket is the time for one whole reply.
     """

@@ -26,7 +26,7 @@ CLIENT_LIST_TIMEOUT_S = 3.0
 
 
 def other_connections(client: Client, timeout_s: float) -> tuple[int, list[ClientRow]]:
-    """Return the id of this connection, and all other connections of the node.
+    """Return the ``CLIENT ID`` of ``client``, and the ``CLIENT LIST`` rows of all other connections to its node.
 
     Raises:
         ServerError: The node cannot be asked.
@@ -39,6 +39,8 @@ def kill_commands(rows: Iterable[ClientRow], in_one_command: bool = False) -> li
     """Return the ``CLIENT KILL`` commands for these connections.
 
     They succeed even if a connection has closed already.
+
+    ``in_one_command`` puts all ids into a single command, which not every server version accepts.
     """
     ids = sorted(row.id for row in rows)
     if in_one_command and ids:

@@ -14,7 +14,7 @@ import time
 
 
 class Clock:
-    """The clock of a run. Tests pass their own."""
+    """The source of time and of sleeping, which tests replace with a fake."""
 
     def now_s(self) -> float:
         """Return the monotonic time in seconds."""

@@ -16,7 +16,7 @@ from .connection import NO_FILE, Client, raise_first_error
 
 
 def rewrite_config(client: Client, *first: tuple[object, ...]) -> ReplyError | None:
-    """Send ``CONFIG REWRITE``, and return the node's refusal, or ``None`` if it has written its file.
+    """Send ``CONFIG REWRITE``, and return the node's error reply, or ``None`` if the node has written its file.
 
     Args:
         client: The node's client.

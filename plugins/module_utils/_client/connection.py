@@ -165,7 +165,7 @@ class Client:
             once: Never send them again, even if the server has closed the connection.
 
         Raises:
-            LinkError: The server cannot be reached. The function raises it, too.
+            LinkError: The server cannot be reached. The returned function can raise this too.
         """
         may_repeat = not once and self.is_connected
         deadline_s = self._deadline_s(timeout_s)
@@ -244,8 +244,8 @@ class Client:
         Return the function that reads their results, which may be errors of the server.
 
         Raises:
-            LinkError: The server cannot be reached. The function raises it, too. It raises ``ReplyError`` if no command
-                ran.
+            LinkError: The server cannot be reached. The returned function can raise this too, and raises ``ReplyError``
+                if no command ran.
         """
         if not self.is_connected:
             # On a new connection the commands would run one by one.
@@ -380,7 +380,11 @@ class Client:
         return replies
 
     def _close_after_error(self, error: BaseException, once: bool) -> LinkError:
-        """Close a connection that has failed after something may have been sent. Return the error to raise."""
+        """Close the connection after ``error``, and return a ``LinkError`` saying that the command may have run.
+
+        ``once`` marks a command that must not be repeated. Its undelivered bytes are discarded, so that it cannot reach
+        the server later.
+        """
         if once:
             self._discard_unsent_on_close()
         self.close()

@@ -104,16 +104,16 @@ class Job:
             self.note(warning(f"{text}. If it is gone for good, remove it from sentinels"))
 
     def note_faults(self, snapshot: Snapshot) -> None:
-        """Add the warnings that a switchover would give, about problems that a recovery does not fix.
+        """Add warnings to the result about problems in ``snapshot`` that the module ``recover`` does not fix.
 
-        Sentinels that do not monitor the master are reported only if nothing was changed, because a recovery may have
-        reconfigured them since the snapshot.
+        They are the same warnings that a switchover would give. Sentinels that do not monitor the master are reported
+        only if this run changed nothing, because it may have reconfigured them since the snapshot.
         """
         for check in (*(() if self.has_changed else why_not_monitored(snapshot)), *warnings_for_move(snapshot, ())):
             self.note(warning(f"{check.detail}.", check.remedy))
 
     def record(self, subject: str, before: object, after: object) -> None:
-        """Record a change for ``changed`` and ``diff``.
+        """Record that ``subject``, such as a node's setting, changes, for the result keys ``changed`` and ``diff``.
 
         Call it before sending the command, which may run even if its reply is lost.
         """
@@ -123,7 +123,10 @@ class Job:
         )
 
     def record_forgotten(self, master_name: str, entries: Iterable[tuple[str, Address]]) -> None:
-        """Record the kind and the address of each server that the Sentinels no longer list."""
+        """Record for the result the servers that were removed from the Sentinels' lists.
+
+        Each entry is a pair of a kind (``replica`` or ``sentinel``) and an address.
+        """
         rows = [{"master_name": master_name, "kind": kind, "address": str(address)} for kind, address in entries]
         self._forgotten_server_rows += [row for row in rows if row not in self._forgotten_server_rows]
 
@@ -170,7 +173,7 @@ class Job:
                 raise refusal
 
     def result_of(self, work: Callable[[], str]) -> dict[str, Any]:
-        """Call ``work``, which returns ``msg``, and build the module's result.
+        """Call ``work``, and return the module's result with the text that ``work`` returned as ``msg``.
 
         A failed result also lists the changes made.
         """

@@ -32,7 +32,7 @@ A longer pause has gone wrong, and then the events matter more than speed.
 
 
 def is_message(reply: Any, kind: str, length: int) -> bool:
-    """Return whether a reply is a well-formed message of a subscription."""
+    """Return whether a pub/sub reply is a list of ``length`` strings that starts with ``kind``, such as ``message``."""
     is_text = isinstance(reply, list) and all(isinstance(word, str) for word in reply)
     return is_text and len(reply) == length and reply[0] == kind
 

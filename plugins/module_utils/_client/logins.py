@@ -36,7 +36,7 @@ COORDINATED_COMMANDS: dict[str, tuple[object, ...]] = {
 
 
 def possible_links(snapshot: Snapshot, promoted: Address | None) -> tuple[list[Address], list[Address]]:
-    """Return the nodes that may have to follow a new master, and the nodes that may become that master.
+    """Return two lists: the nodes that may have to replicate from a new master, and the replicas that may be promoted.
 
     Args:
         snapshot: The state of the deployment.
@@ -165,5 +165,8 @@ def dry_run(
 
 
 def _is_unknown_command(error: ReplyError) -> bool:
-    """Return whether ``ACL DRYRUN`` failed because the tested command is renamed. Sentinel may know the new name."""
+    """Return whether ``ACL DRYRUN`` failed because the server does not know the tested command, which was renamed.
+
+    That does not count as a denial, since Sentinel may be configured with the new name.
+    """
     return error.message.startswith("Command ")

@@ -74,9 +74,9 @@ class ConnectionPool:
         self._pool = ThreadPoolExecutor(max_workers=16, thread_name_prefix="asks")
 
     def with_node_access(self, access: Access) -> ConnectionPool:
-        """Return a second pool for the same deployment that logs in to the nodes with another ``Access``.
+        """Return a second pool for the same deployment that connects to the data nodes with the login in ``access``.
 
-        It needs its own ``close``.
+        The caller must close the new pool separately.
         """
         return ConnectionPool(replace(self.options, node_access=access))
 
@@ -212,11 +212,11 @@ class ConnectionPool:
         return {key: future.result() for key, future in futures.items()}
 
     def exchange(self, messages: Mapping[Key, Message[Value]]) -> dict[Key, Value | ServerError]:
-        """Write each message to its socket, in the given order, and then read from each.
+        """Send each message's commands to its server, in the given order, and only then read all the replies.
 
-        Return the answer or the error of each.
+        Return the parsed reply or the ``ServerError`` under each message's key.
 
-        That takes one round trip and no thread. Only servers without an open connection are left to ``gather``, because
+        This takes one round trip and no thread. Only servers without an open connection are queried in threads, because
         connecting blocks.
         """
         sent = {key: _attempt(Message.send, it) for key, it in messages.items() if it.client.is_connected}

@@ -21,7 +21,7 @@ LONGEST_LAST_WRITE_S = 1.0
 
 
 class Reportable(Protocol):
-    """Something that can be written to the file: an entry of a timeline, or a finished move of a drain."""
+    """An item for the progress file: a timeline entry, or one finished switchover of the module ``drain``."""
 
     def as_result(self) -> dict[str, Any]:
         """Return the entry as plain data."""

@@ -30,9 +30,9 @@ class PromotionOrder:
 
     Attributes:
         client: The connection to the node.
-        with_it: The connections that are closed in the order's transaction.
+        with_it: The client connections to close in the same transaction as ``REPLICAOF NO ONE``.
         afterwards: The ids of those that ``close_the_rest`` closes.
-        cost: What closing costs on this node.
+        cost: The estimated time to close connections on this node.
         why_unclosed: Why the node does not let its connections be closed. Empty if it does.
     """
 
@@ -81,7 +81,7 @@ class PromotionOrder:
         return self
 
     def close_the_rest(self) -> str:
-        """Close the old client connections that the promotion left open, in batches so that the node keeps serving.
+        """Disconnect the new master's remaining clients from before its promotion, a few at a time to avoid a stall.
 
         Returns:
             A warning if connections may have stayed open, or else an empty text.
@@ -103,8 +103,8 @@ def prepare_promotion(
     """Prepare a replica's promotion: list its clients, and decide which to disconnect with it and which afterwards.
 
     Args:
-        client: The connection to the node. If it is lost, it is not opened again: the order must reach the process that
-            the caller has checked.
+        client: The connection to the replica. It is not reopened if lost, so that the promotion reaches the process
+            that the caller has checked, and not a restarted one.
         node: What the node said when the run began, if it did.
         is_late: Whether all clients are disconnected only after the promotion.
         rows: The node's connections, if there is no time to list them.

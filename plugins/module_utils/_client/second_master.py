@@ -20,7 +20,7 @@ from .connection import KILL_CLIENTS, Client
 
 
 def demote(client: Client, master: Address, unless_it_ran: Collection[str], rewrite: bool) -> bool:
-    """Make a second master a replica of ``master``, and disconnect its clients.
+    """End a split brain: make the node of ``client`` a replica of ``master``, and disconnect its clients.
 
     Return whether the node was demoted. If not, Sentinel demotes it later.
 

@@ -57,8 +57,8 @@ def take_snapshot(
             probed, too.
         also: Further addresses to resolve: those that the user named. Their host may be the run id of a server.
         hosts: Host names to resolve.
-        listen: Whether to listen for hellos, up to 2.5 s, on nodes with ``unexplained_watchers``. ``None`` means: if
-            ``probe`` is given.
+        listen: Whether to listen up to 2.5 s for Sentinel hello messages on nodes with unexpected Sentinel connections,
+            to learn who else monitors them. ``None`` listens only if ``probe`` is given.
 
     Raises:
         RefusedError: More servers are listed than the limits allow.
@@ -87,7 +87,7 @@ def take_snapshots(
         settings: Also ask the nodes of each deployment for their settings.
         probe: Also find out, by harmless commands, what the Sentinels permit, and which masters each of them watches.
         hosts: Host names to resolve.
-        targets: A further address to resolve for each of these masters: where the user wants it.
+        targets: The replica that the user wants promoted, by master name. These addresses are resolved too.
 
     Raises:
         RefusedError: There are more masters or servers than the limits allow.
@@ -103,7 +103,7 @@ def take_snapshots(
 
 
 def watched_masters(pool: ConnectionPool) -> list[str]:
-    """Return the names of all masters that the named Sentinels watch.
+    """Return the names of all masters that the Sentinels in the option ``sentinels`` monitor.
 
     Raises:
         RefusedError: None of these Sentinels can be asked, or one has too many masters to list.
@@ -176,10 +176,10 @@ def _unique_by_endpoint(pool: ConnectionPool, addresses: Iterable[Address]) -> l
 
 
 def _unreachable_sentinel_view(pool: ConnectionPool, address: Address, error: ServerError) -> SentinelView:
-    """Return the view of a Sentinel that could not be queried.
+    """Return a ``SentinelView`` that records why the Sentinel at ``address`` could not be queried.
 
-    An error at the default address gets its own kind, so that the remedy is to set ``sentinels``, not to start a
-    Sentinel there.
+    If the user named no Sentinel and the default address is unreachable, the error is marked as such. The advice is
+    then to set the option ``sentinels``, not to start a Sentinel there.
     """
     text, code, kind = error_fields(error)
     is_default = pool.options.is_default and address in pool.options.sentinels and code == "unreachable"
@@ -238,7 +238,10 @@ class Watched:
     def of_these_servers(
         self, views: Iterable[SentinelView], answered: Mapping[Address, NodeView]
     ) -> tuple[SentinelView, ...]:
-        """Return the Sentinel views with each ``masters`` list reduced to the entries for the nodes in ``answered``."""
+        """Return the Sentinels' replies with each list of monitored masters cut down to one deployment's nodes.
+
+        ``answered`` has those nodes by resolved address. An entry matches by address or by run id.
+        """
         servers: list[Address | str] = [*answered, *(node.run_id for node in answered.values())]
         return tuple(replace(view, masters=self._of(view, servers)) if view.masters else view for view in views)
 
@@ -258,7 +261,11 @@ def _with_nodes(
     hosts: Iterable[str],
     keep_open: bool,
 ) -> dict[str, Snapshot]:
-    """Query the nodes that the Sentinels list, then replicas that only a master lists. Return a snapshot per master."""
+    """Query the nodes that the Sentinels list, then replicas that only a master lists. Return a snapshot per master.
+
+    ``views`` has the Sentinels' replies, and ``also`` further addresses to resolve, both by master name. ``hosts`` are
+    host names to resolve. ``keep_open`` leaves the connections to the nodes open.
+    """
     resolved = {host: pool.ip_addresses(pool.options.reachable_host(host)) for host in hosts}
     members = {name: _named_addresses(of_master) for name, of_master in views.items()}
     asked: dict[Address, NodeView] = {}
@@ -294,7 +301,10 @@ def _named_addresses(views: Iterable[SentinelView]) -> list[Address]:
 
 
 def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mapping[Address, NodeView]) -> list[Address]:
-    """Return the replicas that are attached to the master. Sentinel may know some of them and not list them."""
+    """Return the replicas in the master's INFO, including any that ``SENTINEL REPLICAS`` does not show.
+
+    ``views`` are the Sentinels' replies, and ``asked`` has the replies of the nodes queried so far.
+    """
     masters = {pool.endpoint(view.current) for view in views if view.current is not None}
     replications = (asked[endpoint].replication for endpoint in masters)
     return [
@@ -310,10 +320,10 @@ def _attached(pool: ConnectionPool, views: Iterable[SentinelView], asked: Mappin
 def _by_announced_name(
     pool: ConnectionPool, views: Iterable[SentinelView], answered: Mapping[Address, NodeView], keep_open: bool
 ) -> dict[Address, NodeView]:
-    """Find the replicas behind the names that only the master lists, and that do not resolve here.
+    """Map unresolvable host names in the master's INFO to the replicas that use them as ``replica-announce-ip``.
 
-    Sentinel resolves a replica's ``replica-announce-ip`` and lists the IP address, at which the replica has answered.
-    Its answer is returned under the name, so that the name does not count as another, unreachable node.
+    Sentinel lists such a replica by IP address, so its reply is already in ``answered``. That reply is returned under
+    the host name, so that the name does not count as another, unreachable node.
     """
     listed = set(map(pool.endpoint, _named_addresses(views)))
     names = {it for it, node in answered.items() if is_name(it) and not node.reachable} - listed
@@ -340,7 +350,10 @@ def _ask_new_nodes(
     ask: Callable[[Client], NodeView],
     keep_open: bool,
 ) -> None:
-    """Query the nodes in ``members`` that are not yet in ``asked``, and add their replies to it by resolved address."""
+    """Call ``ask`` on each node that has not been queried yet, and store the reply in ``asked`` by resolved address.
+
+    ``members`` has the node addresses by master name. ``keep_open`` leaves the connections open.
+    """
     for name, of_master in members.items():
         require_few_servers(name, replicas=len(set(of_master)) - 1)
     addresses = [address for of_master in members.values() for address in of_master]
@@ -440,7 +453,11 @@ def snapshot_of(
     also: Iterable[Address],
     hosts: Mapping[str, tuple[str, ...]],
 ) -> Snapshot:
-    """Build a snapshot from the replies of Sentinels and nodes, resolving every address in them and in ``also``."""
+    """Build a snapshot from the replies of Sentinels and nodes, resolving every address in them and in ``also``.
+
+    ``answered`` has the nodes' replies, ``also`` the addresses that the user named, and ``hosts`` the IP addresses of
+    each host that the user named.
+    """
     nodes, duplicate_addresses = one_server_once(answered)
     by_run_id = {node.run_id: node.address for node in nodes if node.run_id}
     merged = {pool.endpoint(second): pool.endpoint(first) for second, first in duplicate_addresses.items()}

@@ -71,7 +71,7 @@ class Timeline:
         self._event_came = threading.Event()
 
     def begin(self, step: str, at_s: float | None = None) -> None:
-        """Note that a step of the run begins."""
+        """Record in the timeline that ``step`` begins at the monotonic time ``at_s``, which defaults to now."""
         self._step = step
         self.add(EntryKind.STEP_BEGINS, at_s=at_s)
 

@@ -93,7 +93,7 @@ def error_fields(error: ServerError) -> tuple[str, str, ErrorKind]:
 
 
 def not_a_sentinel(address: Address) -> LinkError:
-    """Return the error for a data node that was named as a Sentinel."""
+    """Return the error for an address that was given as a Sentinel's, but belongs to a data node."""
     return LinkError(str(address), "this is a data node, not a Sentinel", kind=ErrorKind.NOT_A_SENTINEL)
 
 
@@ -191,7 +191,7 @@ def _sentinel_info(address: Address, info_reply: Any) -> dict[str, str]:
 
 
 def _about_master(replies: Sequence[Any]) -> dict[str, Any]:
-    """Return the fields of a ``SentinelView`` that are about one master, from the replies to ``QUESTIONS``.
+    """Parse the replies to ``SENTINEL MASTER``, ``REPLICAS`` and the other ``QUESTIONS`` into ``SentinelView`` fields.
 
     Raises:
         ReplyError: One of the questions is not permitted.
@@ -323,9 +323,9 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
 
 
 def _is_set(setting: Any) -> bool | None:
-    """Return whether a secret is set, from the reply to CONFIG GET.
+    """Return whether a ``CONFIG GET`` reply has a non-empty value, or ``None`` if the node rejected the command.
 
-    The secret itself is not kept, or ``None`` if the node refuses to tell.
+    This is used for passwords, whose values are not kept.
     """
     return None if isinstance(setting, ReplyError) else bool(len(setting) == 2 and setting[1])
 

@@ -17,7 +17,8 @@ from .._state.eligibility import assess_replicas, reason_remedy
 def list_promotion_blockers(context: CheckContext) -> list[dict[str, str]]:
     """Return a row for each lasting problem that prevents a replica's promotion, such as a too small ``maxmemory``.
 
-    Lag and broken links are left out because they are temporary, and cordons and priority 0 because they are intended.
+    Lag and broken links are left out because they are temporary. So are the operator's deliberate exclusions from
+    promotion: a cordon, or ``replica-priority 0``.
     """
     snapshot, max_lag_bytes = context.snapshot, context.thresholds.max_lag_bytes
     rows = []

@@ -38,7 +38,7 @@ def examine(context: CheckContext, phase: str) -> list[Check]:
 def findings(context: CheckContext, phase: str) -> list[Check]:
     """Run every check of the phase ``before`` or ``after`` a switchover, and return the findings.
 
-    Each finding is named after its check, so that a role can waive it.
+    Each finding is named after its check, so that a role can ignore the checks that the operator has waived by name.
     """
     found: list[Check] = []
     forecast = Forecast() if phase == AFTER else _forecast(context)
@@ -63,9 +63,9 @@ def planned(context: CheckContext) -> Plan | RefusedError:
 
 @once_per_snapshot
 def _plans(_snapshot: Snapshot) -> dict[Thresholds, Plan | RefusedError]:
-    """Return the snapshot's cache of switchover plans, which starts empty.
+    """Return the snapshot's cache of switchover plans by health check thresholds, which starts empty.
 
-    The probes and the checks need the same plan, but do not share a context.
+    The live tests and the health checks need the same plan, and the cache saves computing it twice.
     """
     return {}
 
@@ -105,10 +105,10 @@ def _forecast(context: CheckContext) -> Forecast:
 
 
 def _downgrade_if_harmless(check: Check, context: CheckContext) -> Check:
-    """Downgrade a critical finding to a warning if it would not stop a switchover. Return others unchanged.
+    """Downgrade a critical finding to a warning if it would not stop a switchover. Return other findings unchanged.
 
-    That applies if the check only matters for a write pause that is not needed, or is disturbed by a failover in
-    progress, which the module would wait for.
+    There are two cases. The check is only about stopping writes on the master, and the switchover would go ahead
+    anyway. Or a failover in progress disturbs the check, and the module would wait for that failover to end.
     """
     spec = CHECKS[check.name]
     if check.status == CRITICAL and spec.only_for_fence and context.forecast.would:

@@ -67,7 +67,11 @@ def probed_context(
     thresholds: Thresholds,
     baseline: Baseline | None = None,
 ) -> CheckContext:
-    """Run the live tests for a phase, and return their results with the snapshot as the input of the health checks."""
+    """Run read-only live tests on the servers, and return their results with all other input of the health checks.
+
+    ``phase`` is ``before`` or ``after`` a switchover. ``baseline`` is the state that was recorded beforehand, for
+    comparison.
+    """
     context = CheckContext(snapshot, ProbeResults(), thresholds, baseline)
     plan = planned(context) if phase == BEFORE else None
     promoted = plan.new_master if isinstance(plan, Plan) and plan.action == Action.MOVE else None
@@ -85,7 +89,8 @@ def run_probes(
         clock: The clock.
         moving_soon: Also check what matters before a move: the logins between nodes, and the permissions of Sentinel's
             user.
-        promoted: The replica that a move would promote. Sentinel may choose one that cannot be asked from here.
+        promoted: The replica that a switchover would promote. It is included in the tests even if this host cannot
+            reach it, because Sentinel could still promote it.
     """
     reachable = [node for node in own_nodes(snapshot) if node.reachable]
     rows = pool.gather((node.address for node in reachable), lambda address: _client_rows(pool, address))

@@ -26,7 +26,7 @@ _NUMBER = re.compile(r"[0-9]+")
 
 @dataclass(frozen=True)
 class Entry:
-    """One server of a list.
+    """One server as the user wrote it in an option: a host with an optional port, or a URL.
 
     Attributes:
         port: ``None`` if none was given.
@@ -138,13 +138,16 @@ def _is_ipv6(text: str) -> bool:
 
 
 def _refuse_paths(value: Any, found: tuple[Entry, ...]) -> None:
-    """Refuse ``192.0.2.0/24`` and the like. Only a URL has a path."""
+    """Raise ``InputError`` if an address has a slash but is not a URL, such as ``192.0.2.0/24``.
+
+    ``value`` is the option as the user gave it, and ``found`` has the entries parsed from it.
+    """
     if not any(entry.scheme for entry in found) and re.search("[/#]", " ".join(_words(structure(value)))):
         raise InputError("it has a / or a #, but is not a URL: name each host separately, as host or host:port")
 
 
 def sentinels(value: Any, tls: bool = False, master_name: str = "") -> tuple[Address, ...]:
-    """Read a list of Sentinels. One that is named twice counts once.
+    """Parse the option ``sentinels`` into addresses, without duplicates.
 
     Args:
         value: The list.

@@ -88,10 +88,10 @@ class InventoryNames:
         return [found for member in members for found in self._addresses(member, evidence)]
 
     def _addresses(self, entry: Entry, evidence: Evidence) -> list[Entry]:
-        """Return the addresses that an inventory host stands for, the best match first.
+        """Return the addresses of the inventory host in ``entry``, the best match first.
 
-        There are several only if ``evidence.spellings`` is set, which means that the option is about whole hosts. Then
-        each further ``redis_ha_address`` that has a server is added.
+        Usually there is one. For an option about whole hosts (``evidence.spellings`` is set), every further address in
+        the host's variable ``redis_ha_address`` is added if a node or Sentinel runs there.
         """
         first = self._host(entry, evidence)
         if evidence.spellings is None:

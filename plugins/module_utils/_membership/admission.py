@@ -82,7 +82,7 @@ def risks(master: NodeView, node: NodeView) -> list[str]:
 
 
 def reasons_not_to_overwrite(snapshot: Snapshot, master: NodeView, node: NodeView) -> list[str]:
-    """Return the reasons not to overwrite ``node``: signs that it is in use elsewhere, or has data of its own."""
+    """Return the reasons not to erase ``node`` by a full resync: signs that it is in use or has data of its own."""
     replication = node.replication
     if replication is None or master.replication is None:
         return []

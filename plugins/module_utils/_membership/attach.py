@@ -78,10 +78,10 @@ def attach(job: Job, request: AttachRequest) -> str:
 
 
 def _note_priority_0(job: Job, node: NodeView) -> None:
-    """Tell the operator that this replica has priority 0, and so will never be promoted.
+    """Tell the operator that this replica has ``replica-priority`` 0, and so will never be promoted.
 
-    This is a warning if an earlier removal set the priority, whose original value is lost. Otherwise it is a plain
-    note, since the operator chose the value.
+    This is a warning if this collection set the 0 when it removed the node earlier, since the original value is lost.
+    Otherwise it is a plain note, since the operator chose the value.
     """
     was_removed = follows_itself(node.address, node.role)
     since = " since it was removed" if was_removed else ""
@@ -153,7 +153,11 @@ def _follow(job: Job, node: NodeView, master: Address, priority: int | None) -> 
 
 
 def _restore_priority(job: Job, address: Address, priority: int | None) -> None:
-    """Restore the ``replica-priority`` that this run, or a killed one, raised for the initial sync. Keep any cordon."""
+    """Restore a new replica's own ``replica-priority`` after its initial sync, and save its configuration.
+
+    This run, or a killed one, raised the number so that Sentinel would prefer other replicas meanwhile. ``priority`` is
+    the current value, which encodes the original. A cordon, the operator's own mark against promotion, is kept.
+    """
     if priority is None or priority == without_override(priority):
         return
     if not job.has_changed:

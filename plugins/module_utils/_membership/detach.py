@@ -70,9 +70,9 @@ def _plan(job: Job, snapshot: Snapshot, selection: Selection, min_replicas: int)
 
 
 def _with_unlisted_followers(job: Job, snapshot: Snapshot, addresses: Iterable[Address]) -> Snapshot:
-    """Return the snapshot plus the first of ``addresses`` that is configured as a replica but is not listed.
+    """Return the snapshot plus the first node in ``addresses`` that it lacks and whose ``replicaof`` is the master.
 
-    If a replica never connected, neither the master nor any Sentinel knows it.
+    If a replica never connected, neither the master nor any Sentinel knows it, so it has to be queried directly.
     """
     for address in sorted(it for it in addresses if snapshot.node(it) is None):
         with suppress(ServerError):

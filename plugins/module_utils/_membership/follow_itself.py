@@ -18,7 +18,10 @@ from .._model.replies import Role, parse_role
 
 
 def follows_itself(address: Address, role: Role | None) -> bool:
-    """Return whether a node is detached: a replica of its own address, or of a closed port on its host."""
+    """Return whether a node is detached: a replica of its own address, or of a closed port on its host.
+
+    This collection detaches nodes that way because ``REPLICAOF NO ONE`` would create a second writable master.
+    """
     return role is not None and role.master in (address, Address(address.host, CLOSED_PORT))
 
 

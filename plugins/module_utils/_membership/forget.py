@@ -37,7 +37,7 @@ One may not be enough: a Sentinel that was not reset yet can reattach a removed 
 
 
 def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapshot]:
-    """Return the snapshot of one master, or of all if the name is empty.
+    """Query the servers of one master, or of all masters if the name is empty. Return one snapshot per master.
 
     Raises:
         RefusedError: No Sentinel answers, or none monitors this master.
@@ -58,7 +58,10 @@ def survey(job: Job, master_name: str, hosts: Iterable[str] = ()) -> list[Snapsh
 
 
 def forget(job: Job, master_name: str, selection: Selection) -> str:
-    """Make the Sentinels forget the selected servers, and any duplicate addresses of a server. Return ``msg``."""
+    """Remove the selected servers, and duplicate addresses, from the Sentinels' lists with ``SENTINEL RESET``.
+
+    Return the text for the result's ``msg``.
+    """
 
     def plan_one(snapshot: Snapshot) -> ResetPlan | None:
         with diagnosing(snapshot):
@@ -82,7 +85,10 @@ def forget(job: Job, master_name: str, selection: Selection) -> str:
 
 
 def _recently_down(snapshots: Iterable[Snapshot], selection: Selection) -> str:
-    """Return a message naming the servers that have been down for less than ``dead_for``; empty if there are none."""
+    """Return a message naming the servers that are down, but not yet long enough for the Sentinels to forget them.
+
+    The option ``dead_for`` sets that time. Return an empty string if there are no such servers.
+    """
     silent_ms = {address: age for it in snapshots for address, age in too_recent(it, selection).items()}
     if not silent_ms:
         return ""
@@ -120,7 +126,9 @@ def _lock(job: Job, master_name: str, master: Address) -> None:
 
 
 def reset_until_forgotten(job: Job, plans: Sequence[ResetPlan], plan_again: Callable[[], list[ResetPlan]]) -> None:
-    """Reset the Sentinels until ``plan_again`` finds no stale entry, then record the entries as forgotten.
+    """Send ``SENTINEL RESET`` until the Sentinels no longer list the unwanted servers, and record their removal.
+
+    ``plans`` has the resets for the first round. After each round, ``plan_again`` returns those still needed.
 
     Raises:
         FailoverError: The deployment has changed meanwhile, the time is up, or the entries keep coming back.

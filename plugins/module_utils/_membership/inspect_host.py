@@ -115,9 +115,10 @@ def _validate_options(job: Job, snapshots: Sequence[Snapshot], request: ReplaceR
 def _check_and_add_new_servers(
     job: Job, snapshot: Snapshot, pairs: Sequence[Pair], request: ReplaceRequest
 ) -> Snapshot:
-    """Check that the new servers can be attached and the old ones removed. Return the snapshot with the new ones.
+    """Check that a host's nodes can be replaced, and return the snapshot with the new servers added.
 
-    Raise the same error that the real step would raise.
+    ``pairs`` matches each old node with its replacement. Raise the same error that attaching the new server or removing
+    the old node would raise.
     """
     require_quorum_without(snapshot, request.old_host)
     running = [node for pair in pairs if (node := snapshot.node(pair.old)) is not None and node.reachable]

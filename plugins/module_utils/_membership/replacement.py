@@ -34,7 +34,7 @@ class ReplaceRequest(NamedTuple):
 
 
 class Pair(NamedTuple):
-    """An old node, and the server that takes its place."""
+    """A node on the host that is being replaced, and the server on the new host that takes its place."""
 
     old: Address
     new: Address
@@ -97,7 +97,7 @@ def require_majority_despite_silent(snapshot: Snapshot, host: str) -> None:
 
 
 def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
-    """Return whether an earlier run attached the new server, and was then interrupted during the switchover.
+    """Return whether an earlier host replacement attached the new server, but was interrupted in the switchover.
 
     False if the master is unreachable.
     """
@@ -114,6 +114,9 @@ def has_unfinished_move(snapshot: Snapshot, pairs: Sequence[Pair]) -> bool:
 
 
 def too_new_for_a_master(snapshot: Snapshot, old_host: str) -> list[str]:
-    """Return the hosts that must not get the master, because a remaining node is too old to replicate from them."""
+    """Return the hosts whose nodes must not be promoted, because another node is too old to replicate from them.
+
+    Nodes on ``old_host``, which is being replaced, are ignored.
+    """
     staying = [it for it in own_nodes(snapshot) if it.reachable and not snapshot.on_host(it.address, [old_host])]
     return sorted({node.address.host for node in staying if any(other.older_than(node) for other in staying)})

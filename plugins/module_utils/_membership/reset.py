@@ -42,7 +42,7 @@ Views = Mapping[Address, Mapping[str, SentinelView]]
 
 
 def reset_one_by_one(job: Job, plans: Sequence[ResetPlan]) -> None:
-    """Reset each Sentinel that lists a stale entry.
+    """Send ``SENTINEL RESET`` to each Sentinel that lists a server to be forgotten, one Sentinel at a time.
 
     Raises:
         FailoverError: A master is no longer stable, or a Sentinel does not learn of the living servers in time.
@@ -66,7 +66,7 @@ def _record(job: Job, sentinel: Address, plan: ResetPlan) -> None:
 
 
 def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
-    """Query the Sentinels, and return each one's view of each master.
+    """Query the Sentinels between resets, and return their replies by Sentinel address and master name.
 
     Also detach again any replica being removed that Sentinel has reattached, as it does after ``failover-timeout``.
 
@@ -89,7 +89,10 @@ def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
 
 
 def _why_rediscovery_incomplete(views: Views, plans: Mapping[str, ResetPlan]) -> str:
-    """Describe the first Sentinel that has not rediscovered all running servers; an empty string if all have."""
+    """Describe the first Sentinel that has not rediscovered all running servers since ``SENTINEL RESET``.
+
+    Return an empty string if every Sentinel has.
+    """
     found = (
         f"Sentinel {sentinel} is still waiting for {lacks} of {name}"
         for sentinel, of_sentinel in views.items()

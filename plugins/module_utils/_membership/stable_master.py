@@ -37,7 +37,7 @@ def require_known_master(snapshot: Snapshot) -> None:
 
 
 def require_stable_master(snapshot: Snapshot) -> Address:
-    """Return the master, as the Sentinels report it.
+    """Return the master's address, after checking that the Sentinels agree on it and no failover is in progress.
 
     Raises:
         RefusedError: The master is unknown, disputed, down, or being moved.
@@ -66,7 +66,10 @@ def unreachable_check(snapshot: Snapshot, state: NodeState) -> Check:
 
 @contextmanager
 def diagnosing(snapshot: Snapshot) -> Iterator[None]:
-    """Prefix any ``RefusedError`` from the block with a diagnosis, unless the deployment has one working master."""
+    """Catch a ``RefusedError`` from the ``with`` block, and raise it again with the deployment's state put first.
+
+    That state, such as a split brain, is added only if the deployment does not have exactly one working master.
+    """
     try:
         yield
     except RefusedError as error:

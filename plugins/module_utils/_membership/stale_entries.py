@@ -37,7 +37,7 @@ This allows for one that is lost.
 
 @dataclass(frozen=True)
 class Selection:
-    """The servers that the operator has named.
+    """The servers that the operator wants to remove, or wants the Sentinels to forget.
 
     Attributes:
         servers: Addresses, as given and as resolved.
@@ -58,7 +58,7 @@ class Selection:
 
 
 class StaleEntry(NamedTuple):
-    """An entry to forget. ``kind`` is ``replica`` or ``sentinel``."""
+    """A server that a Sentinel still lists and should forget. ``kind`` is ``replica`` or ``sentinel``."""
 
     kind: str
     address: Address
@@ -66,7 +66,7 @@ class StaleEntry(NamedTuple):
 
 @dataclass(frozen=True)
 class ResetPlan:
-    """What the Sentinels are to forget of one master, and what each must know again afterwards.
+    """The plan for ``SENTINEL RESET`` of one master: which servers the Sentinels must forget, and which rediscover.
 
     Attributes:
         snapshot: The state on which the plan is based.
@@ -91,7 +91,10 @@ class ResetPlan:
         return sorted({entry for entries in self.stale.values() for entry in entries})
 
     def lacks(self, view: SentinelView) -> str:
-        """Describe what a reset Sentinel has yet to rediscover, such as "the replica X"; an empty string if nothing."""
+        """Name what the Sentinel ``view`` has yet to rediscover after ``SENTINEL RESET``, such as "the replica X".
+
+        Return an empty string if nothing is missing.
+        """
         # A reset clears the run id. The next INFO of the master brings it back, together with the replicas.
         if view.master is None or not view.master.run_id:
             return "the next INFO"
@@ -103,13 +106,13 @@ class ResetPlan:
 
 
 def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Address] | None = None) -> ResetPlan | None:
-    """Plan the resets for one master. ``None`` means that no Sentinel lists anything stale.
+    """Plan which Sentinels need ``SENTINEL RESET`` to forget the selected servers; ``None`` if there is nothing to do.
 
     Args:
         snapshot: The state of all Sentinels and nodes.
         selection: What to forget.
-        leaving: The running replicas that the caller will detach. If it is given, even empty, a selected server that
-            runs is spared, not refused.
+        leaving: The running replicas that the caller will detach. With ``None``, selecting a server that is in use is
+            an error. With a list, even an empty one, other running servers are just left alone.
 
     Raises:
         RefusedError: A selected server is in use, or a reset would do harm now.
@@ -135,7 +138,7 @@ def plan_reset(snapshot: Snapshot, selection: Selection, leaving: Iterable[Addre
 
 
 def is_attached(snapshot: Snapshot, address: Address) -> bool:
-    """Return whether the master lists a replica, so that a Sentinel would learn of it again."""
+    """Return whether the master's INFO lists this replica, so that a Sentinel would rediscover it after a reset."""
     master = snapshot.master_address
     if any(snapshot.same(address, shown) for shown in shown_replicas(snapshot)):
         return True
@@ -181,7 +184,8 @@ def _second_addresses(snapshot: Snapshot) -> set[Address]:
 def without_second_addresses(snapshots: Iterable[Snapshot], selection: Selection) -> Selection:
     """Return ``selection`` without the servers that the operator named by a stale duplicate address.
 
-    That address is forgotten anyway. Once it is gone from the tables, it would select the healthy server itself.
+    Sentinel may list one healthy server at two addresses, and the redundant address is always forgotten. If it stayed
+    selected after that, it would resolve to the healthy server and select that server for removal.
     """
     named = {
         alias
@@ -228,7 +232,7 @@ def _is_dead_peer(snapshot: Snapshot, row: PeerEntry, selection: Selection) -> b
 
 
 def too_recent(snapshot: Snapshot, selection: Selection) -> dict[Address, int]:
-    """Return the servers that have been down for less than ``dead_for``, each with its downtime in ms.
+    """Map each server that has been down for less than the option ``dead_for`` requires to its downtime in ms.
 
     The downtime is the shortest that any Sentinel reports.
     """

@@ -79,7 +79,10 @@ def with_reminder(line: str, missing: Iterable[str]) -> str:
 
 
 def with_commands(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a module's result plus a list of the shell commands that it suggests, for the action plugin to adapt."""
+    """Return a module's result with an added list of the shell commands that its messages suggest.
+
+    The action plugin on the controller uses that list to adapt the commands before the operator sees them.
+    """
     commands = {command.line: vars(command) for command in _find_shell_commands(result)}
     return {**result, COMMANDS: list(commands.values())} if commands else dict(result)
 

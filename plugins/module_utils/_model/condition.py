@@ -12,7 +12,7 @@ from .text_enum import TextEnum
 
 
 class Condition(TextEnum):
-    """The state of a node. A node with several symptoms gets the one condition that names their cause."""
+    """A node's diagnosis, such as ``in_sync`` or ``link_down``. Of several symptoms, only the cause is named."""
 
     MASTER = "master"
     """The node is a master, and the Sentinels report it as the master."""

@@ -15,7 +15,7 @@ WHO_MODULE = "program"
 
 
 class EntryKind(TextEnum):
-    """The values of ``timeline[].kind`` in entries of the module."""
+    """What the module did or observed in a timeline entry: the values of the result key ``timeline[].kind``."""
 
     STEP_BEGINS = "step_begins"
     REPAIRED = "repaired"

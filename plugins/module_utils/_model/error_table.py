@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 
 class Row(NamedTuple):
-    """One error.
+    """The definition of one error code, used both for module results and for the manual's page of errors.
 
     Attributes:
         meaning: What has happened, in Markdown.
@@ -34,14 +34,15 @@ class Row(NamedTuple):
 
     @property
     def remedy(self) -> str:
-        """Return the default remedy of a result, as plain text."""
+        """Return the advice shown with this error unless the caller supplies its own, without Markdown backticks."""
         return self.template or self.advice.replace("`", "")
 
 
 class Section(NamedTuple):
-    """The errors under one heading of the page.
+    """A group of errors under one heading of the manual's page of errors.
 
-    ``outcome`` is empty if they do not share one, or come from modules that have none.
+    ``outcome`` is the result's ``outcome`` for these errors, such as ``refused``. It is empty if they have different
+    outcomes, or come from modules that report none.
     """
 
     title: str

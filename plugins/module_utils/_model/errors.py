@@ -45,25 +45,25 @@ class FailoverError(Exception):
 
 
 class RefusedError(FailoverError):
-    """The move did not begin. The master is where it was."""
+    """The operation was refused before it began, so the master has not changed."""
 
     outcome = "refused"
 
 
 class AbortedError(FailoverError):
-    """The move was tried and rolled back. The old master is still the master."""
+    """The switchover was started and rolled back. The old master is still the master."""
 
     outcome = "aborted"
 
 
 class IncompleteError(FailoverError):
-    """Something is left to do. Usually the master was moved."""
+    """The operation was only partly completed. Usually the master has changed, but a later step failed."""
 
     outcome = "incomplete"
 
 
 class UnknownOutcomeError(FailoverError):
-    """How the move ended could not be established. It may still finish by itself."""
+    """The module could not find out whether the switchover succeeded. The switchover may still finish by itself."""
 
     outcome = "unknown"
 

@@ -63,7 +63,7 @@ class Check:
         return {"name": self.name, "status": str(self.status), "detail": self.detail, "remedy": self.remedy, **table}
 
     def as_reason(self) -> dict[str, Any]:
-        """Return the finding as an entry of ``seen.reasons`` in a refusal."""
+        """Return the finding as a dictionary for ``seen.reasons``, the result key that lists why a run was refused."""
         return {**self.as_result(), "servers": [str(server) for server in self.servers]}
 
     def as_row(self) -> dict[str, Any]:
@@ -96,7 +96,11 @@ def critical(checks: Iterable[Check]) -> list[Check]:
 
 
 def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> RefusedError:
-    """Combine failed checks into one error. ``consequences`` are added to its reasons, but not to its message."""
+    """Return (not raise) one ``RefusedError`` that combines the failed ``checks``, with the first one's error code.
+
+    ``consequences`` are findings that merely follow from those failures. They are listed in the result key
+    ``seen.reasons``, but not in the message.
+    """
     remedies = list(dict.fromkeys(check.remedy for check in checks if check.remedy))
     return RefusedError(
         checks[0].name,

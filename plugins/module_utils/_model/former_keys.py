@@ -38,7 +38,7 @@ def with_former_steps(steps_ms: Mapping[str, float]) -> dict[str, float]:
 
 
 def is_only_former(key: str, phases_ms: Mapping[str, Any]) -> bool:
-    """Return whether a key of ``phases_ms`` is there only for backward compatibility.
+    """Return whether a key of the step durations ``phases_ms`` exists only for compatibility with older releases.
 
     That is the case if its step did not run, or if the same duration is also reported under the step's new name.
     """

@@ -35,7 +35,7 @@ a good part of that time is kept for the action.
 
 @dataclass(frozen=True)
 class Route:
-    """The values needed to build a hello message that one Sentinel will accept.
+    """The values for a hello, the pub/sub message by which Sentinels tell each other of a new master.
 
     Attributes:
         receiver: The Sentinel that gets the message.
@@ -75,7 +75,7 @@ class Route:
 
 @dataclass(frozen=True)
 class NoRoute:
-    """No hello can be published to a Sentinel. ``message`` says why."""
+    """The reason why the module cannot announce the new master to a Sentinel by publishing a hello message."""
 
     message: str
 
@@ -117,9 +117,10 @@ def route_to(
 
 
 def routes_to(snapshot: Snapshot, candidate: Address, leader: Address | None = None) -> Routes:
-    """Return, per Sentinel, the values for a hello that announces ``candidate`` as master, or why none can be sent.
+    """Return, per Sentinel, the values for a hello message that announces the replica ``candidate`` as the new master.
 
-    Only reachable Sentinels that monitor this master are included.
+    A Sentinel that would not accept the message gets a ``NoRoute`` with the reason. Only reachable Sentinels that
+    monitor this master are included. ``leader`` is the Sentinel that runs the failover, if known.
     """
     return {view.address: route_to(snapshot, view, candidate, leader) for view in snapshot.monitoring_sentinels}
 

@@ -61,18 +61,20 @@ class Hold:
 
 
 def is_held_as_diverged(node: NodeView) -> bool:
-    """Return whether a finished recovery left the node's replication blocked, to preserve its diverged data.
+    """Return whether a finished ``recover`` run left the node's replication blocked, to preserve its diverged data.
 
-    Any other kind of hold means that a recovery is unfinished.
+    ``recover`` blocks replication by setting a ``masteruser`` that cannot log in. A node that is blocked for any other
+    reason belongs to an unfinished recovery.
     """
     hold = hold_of(node)
     return hold is not None and hold.is_held_as_diverged
 
 
 def is_held(node: NodeView | None) -> bool:
-    """Return whether ``recover`` (of this or a later release) has blocked the node's replication via ``masteruser``.
+    """Return whether the module ``recover`` has blocked the node's replication, so that no resync erases its data.
 
-    False if the node's settings were not read.
+    The block is a special ``masteruser`` that cannot log in. Values written by later releases count too. False if the
+    node's settings were not read.
     """
     return node is not None and node.config.get("masteruser", "").startswith(HOLD_PREFIX)
 

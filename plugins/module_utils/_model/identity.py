@@ -166,6 +166,8 @@ def _follows_foreign_master(snapshot: Snapshot, node: NodeView, ours: set[Addres
     """Return whether a node that we cannot query replicates from a master of another deployment.
 
     Every Sentinel that lists the node must report that, and see the node up.
+
+    ``ours`` has the resolved addresses of this deployment's nodes.
     """
     rows = [entry for _view, entry in snapshot.rows(node.address)]
     if any(is_unresolved(snapshot, row.master) for row in rows) and _count_unreachable(snapshot) > 1:
@@ -306,7 +308,8 @@ def _follows(snapshot: Snapshot, node: NodeView, master: Address) -> bool:
 def known_replicas(snapshot: Snapshot, without: Sequence[Address]) -> tuple[Address, ...]:
     """Return the addresses of this deployment's replicas, whether a Sentinel lists them or only the master does.
 
-    Those in ``without``, and those whose replication ``recover`` has blocked, are left out.
+    Leave out the replicas in ``without``, and those whose replication the module ``recover`` has blocked to protect
+    their data.
     """
     known: dict[Address, Address] = {}
     for view in snapshot.monitoring_sentinels:
@@ -326,7 +329,7 @@ def known_replicas(snapshot: Snapshot, without: Sequence[Address]) -> tuple[Addr
 
 @dataclass(frozen=True, order=True)
 class OtherName:
-    """A name other than the requested one, under which a Sentinel watches a server of this deployment.
+    """A record that a Sentinel also monitors one of this deployment's nodes under a different master name.
 
     Attributes:
         name: The other name; empty if it could not be read. The requested name stands here if no other Sentinel knows

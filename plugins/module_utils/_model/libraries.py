@@ -53,8 +53,8 @@ class Library:
             transaction without its ``MULTI``: a connection whose command waits cannot begin one.
         may_wait: Whether its writes may wait until the Sentinels report the new master. A library that closes busy
             connections itself on that news would resend a pipeline of which a part has run.
-        reconnects_if_refused: Whether it asks Sentinel again after ``-READONLY``. A quick move is over by then, so a
-            held pause would only delay it.
+        reconnects_if_refused: Whether it asks Sentinel again after ``-READONLY``. A fast switchover is over by then, so
+            extending the write pause would only delay the client.
         stays_if: With which setting it reconnects to the old master without asking Sentinel, and what it sees then. No
             server shows the setting.
         remembers_role: Whether it stays connected to every node, and takes a promoted one for a replica until that
@@ -109,7 +109,10 @@ def library_of(row: ClientRow) -> Library:
 
 @dataclass(frozen=True)
 class LibraryRule:
-    """One entry of the option ``client_libraries``. Without ``network`` and ``user`` it applies to every connection."""
+    """One entry of the option ``client_libraries``: the library that clients from a network or of an ACL user use.
+
+    Without ``network`` and ``user``, the rule applies to every connection.
+    """
 
     library: str
     network: IPv4Network | IPv6Network | None = None
@@ -129,7 +132,7 @@ class LibraryRule:
 
 
 def parse_library_rules(entries: Iterable[str]) -> list[LibraryRule]:
-    """Read the option ``client_libraries``. The rule for all connections comes last.
+    """Parse the option ``client_libraries``, which says which clients use which library. A catch-all rule comes last.
 
     Raises:
         ValueError: An entry is malformed, or names an unknown library. The message has the remedy.

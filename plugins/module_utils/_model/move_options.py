@@ -31,7 +31,7 @@ class MoveOption:
         limits: The smallest and the largest value of a number.
         unit: The suffix of its field in ``Request``.
         is_shared: Whether it describes the deployment, so that ``redis_ha_NAME`` sets it for all roles.
-        is_for_failback: Whether the failback of a move takes over its value.
+        is_for_failback: Whether the switchover back to the old master reuses the option's value.
         version_added: The release that added it, if that is later than 1.0.0.
     """
 

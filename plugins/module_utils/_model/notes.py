@@ -54,7 +54,7 @@ def warning(text: str, remedy: str = "") -> str:
 
 
 def warnings_of(result: Mapping[str, Any]) -> list[str]:
-    """Return the warnings among the notes of a result, and among those of each master of a drain."""
+    """Return the warnings in a result's ``notes``, including the per-master notes of the module ``drain``."""
     masters = result.get("masters")
     notes = [note for it in (result, *(masters if isinstance(masters, list) else ())) for note in _notes(it)]
     return list(dict.fromkeys(note.removeprefix(_WARNING) for note in notes if note.startswith(_WARNING)))

@@ -12,7 +12,7 @@ from .text_enum import TextEnum
 
 
 class Outcome(TextEnum):
-    """The values of the result's ``outcome``."""
+    """How a run ended: the values of the result key ``outcome``."""
 
     SWITCHED = "switched"
     UNCHANGED = "unchanged"

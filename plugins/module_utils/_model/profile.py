@@ -85,7 +85,7 @@ class Profile:
 
 
 def parse_users(lines: Iterable[object], fingerprint: Fingerprint) -> dict[str, User]:
-    """Read the reply of ``ACL LIST``."""
+    """Parse ``ACL LIST`` into users by name. ``fingerprint`` replaces each password hash with a comparable digest."""
     rows = (_WORD.findall(str(line)) for line in lines)
     return {words[1]: _user(words[2:], fingerprint) for words in rows if len(words) > 1}
 
@@ -106,7 +106,10 @@ def _user(rules: list[str], fingerprint: Fingerprint) -> User:
 
 
 def parse_clients(text: str, own_id: object) -> Clients:
-    """Read the reply of ``CLIENT LIST``. Replicas, Sentinels and the connections of this collection do not count."""
+    """Summarize a node's application connections from its ``CLIENT LIST`` reply.
+
+    Replicas, Sentinels and this collection do not count as applications. ``own_id`` is our own ``CLIENT ID``.
+    """
     others = [row for row in parse_client_list(text) if row.user and row.id != own_id]
     applications = tuple(row for row in others if row.is_application)
     return Clients(

@@ -85,11 +85,12 @@ class Release:
     Attributes:
         closes_blocked: Whether the demotion closes the connections that wait in a blocking read.
         closes_resenders: Whether it also closes those whose library then resends its writes.
-        may_end_wait: Whether the wait for those ends as soon as each has a write waiting.
-        most_closed: How many connections it closes at most.
+        may_end_wait: Whether the delay that lets those clients read their pending replies may end early, once each has
+            sent a new write that the pause blocks.
+        most_closed: The largest number of connections to close with the demotion.
         workers_left: How many blocked connections exceed that limit, when the plan is made.
-        resenders_left: How many connections in use of resending libraries exceed it.
-        cost: What closing costs on this master.
+        resenders_left: How many active connections whose library resends writes exceed that limit.
+        cost: The estimated time to close connections on this master.
         holds_after_ms: If writes have been paused this long by the time of the demotion, they stay paused until the
             Sentinels report the new master. ``None`` if they never do.
     """
@@ -110,7 +111,7 @@ class Release:
 
     @property
     def poll_ms(self) -> int:
-        """Return how long to sleep before each ``CLIENT LIST`` during the write pause."""
+        """Return how long to sleep before each ``CLIENT LIST`` that checks whether paused clients can be closed yet."""
         return min(self.wait_ms, READ_POLL_MS) if self.may_end_wait else self.wait_ms
 
     def has_waited_enough(self, rows: Iterable[ClientRow]) -> bool:
@@ -136,9 +137,9 @@ class Release:
         return self.holds_after_ms is not None and fenced_for_ms >= self.holds_after_ms
 
     def for_next_attempt(self) -> Release:
-        """Return a plan that closes fewer connections, for the retry after the write pause has expired too early.
+        """Return a plan that disconnects fewer clients, to retry a switchover whose ``CLIENT PAUSE`` expired too early.
 
-        On a busy host, closing them may be what took too long.
+        On a busy host, disconnecting the clients may be what used up the pause.
         """
         return replace(
             self,
@@ -147,11 +148,19 @@ class Release:
         )
 
     def to_list(self, rows: Sequence[ClientRow]) -> list[ClientRow]:
-        """Select, before writes are paused, the connections to check again with ``CLIENT LIST`` during the pause."""
+        """Return the old master's connections that may need closing when it is demoted, at most ``most_closed``.
+
+        ``rows`` is its ``CLIENT LIST`` from before the write pause. The selected connections are listed again during
+        the pause, for the final choice.
+        """
         return _closable_connections(rows, self.closes_resenders)[: self.most_closed]
 
     def to_close(self, rows: Sequence[ClientRow]) -> list[ClientRow]:
-        """Select, from the connections listed during the write pause, those to close with the demotion."""
+        """Return the connections to close when the old master is demoted, at most ``most_closed``.
+
+        ``rows`` is its ``CLIENT LIST`` from during the write pause. Clients in a blocking read come first. If
+        ``closes_resenders`` is set, clients that can safely resend their writes follow.
+        """
         resenders = filter(_can_close_without_duplicate_write, rows) if self.closes_resenders else ()
         return [*blocked_workers(rows), *sorted(resenders, key=lambda row: row.idle_s)][: self.most_closed]
 
@@ -161,7 +170,7 @@ def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pa
 
     Args:
         rows: The connections of applications.
-        cost: What it costs to close some of them.
+        cost: The estimated time to close connections on this master.
         lease_ms: The timeout of ``CLIENT PAUSE``. It also limits the closing if ``min-replicas-to-write`` stops the
             writes instead.
         pause_ms: How long writes can be paused without a renewal. 0 if writes are rejected instead of paused.
@@ -192,9 +201,10 @@ def plan_release(rows: Sequence[ClientRow], cost: ClosingCost, lease_ms: int, pa
 
 
 def _min_catch_up_to_extend_pause_ms(rows: Sequence[ClientRow]) -> int | None:
-    """Return the replica catch-up time from which writes stay paused until the Sentinels report the new master.
+    """Return how long the replica's catch-up must take before the write pause is extended past the demotion.
 
-    ``None`` if the pause is never extended, because a connected client library would not tolerate it.
+    An extended pause lasts until the Sentinels report the new master. The answer depends on the client libraries in
+    ``rows``: 0 means always extend, and ``None`` never, as when one library would not tolerate the wait.
     """
     libraries = {library_of(row) for row in rows}
     # The pause is the whole server's.
@@ -204,7 +214,11 @@ def _min_catch_up_to_extend_pause_ms(rows: Sequence[ClientRow]) -> int | None:
 
 
 def release_warnings(release: Release) -> list[str]:
-    """Return a warning if the write pause is too short to disconnect all clients that need it, or an empty list."""
+    """Return a warning if the write pause is too short to disconnect all the old master's affected clients.
+
+    Clients left connected get ``UNBLOCKED`` or ``READONLY`` errors. ``release`` is the plan for disconnecting them. The
+    list is empty if the time is enough.
+    """
     limit = (
         f"the write pause leaves time to close only {release.most_closed} of the master's {release.cost.connections} "
         "connections"
@@ -255,7 +269,7 @@ def may_split_transaction(row: ClientRow) -> bool:
 
 
 def may_close_early(row: ClientRow) -> bool:
-    """Return whether a connection's library resends unanswered writes, so that it may be closed with the demotion.
+    """Return whether a client resends unanswered writes, and so may be disconnected as soon as the master is demoted.
 
     Subscribers and connections that are not an application's are excluded.
     """

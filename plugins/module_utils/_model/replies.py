@@ -334,7 +334,10 @@ class Replication:
         return self.second_offset - 1 if self.second_offset > 0 else self.offset
 
     def began_behind(self, other: Replication) -> bool:
-        """Return whether this node started a different replication history before reaching the offset of ``other``."""
+        """Return whether this node's replication id differs from ``other``'s, and began at an offset below ``other``'s.
+
+        For example, a replica that was promoted at offset 900 lacks the last writes of a master that reached 1000.
+        """
         return self.replid != other.replid and self.began_at_offset < other.offset
 
     def has_broken_with(self, old_master: Replication) -> bool:
@@ -365,8 +368,8 @@ class Replication:
     def why_link_is_stale(self, master: Replication) -> str:
         """Return why this replica's link is dead although it is reported as up, or an empty string if it looks fine.
 
-        A node closes the links of its replicas when it is promoted. If the network is cut just then, a replica does not
-        notice that. One that has connected anew has the replication id of the master.
+        A node disconnects its replicas when it is promoted. If the network is cut just then, a replica does not notice.
+        A replica that has really reconnected has the same replication id as ``master``.
         """
         if master.is_master and self.replid != master.replid:
             return "it has not connected to the master since the promotion"
@@ -601,7 +604,7 @@ def parse_hello(text: str) -> Hello | None:
 
 @dataclass(frozen=True)
 class Event:
-    """What a Sentinel published: the channel, the text, and the master and the server that the text names."""
+    """One pub/sub event of a Sentinel, such as ``+sdown``: channel, payload, and the master and server concerned."""
 
     channel: str
     payload: str

@@ -82,9 +82,10 @@ def understood(request: Request) -> str:
 
 
 def failback(request: Request, old_master: Address, new_master: Address, connection: Mapping[str, object]) -> str:
-    """Return the command that moves the master back.
+    """Return the ``ansible`` command line that undoes a switchover by making ``old_master`` the master again.
 
-    ``connection`` has the Sentinels and the other options that reach them.
+    ``request`` has the options of that switchover, and ``connection`` the module's connection options, including
+    ``sentinels``.
     """
     move = {"master_name": request.master_name, "target": old_master, "expected_master": new_master}
     inherited = inherited_options({name: getattr(request, field) for name, field in REQUEST_FIELDS.items()})
@@ -93,7 +94,7 @@ def failback(request: Request, old_master: Address, new_master: Address, connect
 
 
 def inherited_options(options: Mapping[str, object]) -> dict[str, object]:
-    """Return the options of a switchover that its failback inherits.
+    """Return the options of a switchover to repeat in its failback, the switchover back to the old master.
 
     Defaults and options that accept data loss are left out.
     """
@@ -107,5 +108,5 @@ def inherited_options(options: Mapping[str, object]) -> dict[str, object]:
 
 
 def command(module: str, sentinels: Sequence[Address], master_name: str, **options: object) -> Remedy:
-    """Return a remedy that consists of one ad-hoc call of ``module`` for this master."""
+    """Return the ad-hoc ``ansible`` command that calls ``module`` for this master, as advice for the operator."""
     return Remedy(Command(module, {"sentinels": list(sentinels), "master_name": master_name, **options}))

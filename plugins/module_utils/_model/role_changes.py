@@ -16,7 +16,7 @@ from .replies import parse_info
 
 
 class RoleChanges(NamedTuple):
-    """The commands that have succeeded on a node since its start, or since ``CONFIG RESETSTAT``.
+    """Counts of a node's successful role changes and config rewrites, since its start or ``CONFIG RESETSTAT``.
 
     Attributes:
         by_clients: ``REPLICAOF`` and ``FAILOVER``.

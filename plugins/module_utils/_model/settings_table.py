@@ -50,7 +50,7 @@ def _fewer_events(master: str, replica: str) -> bool:
 
 
 class Setting(NamedTuple):
-    """When a difference in a setting is harmful, and the consequence to report."""
+    """The rule for one Redis setting: when a difference between master and replica is harmful, and with what effect."""
 
     harms: Harm
     consequence: str
@@ -191,14 +191,17 @@ def canonical_name(name: str) -> str:
 
 
 def consequence_within_a_version(name: str) -> str:
-    """Return the consequence that ``WITHIN_A_VERSION`` lists for a setting, or an empty string if it has none."""
+    """Return the effect of a setting differing between a master and a replica of the same version.
+
+    Return an empty string if the table ``WITHIN_A_VERSION`` does not cover the setting.
+    """
     return next((text for names, text in WITHIN_A_VERSION if names.fullmatch(name)), "")
 
 
 def may_be_secret(name: str, value: str) -> bool:
-    """Return whether a value must not be shown.
+    """Return whether the value of the Redis setting ``name`` may be a secret, and so must not be shown.
 
-    Modules add settings of their own, so any text counts as secret unless the table knows its setting.
+    Redis modules add settings of their own, so any text counts as secret unless this file's tables list the setting.
     """
     is_secret, is_known = _kind_of(name)
     return bool(value) if is_secret else not (is_known or _PLAIN.fullmatch(value))
@@ -206,7 +209,10 @@ def may_be_secret(name: str, value: str) -> bool:
 
 @lru_cache(maxsize=4096)
 def _kind_of(name: str) -> tuple[bool, bool]:
-    """Return (is secret, is in this table) for a setting's name. It is cached, since all nodes share the same names."""
+    """Return two flags for a Redis setting: whether its name suggests a secret, and whether this file lists it.
+
+    The result is cached, since all nodes have the same setting names.
+    """
     return bool(_SECRET.search(name.lower())), name in MATTERS or name in ADDRESSES or bool(
         consequence_within_a_version(name)
     )

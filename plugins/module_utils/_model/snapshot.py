@@ -142,9 +142,9 @@ class NodeView:
 
     @property
     def pause_may_crash(self) -> bool:
-        """Return whether pausing writes could crash the node, because it has run ``VADD``.
+        """Return whether ``CLIENT PAUSE`` could crash the node, because the node has run the vector command ``VADD``.
 
-        With ``CAS``, that command writes after a background thread ends. Redis 8 aborts if writes are paused by then.
+        ``VADD ... CAS`` writes only after a background thread ends. Redis 8 aborts if writes are paused by then.
         """
         return self.profile is not None and "vadd" in self.profile.commands
 
@@ -183,7 +183,7 @@ class NodeView:
 
     @property
     def kills_many_ids(self) -> bool:
-        """Return whether one ``CLIENT KILL ID`` takes many ids."""
+        """Return whether the node's version accepts several client ids in a single ``CLIENT KILL ID`` command."""
         return self.product == "valkey" and self.version >= (8, 1, 0)
 
     @property
@@ -211,7 +211,7 @@ class NodeView:
 
 @dataclass(frozen=True)
 class Host:
-    """A host: its IP address as seen from here, and the host as Sentinel spells it."""
+    """A host in two forms: its IP ``address`` as this module resolves it, and as Sentinel reports it (``spelled``)."""
 
     address: str
     spelled: str
@@ -277,9 +277,10 @@ class Snapshot:
         return found
 
     def on_host(self, address: Address, hosts: Iterable[str]) -> bool:
-        """Return whether a server is on one of these hosts, each given by name or by IP address.
+        """Return whether the server at ``address`` runs on one of ``hosts``, each given by name or by IP address.
 
-        A host may have two networks. Then the address at which its Sentinel was asked stands for the host, too.
+        A host may be on two networks. If we reach a Sentinel at IP A while its peers list it at IP B, servers at B also
+        count as being on host A.
         """
         own = {address.host.lower(), self.identity(address).host, *self.ip_addresses.get(address, ())}
         spellings = {spelling for host in hosts for spelling in (host.lower(), *self.hosts.get(host, (host,)))}
@@ -295,7 +296,7 @@ class Snapshot:
         )
 
     def listed(self, view: SentinelView) -> Address | None:
-        """Return the address at which other Sentinels know this one, or ``None`` if none of them does."""
+        """Return the address at which the other Sentinels list the Sentinel ``view``, or ``None`` if none lists it."""
         rows = [entry for other in self.sentinels for entry in other.peers]
         by_run_id = (entry.address for entry in rows if view.run_id and entry.run_id == view.run_id)
         same = (entry.address for entry in rows if self.same(entry.address, view.address))

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Step:
-    """One step of a run.
+    """The description of one step of a switchover, for results and for the manual.
 
     Attributes:
         name: Its name in results, messages and pages.

@@ -15,7 +15,7 @@ from .text_enum import TextEnum
 
 
 class Strategy(TextEnum):
-    """The strategies that a plan can have. A request may also say ``auto``."""
+    """The methods of carrying out a switchover: the values of the option ``strategy``, except for ``auto``."""
 
     FENCED = "fenced"
     COORDINATED = "coordinated"
@@ -23,7 +23,7 @@ class Strategy(TextEnum):
 
 
 class PromotedBy(TextEnum):
-    """Who promotes the replica. A request may also say ``auto``."""
+    """Whether the module or Sentinel promotes the replica. The user's choice ``auto`` is resolved to one of the two."""
 
     MODULE = "program"
     SENTINEL = "sentinel"
@@ -31,7 +31,10 @@ class PromotedBy(TextEnum):
 
 @dataclass(frozen=True)
 class Promoter:
-    """Whether the module or Sentinel promotes the replica, why, and the Sentinels that may lead, best first."""
+    """The decision whether the module or Sentinel promotes the replica, with its reason.
+
+    ``leaders`` are the Sentinels that may be asked to run the failover, best first.
+    """
 
     by: PromotedBy
     reason: str

@@ -38,7 +38,10 @@ def _configured_master(snapshot: Snapshot, node: NodeView) -> Address | None:
 
 @once_per_snapshot
 def _unlisted_masters(snapshot: Snapshot) -> list[tuple[NodeView, Address]]:
-    """Return each replica that does not use a node's listed address for its master, with the address it uses."""
+    """Return (replica, its ``replicaof`` address) wherever that is not the address of a node in the snapshot.
+
+    For example, the replica uses a host name, while Sentinel lists the master by IP address.
+    """
     listed = {node.address for node in snapshot.nodes}
     links = ((node, _configured_master(snapshot, node)) for node in snapshot.nodes)
     return [(node, master) for node, master in links if master and master.port > CLOSED_PORT and master not in listed]
@@ -50,7 +53,7 @@ def _unmatched(snapshot: Snapshot) -> list[tuple[NodeView, Address]]:
 
 @once_per_snapshot
 def _replica_lines(snapshot: Snapshot) -> dict[Address, list[tuple[NodeView, AttachedReplica]]]:
-    """Index the ``slaveN:`` lines of all nodes by the replica's identity. Each comes with the node that shows it."""
+    """Map each replica's resolved address to the (node, ``slaveN:`` line) pairs in which a node's INFO lists it."""
     lines: dict[Address, list[tuple[NodeView, AttachedReplica]]] = {}
     for node in snapshot.nodes:
         for line in node.replication.attached if node.replication else ():
@@ -75,7 +78,7 @@ def _may_feed(upstream: NodeView, line: AttachedReplica, replica: NodeView) -> b
 
 
 def _find_by_listing(snapshot: Snapshot) -> dict[Address, Address]:
-    """Map each replica to the one node that lists it as a replica."""
+    """Map each replica to the node that it replicates from, if exactly one node's INFO lists it as a replica."""
     found = {}
     for replica, master in _unlisted_masters(snapshot):
         lines = _replica_lines(snapshot).get(snapshot.identity(replica.address), ())
@@ -88,9 +91,10 @@ def _find_by_listing(snapshot: Snapshot) -> dict[Address, Address]:
 
 
 def _find_by_announced_names(snapshot: Snapshot) -> dict[Address, Address]:
-    """Match replicas that their master lists by names (``replica-announce-ip``) that do not resolve here either.
+    """Map replicas to their master when its INFO lists them by host names that this host cannot resolve.
 
-    Only one node may have such lines that fit the replica, and it must have a line for each replica matched to it.
+    Such names come from ``replica-announce-ip``, so ``slaveN:`` lines are matched by port and replication state
+    instead. Exactly one node must have a matching line, and that node needs a line for each replica mapped to it.
     """
     unmatched = _unmatched(snapshot)
     if not unmatched:
@@ -111,10 +115,11 @@ def _find_by_announced_names(snapshot: Snapshot) -> dict[Address, Address]:
 
 
 def _find_by_sentinels(snapshot: Snapshot) -> dict[Address, Address]:
-    """Match replicas that no node lists, because the master is down, has restarted or rejects their login.
+    """Map replicas that no node's INFO lists to the master that the Sentinels report, where that is plausible.
 
-    Sentinel learned of these replicas from the master. So a name that does not resolve here is taken for the
-    master's, unless the port, the state of the link or the replication history speaks against that.
+    This is needed if the master is down, has restarted or rejects their login. Sentinel learned of these replicas from
+    the master. So an unresolvable ``replicaof`` host is assumed to be the master, unless the port, the state of the
+    link or the replication id contradicts that.
     """
     master = snapshot.node(snapshot.master_address)
     unmatched = _unmatched(snapshot)
@@ -162,10 +167,10 @@ def _have_one_history(nodes: list[NodeView]) -> bool:
 
 
 def _apply(snapshot: Snapshot, upstreams: Mapping[Address, Address]) -> Snapshot:
-    """Record which node each of these replicas follows.
+    """Return the snapshot updated with ``upstreams``, which maps replicas to the nodes they really replicate from.
 
-    The configured address usually becomes an alias of that node, so messages still show what the user wrote. If it
-    leads replicas to different nodes, each replica gets its upstream's address instead.
+    A replica's ``replicaof`` address usually becomes an alias of that node, so messages still show what the user wrote.
+    If one such address leads replicas to different nodes, it is replaced with each node's own address instead.
     """
     users: dict[Address, dict[Address, Address | None]] = {}
     for node, name in _unlisted_masters(snapshot):
@@ -188,7 +193,10 @@ def _apply(snapshot: Snapshot, upstreams: Mapping[Address, Address]) -> Snapshot
 
 
 def _replace_master(snapshot: Snapshot, replica: Address, name: Address, upstream: Address) -> Snapshot:
-    """Replace ``name`` with ``upstream`` in what one replica reports, and in the Sentinels' rows about it."""
+    """Return the snapshot with the master address of ``replica`` changed from ``name`` to ``upstream``.
+
+    The address is changed both in the replica's own replies and in the Sentinels' entries for the replica.
+    """
 
     def in_node(node: NodeView) -> NodeView:
         if node.address != replica or node.replication is None or node.role is None or node.role.master != name:

@@ -59,7 +59,7 @@ def can_copy(replica: Server, master: Server) -> bool:
 
 
 def has_expiring_fields(server: Server) -> bool:
-    """Return whether a Valkey holds a hash field with a TTL, which only its own format can express."""
+    """Return whether a Valkey server has hash fields with a TTL, which only Valkey's own RDB format can store."""
     return any(re.search("keys_with_volatile_items=[1-9]", value) for value in server.info.values())
 
 
@@ -89,11 +89,10 @@ def skipped_commands(replica: Server, master: Server, in_use: Collection[str]) -
 
 
 def is_older(node: Server, other: Server) -> bool:
-    """Return whether ``other`` may send data or commands that ``node`` does not know.
+    """Return whether ``node`` may not understand the data or commands that it would get as a replica of ``other``.
 
-    The patch level does not count.
-
-    Redis from 7.4 on and Valkey from 9 on have each gone their own way, so each is older than the other.
+    The patch level does not count. Redis 7.4+ and Valkey 9+ have incompatible formats, so each counts as older than the
+    other.
     """
     if node.product == other.product:
         return node.version[:2] < other.version[:2]

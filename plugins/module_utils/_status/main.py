@@ -36,7 +36,7 @@ Each check waits a quarter of a second to measure the write rate, and holds up t
 
 
 def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) -> Examined:
-    """Check one master.
+    """Query the servers of one master, run the health checks, and return the findings.
 
     Raises:
         RefusedError: No Sentinel can be asked, or none knows this master.
@@ -47,7 +47,7 @@ def examine_one(pool: ConnectionPool, master_name: str, thresholds: Thresholds) 
 
 
 def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Examined]:
-    """Check every master that the named Sentinels monitor.
+    """Run the health checks for every master that the Sentinels monitor, and return the findings by master name.
 
     Raises:
         RefusedError: No Sentinel can be asked.
@@ -67,7 +67,7 @@ def examine_all(pool: ConnectionPool, thresholds: Thresholds) -> dict[str, Exami
 
 
 def _wait_for_reconnection(pool: ConnectionPool, snapshot: Snapshot) -> Snapshot:
-    """Return this snapshot, or a later one if a Sentinel is reconnecting to a healthy replica.
+    """Wait briefly while a Sentinel reconnects to a healthy replica, and return the latest snapshot.
 
     For up to a second after a switchover, Sentinel has no connection to the old master. That is not a network fault.
     """

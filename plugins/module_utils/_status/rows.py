@@ -96,7 +96,10 @@ def with_restart(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
 
 
 def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str) -> dict[str, Any]:
-    """Return the result of ``status_info``. ``is_named`` says that the caller has asked for one master by its name."""
+    """Build the result of ``status_info`` from the findings about each master.
+
+    ``is_named`` says that the user asked for one master by name. ``fail_on`` is the severity at which the task fails.
+    """
     unwell = [name for status in (CRITICAL, WARNING) for name, it in examined.items() if it.status == status]
     # A master that takes no writes comes before one that only could not be moved.
     unwell.sort(key=lambda name: (examined[name].status != CRITICAL, not diagnose(examined[name].situation.snapshot)))
@@ -124,7 +127,7 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
 
 
 def _has_only_advice(examined: Mapping[str, Examined]) -> bool:
-    """Return whether there are findings, and ``fail_on`` ignores all of them."""
+    """Return whether there are findings, and all come from advisory checks, which never fail the task."""
     found = {check.name for it in examined.values() for check in it.findings}
     return bool(found) and found <= {name for name, spec in CHECKS.items() if spec.is_advisory}
 

@@ -218,7 +218,10 @@ class ReplicasWait(Deadline):
 
 
 def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[str, Any]:
-    """Return the failure keys of the result after a stall or timeout, listing what is still out of sync."""
+    """Return ``failed``, ``msg``, ``error`` and ``remedy`` for a wait that ended with replicas still out of sync.
+
+    ``verdict`` is ``stalled`` or ``timed_out``, and ``result`` is the result of the last poll.
+    """
     rows = result["unsettled"]
     if rows and rows[0]["name"] == MASTER_SETTLED:
         return wait_failure_result(verdict, ERRORS, "", [rows[0]["remedy"]], waited_s, state=rows[0]["detail"])

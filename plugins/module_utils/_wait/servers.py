@@ -39,7 +39,7 @@ AGREEMENT_REMEDY = "The Sentinels normally agree within 30 s. If they do not, ch
 
 @dataclass(frozen=True)
 class Expected:
-    """The servers of one master that have to be back."""
+    """The nodes and Sentinels of one master that ``wait_for_servers`` waits for, for example after a reboot."""
 
     nodes: tuple[Address, ...] = ()
     sentinels: tuple[Address, ...] = ()
@@ -255,7 +255,7 @@ class ServersWait(Deadline):
 
 
 def short(rows: Iterable[Mapping[str, Any]]) -> str:
-    """Summarize the most important rows of the result key ``missing`` in one line."""
+    """Summarize in one line the main conditions that ``wait_for_servers`` still awaits (its result key ``missing``)."""
     texts = [
         Missing(row["master_name"] or "", row["server"] or "", row["detail"], "").sentence for row in causes_first(rows)
     ]
@@ -263,7 +263,7 @@ def short(rows: Iterable[Mapping[str, Any]]) -> str:
 
 
 def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Sort the rows of ``missing`` by likely root cause: deployment-wide problems, unreachable servers, the rest.
+    """Sort a wait's unmet conditions by likely root cause: deployment-wide problems, unreachable servers, the rest.
 
     Within each group, every server appears once before any is repeated for another master.
     """
@@ -276,7 +276,10 @@ def causes_first(rows: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
 
 
 def gave_up(verdict: str, result: Mapping[str, Any], waited_s: float) -> dict[str, Any]:
-    """Return the failure keys of the result after a stall or timeout, listing the servers that are not ready."""
+    """Return ``failed``, ``msg``, ``error`` and ``remedy`` for a wait that ended with servers still not ready.
+
+    ``verdict`` is ``stalled`` or ``timed_out``, and ``result`` is the result of the last poll.
+    """
     missing_rows = causes_first(result["missing"])
     if missing_rows and not missing_rows[0]["server"]:
         first = missing_rows[0]

@@ -145,7 +145,10 @@ class Poller:
         return found.good_replicas < max(1, wanted_replicas(node) if node else 0)
 
     def _silent_since_s(self, address: Address) -> float | None:
-        """Return the monotonic time of a server's last reply, or ``None`` if that was less than ``SILENT_S`` ago."""
+        """Return since when a server has not replied, in monotonic seconds.
+
+        Return ``None`` if its last reply is less than ``SILENT_S`` old, which does not count as an outage yet.
+        """
         heard_s = self._heard_s.get(address, self._began_s)
         return heard_s if time.monotonic() - heard_s >= SILENT_S else None
 

@@ -48,7 +48,7 @@ SHOWN_EVENTS = frozenset(
 
 
 class WatchState(TextEnum):
-    """Whether a watch is over, and how it ended."""
+    """Whether the module is still observing a Sentinel failover and, if not, how the observation ended."""
 
     WAIT = "wait"
     DONE = "done"
@@ -59,7 +59,7 @@ class WatchState(TextEnum):
 
 @dataclass(frozen=True)
 class NodeSample:
-    """What a node said at ``at_s``, in monotonic seconds.
+    """A node's state as polled at the monotonic time ``at_s``, while a failover is being observed.
 
     If ``answers`` is false, the node was silent from then on, for at least ``SILENT_S``.
 
@@ -76,7 +76,7 @@ class NodeSample:
 
 @dataclass(frozen=True)
 class LastAnswer:
-    """The last answer of a node: when, and its replication offset then."""
+    """The time of a node's last reply before it became unreachable, and the replication offset in that reply."""
 
     at_s: float
     offset: int
@@ -84,7 +84,7 @@ class LastAnswer:
 
 @dataclass(frozen=True)
 class Watched:
-    """Everything that was seen of one failover.
+    """The node states, Sentinel replies and events that were recorded while observing one failover.
 
     Attributes:
         master_name: The name of the master.
