@@ -46,8 +46,8 @@ class Shared:
         listen: Subscribes to a Sentinel over a connection that all runs share. ``None`` if the run opens its own.
         write_pause: A context for the time in which writes are stopped and the module moves the master. Only one run at
             a time is inside it, so each write pause is as short as that of a single run.
-        take_over: Takes over the waiting for clients that come back to the old master. ``None`` if the run waits
-            itself.
+        take_over: Hands the drain the job of disconnecting clients that reconnect to the old master. ``None`` if the
+            run does that itself.
     """
 
     snapshot: Snapshot | None = None
@@ -69,28 +69,27 @@ class Run:
         pool: The connections to nodes and Sentinels.
         request: The user's options.
         clock: The clock.
-        timeline: The timeline, which gets the entries.
+        timeline: The log of events that is shown to the user.
         stop_requested: Returns whether the user has cancelled the run. It is checked until writes are stopped.
         snapshot: The state of all Sentinels and nodes when the run began.
         record: What the result is made from.
         shared: What this run shares with runs that move other masters.
         unsubscribed: The Sentinels that send no events. ``None`` before the run has subscribed.
         clients: The connections of the old master right before writes were stopped.
-        checked_replid: Its replication id then. A master draws a new one whenever it starts, or is promoted.
+        checked_replid: The old master's replication id at that time. A restart or a promotion changes this id.
         prepared_orders: The promotion commands for each replica, built from its connections right before writes
             stopped.
         sent_order: The last promotion that was sent. It is kept until the node's remaining old connections are closed.
-        end_held_pause: Ends the pause on the old master if it is held beyond the demotion, and returns whether it was.
-            Before that it does nothing.
+        end_held_pause: Ends a ``CLIENT PAUSE`` that was kept on after the old master's demotion, and returns whether
+            there was such a pause. Does nothing before the demotion.
         stranded: The clients that may come back to the old master. ``None`` before its connections are closed.
         refused_clients: The clients whose writes the old master still rejected when the run stopped waiting. ``None``
             if a drain keeps watching them.
-        run_ids: The run id of each candidate when it was seen to have caught up. A restart before that has cost it
-            nothing.
+        run_ids: The ``run_id`` of each replica when it caught up with the master. Only a later restart can lose data.
         announced_not_promoted: A replica that this run announced to the Sentinels, but that was never promoted. A
             ``+switch-master`` event for it does not mean that it was a master.
-        restart_fences: The replicas that have restarted while Sentinel promoted, each with the settings to restore.
-            Empty ones if it is not fenced.
+        restart_fences: The replicas that restarted during Sentinel's failover, each with the ``min-replicas-*`` values
+            to restore. The values are empty if writes to that replica could not be blocked.
     """
 
     pool: ConnectionPool
@@ -134,8 +133,8 @@ class Run:
     ) -> Iterator[Wait]:
         """Yield once per attempt, sleeping ``interval_s`` in between, until the timeout or deadline.
 
-        Set ``pending`` on the yielded ``Wait`` to show the user what the run is waiting for. See ``_client/polling.py``
-        for the arguments.
+        Set ``pending`` on the yielded ``Wait`` to show the user what the run is waiting for. With ``strict``, no
+        attempt begins once the time is up. See ``_client/polling.py`` for details.
         """
         wait = Wait(self)
 
@@ -159,7 +158,7 @@ class Run:
         self.record.leave(text)
 
     def left_or_noted(self, text: str) -> None:
-        """Record unfinished work, which fails the run, if the master has moved. Otherwise add only a note."""
+        """Report ``text`` as unfinished work that fails the run, or as a note if the master did not move."""
         (self.left if self.record.moved else self.note)(text)
 
     def stop_if_requested(self) -> None:

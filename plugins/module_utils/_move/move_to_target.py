@@ -44,7 +44,7 @@ MOVED_SINCE = ("master_changed", "expected_master_mismatch", "failover_started")
 def needs_second_move(run: Run, ended: Mapping[str, Any]) -> bool:
     """Return whether a second switchover is needed, because the first (result ``ended``) promoted the wrong replica.
 
-    If somebody else began the failover and this run joined it, the master stays where that failover led it.
+    Return ``False`` if this run only waited for somebody else's failover: that failover's choice is left in place.
     """
     record = run.record
     if ended["error"] != "master_elsewhere" or record.left or record.plan is None:

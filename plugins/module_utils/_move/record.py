@@ -24,7 +24,7 @@ from .values import Promotion
 
 
 class Stage(IntEnum):
-    """How far a run has come. It never goes back, also not with a rollback.
+    """The progress of a switchover. The stage only ever advances, even after a rollback.
 
     A move has begun when writes were stopped, by this run or by the one that it resumes, or when a Sentinel leads a
     failover.
@@ -37,7 +37,7 @@ class Stage(IntEnum):
 
 @dataclass(frozen=True)
 class Outage:
-    """The reason why writes still fail when the run ends, and the remedy. The error message starts with it."""
+    """The reason why writes still fail when the run ends, and the remedy. Both come first in the run's error."""
 
     message: str
     remedy: str
@@ -45,7 +45,9 @@ class Outage:
 
 @dataclass
 class Record:
-    """What is known of a run so far. Anybody may read the fields; only the methods change them.
+    """The progress and findings of a switchover, from which the module's result is built.
+
+    Any code may read the fields; only the methods change them.
 
     Attributes:
         stage: How far the run has come.
@@ -70,8 +72,8 @@ class Record:
         maybe_unsaved: The nodes that could not rewrite their files in a run that changed no role.
         demoted_first: Whether the old master was demoted before any replica was promoted. It has acknowledged nothing
             since.
-        split_was_resolved: Whether Sentinels that reported two masters were told of one. Their failovers have ended
-            then, and no Sentinel leads the replicas.
+        split_was_resolved: Whether this run made Sentinels that reported different masters agree. That ends their
+            failovers, so no Sentinel repoints the replicas.
         restarted: Whether the new master has restarted, or has copied a node that has. It may have lost all data.
         lossless: Whether the new master is shown to have every acknowledged write.
         loss: Why acknowledged writes may be lost although this run has not moved the master. Empty if nothing points to
@@ -169,7 +171,7 @@ class Record:
             self.note(note)
 
     def move_begun(self, leader: Address | None = None) -> None:
-        """Record that the deployment is in the middle of a move, and which Sentinel leads it, if one does."""
+        """Record that the switchover has started. ``leader`` is the Sentinel that runs the failover, if any."""
         self.stage = max(self.stage, Stage.BEGUN)
         self.leader = leader or self.leader
 
@@ -245,7 +247,7 @@ class Record:
         self.refusal = outage
 
     def writes_accepted(self, at_s: float) -> None:
-        """Record that the new master takes writes. That ends the write pause if it had refused them."""
+        """Record that the new master accepts writes. If it rejected them before, ``at_s`` marks the outage's end."""
         if self.refusal is not None:
             self.refusal, self.writable_at_s = None, at_s
 

@@ -26,7 +26,7 @@ NAME_WHAT_IS_LEFT = ("left_to_do", "master_elsewhere", "new_master_unseen")
 
 
 def result_of(record: Record, timeline: list[dict[str, Any]], outcome: Outcome, changed: bool) -> dict[str, Any]:
-    """Return the result of a run, with every key that the documentation calls always returned."""
+    """Build the module's result from the run's ``record``, with all keys documented as ``returned: always``."""
     old_master = str(record.old_master) if record.old_master else None
     new_master = str(record.new_master) if record.new_master else None
     lossless, lossless_reason = record.proof
@@ -127,8 +127,8 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
         second: The result of the second move, with the timeline of both.
 
     Returns:
-        The result for the caller. The old master is the master before both moves. If the second move came to nothing,
-        the first result stays as it is, with a note, and with any loss of that attempt.
+        The module's result, whose ``old_master`` is the master before both switchovers. If the second was refused or
+        aborted, this is the first result, plus a note and any data loss of the second attempt.
     """
     steps_ms = dict(first["phases_ms"])
     for name, spent_ms in second["phases_ms"].items():

@@ -137,9 +137,9 @@ def _why_misplaced(run: Run) -> str:
 
 
 def target_is_avoided(run: Run) -> bool:
-    """Return whether the target is on a host to avoid.
+    """Return whether the node in the ``target`` option is on a host listed in the ``avoid`` option.
 
-    A new move is refused then, but a move that was begun before is still finished.
+    That conflict rules out a new switchover, but an interrupted switchover is still finished.
     """
     target = run.request.target
     return target is not None and run.snapshot.on_host(target, run.request.avoid)

@@ -68,11 +68,11 @@ def read_refusals(client: Client) -> tuple[Refusals, bool]:
 def time_to_wait_s(rows: Sequence[ClientRow], now: Refusals, before: Refusals) -> float:
     """Return how long to watch for clients reconnecting to a demoted master, or 0 if none is expected to.
 
-    A client that asks Sentinel leaves by itself when it is refused. So a writer is expected back if it has stayed
-    although writes are refused, or if a proxy checks this node.
+    A Sentinel-aware client moves to the new master after one rejected write. So clients are expected to reconnect if
+    they have stayed despite rejected writes, or if a proxy runs health checks against this node.
 
     Args:
-        rows: The connections before they are closed.
+        rows: The demoted master's ``CLIENT LIST``, taken before its clients are disconnected.
         now: The demoted master's current counters of rejected commands.
         before: The same counters when the run began.
     """

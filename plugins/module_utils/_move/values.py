@@ -30,10 +30,10 @@ FenceSettings = tuple[tuple[str, int], ...]
 
 @dataclass(frozen=True)
 class SentinelReply:
-    """What one Sentinel said in a poll.
+    """One Sentinel's view of the master: its ``SENTINEL MASTER`` reply (``entry``), and the address it gives clients.
 
-    ``reported`` is the master that it reports to clients. The leader reports the new master as soon as it has seen the
-    promotion. Its ``entry`` shows the old master until its failover is over.
+    The two differ on a Sentinel that runs a failover. The address (``reported``) changes as soon as that Sentinel sees
+    the promotion, while ``entry`` shows the old master until the failover is over.
     """
 
     entry: MasterEntry
@@ -43,7 +43,7 @@ class SentinelReply:
 
 @dataclass(frozen=True)
 class SentinelPoll:
-    """What every Sentinel said at about one moment.
+    """The replies from asking all Sentinels in parallel for the master's address and failover state.
 
     Attributes:
         sent_at_s: When the questions were sent, in monotonic seconds. The answers show every failover that had begun by
@@ -73,10 +73,10 @@ class Demotion:
     """The state after the demotion: the old master is a replica of the replica to promote.
 
     Attributes:
-        final: The last replication position that the old master reached as a master.
+        final: The old master's last replication id and offset as a master.
         caught_up: Replicas that were seen to have every acknowledged write. Whichever of them is promoted, nothing is
             lost.
-        proof: Why no acknowledged write can be missing there, in words.
+        proof: The explanation, for the user, of why those replicas have every acknowledged write.
         poll: The last poll of the Sentinels before the demotion.
         candidate_is_master: Whether the replica to promote is a master already. Perhaps no Sentinel knows it.
     """
@@ -109,10 +109,10 @@ class LedFailover:
 
     Attributes:
         leader: The Sentinel.
-        sent_at_s: When the order to fail over was sent to it, in monotonic seconds.
-        ours: Whether it is certain that this order began the failover. If not, somebody else may have begun it.
-        hello_epoch: The epoch of the hello that this run has sent to it. ``None`` if it has sent none.
-        accepted: Whether it has answered that it has accepted this hello.
+        sent_at_s: When ``SENTINEL FAILOVER`` was sent, in monotonic seconds.
+        ours: Whether that command certainly began the failover. If not, somebody else may have begun it.
+        hello_epoch: The epoch with which this run announced the new master to ``leader``, or ``None`` if it has not.
+        accepted: Whether ``leader`` has confirmed that announcement.
     """
 
     leader: Address
@@ -130,7 +130,7 @@ class Promotion:
         master: Its address.
         by: Who promoted it.
         leader: The Sentinel that led the failover. ``None`` if no Sentinel did.
-        epoch: The configuration epoch of the hello that the module published.
+        epoch: The configuration epoch with which the module announced the new master to the Sentinels.
         reported_by: The Sentinels that were seen to report the new master.
         second_master: A replica that was a master already when the run began, if a Sentinel then chose another one.
         for_leader: Whether the leader failed to promote its choice, and the module did it instead.
@@ -147,13 +147,13 @@ class Promotion:
 
 @dataclass(frozen=True)
 class EarlyRelease:
-    """The connections that the demotion's transaction closes, and whether writes stay paused after it.
+    """The client connections to close in the same ``MULTI``/``EXEC`` that demotes the old master.
 
     Attributes:
-        commands: The commands that close connections. They come first.
+        commands: The ``CLIENT KILL`` commands, which run before ``REPLICAOF``.
         closed: How many connections they close.
-        workers_left: How many blocked connections they leave to ``-UNBLOCKED``, although the plan was to close them.
-        holds_pause: Whether the pause outlasts the transaction.
+        workers_left: How many clients in a blocking read could not be closed as planned, and get ``-UNBLOCKED``.
+        holds_pause: Whether ``CLIENT PAUSE`` stays in effect after the transaction.
     """
 
     commands: tuple[tuple[object, ...], ...] = ()

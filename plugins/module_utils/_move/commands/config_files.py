@@ -26,12 +26,10 @@ NOT_REWRITTEN = (
 
 
 def rewrite(run: Run, client: Client, *first: tuple[object, ...]) -> None:
-    """Send ``CONFIG REWRITE`` to a node, unless ``rewrite_config`` is false.
+    """Send ``CONFIG REWRITE`` to a node, unless the ``rewrite_config`` option is false.
 
-    If the node refuses, the result says so.
-
-    The commands ``first`` go out before it, in the same write. A server that was started without a configuration file
-    has none to rewrite. That is only a note.
+    ``first`` are extra commands that are always sent, ahead of the rewrite in the same pipeline. A rejected rewrite is
+    recorded as unfinished work for the operator. A server without a configuration file only causes a note.
 
     Raises:
         LinkError: The node cannot be queried.
@@ -106,6 +104,6 @@ def _unsaved(run: Run, addresses: Iterable[Address]) -> list[Address]:
 
 
 def _note_missing_file(run: Run, address: Address) -> None:
-    """Add one note for all nodes that have no configuration file, however many of them the run tries to save."""
+    """Tell the user that ``address`` has no configuration file. Nodes known to have none share a single note."""
     known = nodes_without_file(run.snapshot)
     run.note(no_config_file(known if any(run.snapshot.same(address, it) for it in known) else [address]))

@@ -48,10 +48,10 @@ FEW_CONNECTIONS = 100
 
 
 class FencedClients:
-    """Lists the connections of a fenced master, and prepares the commands that close some with the demotion.
+    """Works out, while writes on the master are stopped, which clients to disconnect as the master is demoted.
 
-    Create it before writes are paused: it selects the connection ids to list, because a listing of thousands would
-    lengthen the write pause.
+    Create this object before stopping writes. It picks the connection ids for ``CLIENT LIST`` in advance, because
+    listing thousands of connections would lengthen the write pause.
     """
 
     def __init__(self, run: Run, plan: Plan, fence: Fence) -> None:
@@ -88,7 +88,10 @@ class FencedClients:
         return min(left_s, release.poll_ms / 1000)
 
     def early_release(self, listing: str | ServerError) -> EarlyRelease:
-        """Build the demotion's ``CLIENT KILL`` commands from the reply to ``CLIENT LIST``; none if that failed."""
+        """Build the ``CLIENT KILL`` commands to send in the transaction that demotes the master.
+
+        ``listing`` is the master's reply to ``CLIENT LIST``. If that is an error, no connection is closed.
+        """
         release, fence = self._release, self._fence
         rows = (
             []
@@ -202,7 +205,7 @@ def wait_until_clients_left(run: Run) -> bool:
 
 
 def record_client_arrivals(run: Run, old_master: Address, master: Address) -> None:
-    """Record which of the old master's clients have connected to the new one by now, and which are still refused."""
+    """Record which clients have moved to the new ``master``, and which still try to write to ``old_master``."""
     if not run.record.clients or run.refused_clients is None:
         return
     try:
@@ -219,13 +222,13 @@ def record_client_arrivals(run: Run, old_master: Address, master: Address) -> No
 
 
 def _wait_until_safe_to_close(run: Run, client: Client) -> list[ClientRow]:
-    """Wait until the old master has no new clients, and none in a transaction that a close could split.
+    """Wait briefly until no new clients connect to the old master, and disconnecting would cut no transaction short.
 
-    A client whose write is refused closes its connection, and asks a Sentinel for the master.
-    The ids of connections grow. A connection with a lower id than the module's own was there before the run.
+    This gives clients whose writes are rejected time to disconnect and ask a Sentinel for the new master. A connection
+    counts as new only if its id is higher than that of the module's own connection.
 
     Returns:
-        The connections that are left.
+        The old master's remaining client connections.
     """
     deadline_s = run.clock.now_s() + MAX_DISCONNECT_WAIT_S
     quiet_polls = 0

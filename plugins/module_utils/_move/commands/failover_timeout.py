@@ -18,11 +18,9 @@ from ..context import Run
 
 @contextmanager
 def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_ms: int) -> Iterator[None]:
-    """Lower the ``failover-timeout`` of a Sentinel to ``wanted_ms`` for the ``with`` block.
+    """Lower a Sentinel's ``failover-timeout`` from ``usual_ms`` to ``wanted_ms`` for the ``with`` block.
 
-    One that is low already stays as it is.
-
-    If it cannot be restored, the result says so.
+    Do nothing if ``usual_ms`` is low enough. A failure to restore the value is recorded as work for the operator.
 
     Raises:
         RefusedError: The Sentinel does not permit it, or does not answer.
@@ -44,7 +42,7 @@ def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_
 
 
 def _restore(run: Run, sentinel: Address, milliseconds: int) -> None:
-    """Restore failover-timeout, however the run ends. If that fails, the result says so."""
+    """Set a Sentinel's ``failover-timeout`` back to ``milliseconds``. Record a failure as work for the operator."""
     try:
         run.pool.sentinel(sentinel).query(*_setting(run, milliseconds))
     except ServerError as error:

@@ -41,7 +41,7 @@ REVOKE_ANSWER_S = 0.5
 
 
 class LeaseExpiredError(Exception):
-    """The fence may have ended, so the demotion was not sent."""
+    """The master's ``CLIENT PAUSE`` may have timed out and let writes through, so the master was not demoted."""
 
 
 class Fence(ABC):
@@ -49,18 +49,18 @@ class Fence(ABC):
 
     Args:
         client: The connection to the node.
-        spare: A second one, for the transaction that demotes. That is opened before writes stop.
+        spare: A second connection, on which the demotion's ``MULTI`` is opened before writes stop.
         plan: The plan.
         clock: The clock.
 
     Attributes:
         address: The node.
-        position: The position of the node when writes stopped.
+        position: The node's replication id and offset when writes stopped.
         raised_at_s: When writes stopped, in monotonic seconds.
         blocked_clients: How many of its connections waited in a blocking command then.
         demoted: Whether this fence has told the node to become a replica.
-        held: Whether it is known that no client wrote between the fence and the demotion. For a pause this is never
-            known: only the offset counts.
+        held: Whether the node's write counter proves that no client wrote between stopping writes and the demotion.
+            Always false with ``CLIENT PAUSE``, where offsets are compared instead.
     """
 
     def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
@@ -82,7 +82,7 @@ class Fence(ABC):
         """Stop writes on the master, and store its replication id and offset at that instant in ``position``.
 
         Raises:
-            ServerError: Writes could not be stopped. If a pause has begun all the same, it ends with its lease.
+            ServerError: Writes could not be stopped. If ``CLIENT PAUSE`` did take effect, it times out by itself.
         """
         # A node that has no room for a further connection is demoted over the first one.
         with contextlib.suppress(ServerError):
@@ -101,23 +101,23 @@ class Fence(ABC):
         release: EarlyRelease,
         meanwhile: Callable[[], None],
     ) -> Position:
-        """Make this node a replica of ``new_master`` and lift the fence, in one transaction.
+        """Make this master a replica of ``new_master`` and stop blocking writes, in one transaction.
 
-        If the pause is held, ``end_held_pause`` lifts it.
+        With ``release.holds_pause``, ``CLIENT PAUSE`` stays in effect until ``end_held_pause`` is called.
 
         Args:
             new_master: The node to follow.
             save_role: Whether the transaction also rewrites the configuration file, so that a restart does not make the
                 node a master again. If only that fails, the demotion holds; a later step tries again, and reports it.
-            release: What the transaction does about clients.
+            release: The client connections to close in the same transaction.
             meanwhile: Called while the transaction is on its way.
 
         Returns:
-            The last position that this node reached as a master.
+            The node's last replication id and offset as a master.
 
         Raises:
-            ServerError: The demotion has failed, or is in doubt.
-            LeaseExpiredError: The lease is over. The node is still a master.
+            ServerError: The demotion failed, or it is unknown whether it ran.
+            LeaseExpiredError: ``CLIENT PAUSE`` may have timed out already. The node is still a master.
         """
         client, connection_id = self._spare, self._spare_id
         if connection_id is None:
@@ -157,20 +157,19 @@ class Fence(ABC):
         """Let writes resume.
 
         Raises:
-            ServerError: The fence could not be lifted.
+            ServerError: The node was unreachable or rejected the command, so writes may still be blocked.
         """
         self._resume_writes()
         self._up = False
 
     def lift_if_up(self) -> float:
-        """Let writes resume, if this fence still stops them. If that fails, a pause ends with its lease.
+        """Let writes resume if they are still blocked. If ``CLIENT UNPAUSE`` fails, the pause is left to time out.
 
         Returns:
             When writes resume, in monotonic seconds.
 
         Raises:
-            UnknownOutcomeError: The settings could not be restored, and still refuse writes. The next run restores
-                them.
+            UnknownOutcomeError: ``min-replicas-*`` could not be restored, so writes fail until the next run does that.
         """
         self.end_held_pause()
         if self._up:
@@ -181,16 +180,16 @@ class Fence(ABC):
         return self._clock.now_s()
 
     def forget(self) -> None:
-        """Mark the fence as no longer needing to be lifted, because the node has been demoted. Nothing is sent."""
+        """Remember that the node was demoted, so that cleanup need not unblock writes on it. Nothing is sent."""
         self._up, self._is_pause_held = False, self._holds_pause
 
     def end_held_pause(self) -> bool:
         """Send ``CLIENT UNPAUSE`` if the write pause was deliberately kept in place after the demotion.
 
-        If that fails, the pause ends with its lease.
+        If the command fails, the pause times out by itself.
 
         Returns:
-            Whether the pause was held until now.
+            Whether there was such a pause to end.
         """
         was_held, self._is_pause_held = self._is_pause_held, False
         if was_held:
@@ -206,9 +205,10 @@ class Fence(ABC):
         timeout_s: float | None = None,
         meanwhile: Callable[[], None] = lambda: None,
     ) -> list[Reply]:
-        """Run the transaction that is open on a connection.
+        """Send ``commands`` and ``EXEC`` on a connection that has already sent ``MULTI``, and return the replies.
 
-        If no answer comes, remember the connection for ``revoke``.
+        ``meanwhile`` is called before the replies are read. If none come, ``connection_id`` is stored so that
+        ``revoke`` can cancel the transaction by killing that connection.
         """
         try:
             receive = client.commit(*commands, timeout_s=timeout_s)
@@ -228,11 +228,11 @@ class Fence(ABC):
 
     @abstractmethod
     def has_expired_early(self, final: Position) -> bool:
-        """Return whether the offset at the demotion (``final``) shows that writes had resumed before it."""
+        """Return whether the write pause ended too soon, judging by how far the offset at demotion (``final``) grew."""
 
     @abstractmethod
     def renew_if_due(self) -> None:
-        """Extend the write pause before it expires. Do nothing for a fence that has no timeout."""
+        """Extend ``CLIENT PAUSE`` before it expires. Do nothing if ``min-replicas-to-write`` blocks the writes."""
 
     @abstractmethod
     def _stop_writes(self) -> str:
@@ -247,7 +247,7 @@ class Fence(ABC):
 
     @abstractmethod
     def _demotion(self, follow: tuple[object, ...]) -> list[tuple[object, ...]]:
-        """Return the commands that make the node a replica and lift the fence."""
+        """Return the commands of the demotion: ``follow``, which is the ``REPLICAOF``, and any that unblock writes."""
 
     @abstractmethod
     def _last_position(self, results: list[Reply]) -> Position:
@@ -259,16 +259,14 @@ class Fence(ABC):
 
     @abstractmethod
     def _handle_failed_lift(self, error: ServerError) -> float:
-        """Handle the error that kept the fence from being lifted.
-
-        Return when writes resume all the same, in monotonic seconds.
-        """
+        """Recover from a failed attempt to unblock writes, and return when writes resume, in monotonic seconds."""
 
 
 class PauseFence(Fence):
-    """A fence by ``CLIENT PAUSE ms WRITE``: writes wait.
+    """Stops writes on a master with ``CLIENT PAUSE ms WRITE``, so that writing clients wait instead of failing.
 
-    The lease is renewed, but never beyond half of down-after-milliseconds in all.
+    The pause is renewed as needed, up to half of ``down-after-milliseconds`` in total, so that Sentinel does not mark
+    the master as down.
     """
 
     def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
@@ -334,13 +332,13 @@ class PauseFence(Fence):
 
 
 class SettingsFence(Fence):
-    """A fence by a ``min-replicas-to-write`` that no master can meet: writes are refused.
+    """Makes a master reject writes, by setting ``min-replicas-to-write`` impossibly high.
 
-    The old values can be read off the new ones.
+    The ``min-replicas-*`` settings are raised by fixed amounts, so that a later run can work out the original values.
 
-    The servers that need this fence do not refuse what a script writes. Some of them do not refuse a transaction that
-    was begun before. So the node's own count of changes is read when the fence is up, and again after the demotion.
-    Writes count in it, pings and expired keys do not.
+    The servers that need this method still let scripts write, and some also run a transaction that began earlier. To
+    detect such writes, ``rdb_changes_since_last_save`` is read when writes stop, and again after the demotion. Unlike
+    the offset, that counter ignores pings and expired keys.
     """
 
     def __init__(self, client: Client, spare: Client, plan: Plan, clock: Clock) -> None:
@@ -356,7 +354,7 @@ class SettingsFence(Fence):
         return False
 
     def renew_if_due(self) -> None:
-        """Do nothing: the settings stand until they are restored."""
+        """Do nothing: unlike ``CLIENT PAUSE``, a raised ``min-replicas-to-write`` never expires."""
 
     def _stop_writes(self) -> str:
         self._settings = read_fence_settings(self._client)
@@ -413,7 +411,10 @@ class SettingsFence(Fence):
 
 
 def fence_of(client: Client, spare: Client, plan: Plan, clock: Clock) -> Fence:
-    """Create the ``PauseFence`` or ``SettingsFence`` that the plan calls for, without stopping writes yet."""
+    """Create the object that will stop writes on the master, by ``CLIENT PAUSE`` or ``min-replicas-to-write``.
+
+    ``plan`` decides which. ``client`` and ``spare`` are two connections to the master. Nothing is sent yet.
+    """
     return (PauseFence if plan.fence == FenceKind.PAUSE else SettingsFence)(client, spare, plan, clock)
 
 

@@ -37,11 +37,10 @@ def reserve_on_all(run: Run, routes: Routes, epoch: int) -> bool:
 
 
 def reserve_epoch(run: Run, routes: Routes, epoch: int) -> SentinelPoll:
-    """Tell the Sentinels that ``epoch`` is in use, and return their state, polled in the same round trip.
+    """Tell the Sentinels in ``routes`` that ``epoch`` is in use, so that any new failover gets a higher epoch.
 
-    A Sentinel that may not have received the message is listed as unreachable.
-
-    The poll shows every failover that began before. One that begins later gets a higher epoch.
+    Return their state, queried in the same round trip, which reveals any failover that began earlier. A Sentinel that
+    may not have received the message is listed as unreachable.
     """
     messages = {
         address: _hello(run, address, route.epoch_hello(run.request.master_name, epoch), SENTINEL_ANSWER_S)
@@ -90,9 +89,7 @@ def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, po
 def publish_hello(run: Run, routes: Routes, epoch: int, master: Address) -> tuple[Address, ...]:
     """Announce ``master`` with configuration epoch ``epoch`` to the Sentinels in ``routes``, in parallel.
 
-    Return the Sentinels that report it now.
-
-    The other Sentinels hear it from these within two seconds.
+    Return the Sentinels that now report ``master``. These pass the news to their peers within two seconds.
     """
     return accepted_by(run, routes, run.pool.exchange(hellos(run, routes, epoch)), epoch, master)
 

@@ -20,8 +20,8 @@ from ..context import Run
 def order_for(run: Run, address: Address, listed: Sequence[ClientRow] | None = None) -> PromotionOrder:
     """Prepare, without sending them, the commands that promote a node and disconnect its existing clients.
 
-    This runs ``CLIENT LIST``, unless an earlier listing is passed as ``listed``. Those connections may be in any state
-    by now, so they are all closed after the promotion.
+    This runs ``CLIENT LIST``, unless an earlier reply is passed as ``listed``. Such a reply may be stale, so all of its
+    connections are closed after the promotion instead of together with it.
 
     Raises:
         LinkError: The node cannot be queried.
@@ -34,7 +34,7 @@ def make_master(run: Run, address: Address, timeout_s: float | None = None) -> N
     """Promote a node, and close the connections that it had as a replica.
 
     Raises:
-        ServerError: The promotion has failed, or is in doubt.
+        ServerError: The promotion failed, or got no reply and so may or may not have run.
     """
     send(run, order_for(run, address), timeout_s)
     close_the_rest(run, address)
@@ -46,7 +46,7 @@ def send(run: Run, order: PromotionOrder, timeout_s: float | None = None) -> Non
     They are remembered even if no reply comes, because they may still have run.
 
     Raises:
-        ServerError: The promotion has failed, or is in doubt.
+        ServerError: The promotion failed, or got no reply and so may or may not have run.
     """
     run.sent_order = order
     run.sent_order = order.send(timeout_s)

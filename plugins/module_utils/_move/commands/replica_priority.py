@@ -23,10 +23,11 @@ from .config_files import rewrite
 
 @contextmanager
 def priority_overrides(run: Run) -> Iterator[PriorityOverrides]:
-    """Yield a tracker for ``replica-priority`` changes, and undo them if the ``with`` block fails.
+    """Yield a tracker for ``replica-priority`` changes, and undo the changes if the ``with`` block fails.
 
-    If the run ends in doubt and no replica is promoted, Sentinel may still choose. Then the priorities stay, and the
-    next run restores them. After a move without an error, the step ``settle`` has already restored them.
+    The exception is a failure with an unknown outcome and no new master yet. Sentinel may then still pick a replica to
+    promote, so the changes stay to keep it from picking a wrong one, and the next run undoes them. On success, the
+    block itself restores the priorities, in ``settle``.
     """
     raised = PriorityOverrides(run)
     try:
@@ -100,7 +101,7 @@ class PriorityOverrides:
         rewrite(self._run, client, setting)
 
     def leave(self) -> None:
-        """Leave the priorities raised, and add a note about it."""
+        """Tell the user that the ``replica-priority`` changes stay in place until the next run restores them."""
         if self._raised:
             raised = ", ".join(str(override.address) for override in self._raised)
             self._run.note(

@@ -72,10 +72,10 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
 
 
 def reconnect_at_once(run: Run, address: Address, now: Replication) -> None:
-    """Force a demoted Redis 6.2 master to reconnect now, if its first sync attempt came before the promotion.
+    """Make a demoted Redis 6.2 master reconnect to the new master now, if its replication link is still down.
 
-    By itself it retries a second later, when the backlog may no longer reach back far enough. Redis 6.0 connects only
-    by its timer.
+    ``now`` is the node's ``INFO replication``. A sync attempt made before the promotion fails, and the node would retry
+    only a second later, when the backlog may be too short for a partial resync. Redis 6.0 cannot be hurried this way.
 
     Raises:
         ServerError: The node cannot be told.
@@ -161,9 +161,9 @@ def _why_it_may_have_the_last_copy(run: Run, plan: Plan, master: Address) -> str
 
 
 def _has_changed(run: Run, address: Address, now: Replication) -> bool:
-    """Return whether a node did not answer when the run began, or is a master now.
+    """Return whether the server at ``address`` may have been replaced, so that its identity must be checked.
 
-    Then another server may have its address.
+    That is so if it was unreachable when the run began, or if its ``INFO replication`` (``now``) shows a master.
     """
     return now.is_master or not is_reachable(run.snapshot, address)
 

@@ -40,12 +40,12 @@ MAX_REFUSALS = 2
 
 @dataclass
 class _Attempts:
-    """The attempts to make one node a master.
+    """Tracks the retries of ``REPLICAOF NO ONE`` on one replica.
 
     Attributes:
         node: The node.
-        may_have_arrived: Whether an order to promote it may have reached it.
-        refusals: How often it has refused.
+        may_have_arrived: Whether the command may have reached the node at least once.
+        refusals: How often the node has replied with an error.
     """
 
     node: Address
@@ -54,10 +54,11 @@ class _Attempts:
 
 
 def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover, epoch: int) -> Promotion | None:
-    """Finish the promotion after the leading Sentinel accepted the announcement of the new master too late.
+    """Finish the promotion when this run's announcement of the new master reached the failover's Sentinel late.
 
-    The leader may already have sent ``REPLICAOF NO ONE`` to a replica of its own choice, and that may still be in
-    flight. That replica is then the one to promote, to avoid two masters. Return ``None`` if it cannot be promoted.
+    That Sentinel (``led.leader``) may already have sent ``REPLICAOF NO ONE`` to a replica of its own choice. To avoid
+    two masters, that replica is then promoted instead of the planned one. ``epoch`` is the announcement's epoch. Return
+    ``None`` if the replica cannot be promoted.
     """
     ordered = _ordered_by(run, led)
     if ordered is None:
@@ -111,10 +112,10 @@ def promote_announced(
         run: The run.
         plan: The plan of the switchover.
         demotion: The demotion of the old master.
-        leader: The Sentinel that was sent the hello. Its failover is over.
-        epoch: The epoch of that hello.
-        ordered: The replica whose promotion the leader had ordered, if any.
-        tried: Whether this run has sent the order to promote already.
+        leader: The Sentinel whose failover this run ended by announcing the new master to it.
+        epoch: The epoch of that announcement.
+        ordered: The replica to which ``leader`` had already sent ``REPLICAOF NO ONE``, if any.
+        tried: Whether this run has already sent ``REPLICAOF NO ONE``.
 
     Returns:
         ``None`` if the replica cannot become a master. The Sentinels report the old master again then, which is still a
@@ -149,7 +150,10 @@ def promote_announced(
 
 
 def _as_planned(run: Run, plan: Plan, ordered: Address | None) -> Address:
-    """Return the plan's spelling of the address ``ordered``, or the planned replica if ``ordered`` is ``None``."""
+    """Return the replica to promote: Sentinel's choice (``ordered``) if there is one, or else the planned replica.
+
+    A node may be known by both host name and IP address, so the form that ``plan`` uses is preferred.
+    """
     known = (it for it in (plan.replica_to_promote, *plan.others) if run.same_now(it, ordered))
     return next(known, ordered or plan.replica_to_promote)
 
@@ -235,7 +239,10 @@ def _promote(run: Run, attempts: _Attempts) -> bool:
 def _announce_to_all(
     run: Run, plan: Plan, master: Address, epoch: int, poll: SentinelPoll
 ) -> tuple[int, tuple[Address, ...]]:
-    """Tell the Sentinels of the master. Return its epoch, and the Sentinels that report it."""
+    """Announce ``master`` to the Sentinels. Return the epoch used, and the Sentinels that now report ``master``.
+
+    The planned replica was already announced with ``epoch``, so any other node is announced with the next epoch.
+    """
     if master == plan.replica_to_promote:
         named = [address for address, reply in poll.replies.items() if run.same_now(reply.reported, master)]
         routes = {

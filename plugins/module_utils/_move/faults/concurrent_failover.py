@@ -74,8 +74,8 @@ def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
     ``master``.
 
     Returns:
-        ``True`` if both were masters and there is no use in trying again: the master was demoted, it has refused, or
-        its successor has restarted. A note then says which.
+        ``True`` if there were two masters and the caller need not retry: ``master`` was demoted, it rejected
+        ``REPLICAOF``, or its successor has restarted. A note for the user says which.
     """
     other = successor(run, master, poll)
     if other is None or role(run, master) != "master" or role(run, other) != "master":
@@ -161,7 +161,7 @@ def yield_if_replaced(run: Run, master: Address) -> None:
 
 
 def yield_to_concurrent_failover(run: Run, master: Address, begun: str) -> FailoverError:
-    """Wait for a failover that somebody else has begun, and demote the master if that replaces it.
+    """Wait for a failover that somebody else has begun, and demote ``master`` if another node gets promoted.
 
     Return the error with which the run ends.
 

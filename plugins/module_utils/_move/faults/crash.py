@@ -31,17 +31,17 @@ KEEP_ATTEMPTS = 2
 
 
 def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address, usual_ms: int) -> bool:
-    """Make a Sentinel give up a failover to a replica that has crashed.
+    """Make a Sentinel abort its failover to a crashed replica, by briefly lowering its ``failover-timeout``.
 
     Args:
         run: The run.
         plan: The plan of the switchover.
         replica: The replica that the Sentinel promotes.
-        leader: The Sentinel.
+        leader: The Sentinel that runs the failover.
         usual_ms: The ``failover-timeout`` of this Sentinel.
 
     Returns:
-        Whether it has given up.
+        Whether the Sentinel has aborted the failover.
     """
     # The data come first: the leader may be slow, or may refuse the lower timeout.
     _keep_data(run, plan.old_master)
@@ -91,7 +91,7 @@ def _is_promoted_with_everything(run: Run, plan: Plan, replica: Address) -> bool
 
 
 def keep_data_if_crashed(run: Run, plan: Plan) -> bool:
-    """Stop the demoted master from syncing with the replica to promote, if that has crashed. Return whether it has.
+    """Return whether the replica to promote has crashed, and if so stop the demoted master from syncing with it.
 
     Otherwise the replica could restart empty, and a full resync would erase the demoted master's data.
     """
@@ -134,7 +134,7 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
         run: The run.
         plan: The plan of the switchover.
         master: The new master.
-        final: The last position that the old master reached as a master.
+        final: The old master's last replication id and offset as a master.
 
     Raises:
         IncompleteError: The old master may have the last copy of the data.

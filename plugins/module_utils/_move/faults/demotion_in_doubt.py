@@ -30,12 +30,13 @@ DOUBT_POLL_S = 0.05
 def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, doubt: LinkError) -> Position | None:
     """Find out whether a demotion that got no reply took effect, and return the old master's final offset if so.
 
-    Return ``None`` if it was demoted and has restarted since: its position is then that of its files.
+    ``doubt`` is the connection error that came instead of the reply. Return ``None`` if the node was demoted but has
+    restarted since, because its offset then only reflects what it loaded from disk.
 
     Raises:
-        LeaseExpiredError: The demotion was held up for as long as the lease lasted, and is revoked.
-        AbortedError: It was lost, and can no longer arrive.
-        UnknownOutcomeError: It is not known what became of it.
+        LeaseExpiredError: The demotion was delayed until ``CLIENT PAUSE`` timed out, and has been cancelled.
+        AbortedError: The demotion did not take effect, and no longer can.
+        UnknownOutcomeError: It is still unknown whether the demotion ran.
     """
     run.timeline.add(EntryKind.DEMOTION_IN_DOUBT, plan.old_master, str(doubt))
     held_up = not fence.stands
@@ -90,7 +91,7 @@ def _require_no_copy(run: Run, plan: Plan, now: Replication, poll: SentinelPoll)
     After a full resync it shows the replica's offset, which hides any writes that only the old master had.
 
     Raises:
-        IncompleteError: It has copied the replica.
+        IncompleteError: The old master's ``INFO replication`` (``now``) shows such a resync.
     """
     before = run.snapshot.node(plan.old_master)
     if (

@@ -22,9 +22,10 @@ from .no_master import restore_reported_master
 
 
 def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -> FailoverError:
-    """Handle a Sentinel failover from our new ``master`` to ``now_master``, and return the error to raise.
+    """Build the error for when Sentinel fails over again, from the just promoted ``master`` to ``now_master``.
 
-    Record that writes may be lost. After a fenced switchover, also try to leave exactly one master.
+    Record that writes may be lost. If the switchover demoted the old master before promoting (strategy ``fenced``),
+    also try to correct the roles so that exactly one master remains.
     """
     wrong = ""
     if run.record.demoted_first:
@@ -43,13 +44,12 @@ def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -
 
 
 def _leave_one_master(run: Run, replaced: Address, named: Address, epoch: int) -> tuple[Address, int]:
-    """Make the node that a later failover has promoted the only master.
+    """Try to make ``named`` the only master, after a Sentinel failover in ``epoch`` chose it to succeed ``replaced``.
 
-    Return that node and its epoch, or those of a still later failover.
+    Return ``named`` and ``epoch``, or the master and epoch of an even newer failover.
 
-    Two things can be wrong: the replaced master still takes writes, or the leader of this move has made the promoted
-    node a replica again. The module can fix them only if the servers answer and the Sentinels agree. So it polls again
-    for some seconds.
+    ``replaced`` may still accept writes, or the Sentinel that ran our switchover may have turned ``named`` back into a
+    replica. Fixing either needs reachable servers and Sentinels that agree, so this retries for a few seconds.
     """
     for wait in run.polling_loop(SENTINEL_POLL_S):
         poll = poll_sentinels(run)
@@ -101,9 +101,9 @@ def _entries_at_rest(poll: SentinelPoll) -> list[MasterEntry]:
 
 
 def later_failover(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> tuple[Address, int] | None:
-    """Return the master of a failover that came after this move, and its epoch. Return ``None`` if there was none.
+    """Return the master and epoch of a failover newer than our switchover to ``master`` in ``epoch``, or ``None``.
 
-    A Sentinel that is late also reports another master, but with an epoch before this move.
+    A Sentinel that has not heard of our switchover also reports another master, but its epoch is older.
     """
     later = [
         (it.config_epoch, it.address)

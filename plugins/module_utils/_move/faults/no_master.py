@@ -35,7 +35,7 @@ def restore_reported_master(run: Run, poll: SentinelPoll, named: Address, why: s
         why: What has happened to the node, for the timeline.
 
     Returns:
-        Whether the node was made a master. If the order has failed, a note says why.
+        Whether ``named`` was promoted. If the command failed, a note tells the user why.
     """
     agreed = all(run.same_now(reply.reported, named) for reply in poll.replies.values())
     at_rest = agreed and not poll.unreachable and not poll.undecided()
@@ -60,7 +60,7 @@ def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
         why: What has happened to the node, for the timeline.
 
     Returns:
-        Why it could not be made a master. Empty if it is one.
+        An error message, or an empty string on success.
     """
     try:
         make_master(run, address)

@@ -31,10 +31,9 @@ def roll_back_if_safe(
 
     Return the error to raise, which describes the outcome. ``triggered`` are the Sentinels that were told to fail over.
 
-    If the candidate was ever a master, the old master stays a replica, even if somebody has made the candidate a
-    replica since. The old master also stays a replica if a Sentinel reports another master, or leads a failover. A
-    candidate that has died since this run began (``dead``) does not count, even if it has come back as a master: no
-    Sentinel has led a client to it.
+    There is no rollback if the replica to promote was ever a master (``candidate_was_master``), or if a Sentinel
+    reports another master or runs a failover. ``dead`` says that this replica crashed during the run. Its role is then
+    ignored, even if it restarted as a master, because no Sentinel has sent clients to it.
     """
     poll = poll_sentinels(run)
     may_act = concurrent_failovers(run, poll, plan.old_master)
@@ -65,7 +64,8 @@ def roll_back_if_safe(
 def _promoted_ones(run: Run, plan: Plan, may_be_silent: bool, dead: bool) -> list[str]:
     """Return a message for each replica that is, or may be, a master by now.
 
-    With ``may_be_silent``, the replica to promote also counts if it is unreachable. With ``dead``, it never counts.
+    With ``may_be_silent``, the replica to promote is also listed if it is unreachable, since it may have been promoted.
+    ``dead`` says that this replica has certainly crashed, and leaves it out.
     """
     roles = replica_roles(run, plan)
     if dead:

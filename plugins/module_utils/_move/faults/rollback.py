@@ -23,18 +23,19 @@ from .concurrent_failover import poll_until_decided, successor, yield_if_replace
 
 
 def roll_back(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Position | None = None) -> None:
-    """Make the old master a master again.
+    """Undo the demotion by promoting the old master again.
 
-    Call this only if no Sentinel was told to fail over, or none can still act on it.
+    Call this only if no ``SENTINEL FAILOVER`` was sent, or no Sentinel can still act on that command.
 
-    This host or the old master may stall at any moment, and Sentinel may fail over meanwhile. So if the last poll is
-    old, the Sentinels are asked again, before the order and after it.
+    This host or the old master may stall at any moment, and Sentinel may fail over meanwhile. So if ``poll`` is stale,
+    the Sentinels are queried again before and after the promotion.
 
     Args:
         run: The run.
         plan: The move that is given up.
         poll: The last poll of the Sentinels. It showed no failover.
-        at_risk: The position up to which the old master has acknowledged writes, if a replica may lack some of them.
+        at_risk: The replication offset of the old master's last acknowledged write, if a replica may not have reached
+            it.
 
     Raises:
         UnknownOutcomeError: The old master could not be reached or has refused, or a Sentinel has failed over.
@@ -59,6 +60,8 @@ def _promote_with_one_retry(run: Run, plan: Plan, poll: SentinelPoll, at_risk: P
     """Promote the old master again for a rollback, and return the last poll of the Sentinels.
 
     After a connection error, retry once if the node has not restarted and is still a replica.
+
+    ``at_risk`` is the offset of the old master's last acknowledged write, if a replica may not have reached it.
     """
     try:
         return _promote_old_master(run, plan, poll, at_risk)
@@ -74,6 +77,9 @@ def _promote_old_master(run: Run, plan: Plan, poll: SentinelPoll, at_risk: Posit
     """Promote the old master again, unless a Sentinel has failed over in the meantime.
 
     Return the last poll of the Sentinels.
+
+    ``at_risk`` is the offset of the old master's last acknowledged write, if a replica may not have reached it. Some
+    queries are then skipped, to finish before a full resync erases that write.
     """
     # The node may have closed the connection. A query reconnects, but the promotion would not.
     run.pool.node(plan.old_master).query("ROLE")

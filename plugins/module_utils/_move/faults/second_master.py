@@ -47,9 +47,9 @@ def notice_second_master(run: Run, master: Address, poll: SentinelPoll) -> None:
 
 
 def demote_again(run: Run, plan: Plan, master: Address) -> None:
-    """Demote an old master that has come back as a master, unless it may have the last copy of the data.
+    """Make the old master a replica of ``master`` after it has regained the master role, and disconnect its clients.
 
-    Then send its clients away.
+    Leave the old master alone if it may have the last copy of the data.
     """
     old_master = plan.old_master
     if not repoint_if_safe(run, plan, old_master, master) or role(run, old_master) != "replica":

@@ -98,11 +98,11 @@ def record_split(run: Run, split: SplitBrain) -> None:
 
 
 def resolve_split(run: Run, split: SplitBrain) -> Resolution:
-    """Make the Sentinels agree: tell all of them that one of the two nodes is the master, with the next epoch.
+    """End a split brain by announcing one of the two reported masters to all Sentinels, with the next epoch.
 
-    This is only done if the old master was demoted before any replica was promoted. Otherwise one of the nodes may lack
-    more writes than the other. As in a move, all Sentinels are first told that the epoch is taken. Then comes a poll of
-    all Sentinels. It shows every failover that began before, and a failover that begins later gets a higher epoch.
+    This is done only if the old master was demoted before any promotion. Otherwise it is unknown which node has more
+    writes. The Sentinels are first told that the epoch is in use, so that any new failover gets a higher one, and are
+    then checked for failovers that began earlier.
     """
     if not run.record.demoted_first:
         return Resolution(
@@ -157,9 +157,8 @@ def _is_reported(run: Run, split: SplitBrain, address: Address) -> bool:
 def _why_unsafe_to_resolve(split: SplitBrain, poll: SentinelPoll) -> str:
     """Explain why it is unsafe to resolve the split brain now, or return an empty string if it is safe.
 
-    It is unsafe if a Sentinel is unreachable, may be about to promote a replica, or has a newer epoch.
-
-    A leader that has already promoted a replica yields to the hello.
+    It is unsafe if a Sentinel is unreachable, may be about to promote a replica, or has a newer epoch. A failover that
+    has already promoted its replica is no obstacle, because announcing a master with a higher epoch ends it.
     """
     words = [f"Sentinel {sentinel} does not answer" for sentinel in poll.unreachable]
     words += [f"Sentinel {it} leads a failover ({poll.replies[it].entry.failover_state})" for it in poll.undecided()]

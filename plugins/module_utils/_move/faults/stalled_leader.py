@@ -79,10 +79,11 @@ def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
 
 
 def promote_for_leader(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll, demotion: Demotion | None) -> bool:
-    """Promote the replica that the leading Sentinel chose but failed to promote, if it has every acknowledged write.
+    """Promote the replica that a Sentinel chose but failed to promote, if the replica has every acknowledged write.
 
-    A Sentinel that lacks a permission on the node does not notice that its order was refused. It would wait until
-    ``failover-timeout`` is over. It accepts the promotion whoever made it (``sentinelRefreshInstanceInfo``).
+    A Sentinel that lacks an ACL permission does not notice that its ``REPLICAOF NO ONE`` was rejected, and would wait
+    for ``failover-timeout``. It continues once the replica is a master, whoever promoted it
+    (``sentinelRefreshInstanceInfo``).
 
     Returns:
         Whether the replica was promoted.

@@ -37,7 +37,7 @@ def has_restarted(run: Run, address: Address) -> bool | None:
 
 
 def record_restart(run: Run, master: Address) -> str:
-    """Record that the master which this run moves has restarted. Return that in words, for an error."""
+    """Record that the old ``master`` has restarted during the run, and return an error message that says so."""
     return run.record.may_have_lost(f"{master} has restarted, perhaps without its last writes")
 
 
@@ -84,10 +84,9 @@ def refuses_connection(client: Client) -> bool:
 
 
 def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
-    """Explain why the new master may have lost its data in a restart.
+    """Explain why the new master may have lost its data in a restart, or return an empty string if nothing suggests so.
 
-    Return an empty string if there is no sign of that, or if it is a replica again, so that no node will resync from
-    it.
+    The string is also empty if ``master`` has become a replica again, because no node will then resync from it.
     """
     new = replications(run, (master,), FAST_ANSWER_S)[master]
     if isinstance(new, Replication) and not new.is_master:

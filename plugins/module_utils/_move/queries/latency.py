@@ -31,8 +31,9 @@ MEASUREMENTS = 5
 def is_near(run: Run, plan: Plan) -> bool:
     """Return whether latency is low enough for the module to promote the replica before Sentinel promotes one.
 
-    ``SENTINEL FAILOVER``, reserving the epoch and notifying the leader must fit into ``PROMOTION_BUDGET_MS``, so the
-    same number of queries is timed. A busy host can cause one slow reply, so the best of a few attempts counts.
+    The round trips from ``SENTINEL FAILOVER`` to announcing the new master must fit into ``PROMOTION_BUDGET_MS``, so
+    the same number of harmless queries is timed. A busy host can cause one slow reply, so the best of a few attempts
+    counts.
     """
     for _attempt in range(MEASUREMENTS):
         began_s = run.clock.now_s()
@@ -49,12 +50,11 @@ def is_near(run: Run, plan: Plan) -> bool:
 
 
 def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
-    """Refuse the switchover if latency is so high that the write pause would expire before the demotion.
+    """Refuse the switchover if latency is so high that ``CLIENT PAUSE`` would expire before the demotion.
 
-    Up to four round trips must fit into the pause. Otherwise all three attempts would stop writes and then fail.
-
-    One slow answer may be due to a busy host, so the quickest of a few counts. If the whole plan was made in less time,
-    nothing is measured.
+    Up to four round trips must fit into the pause, or every attempt would stop writes and then fail. The fastest of a
+    few measurements counts, since the host may be busy. Nothing is measured if discovery and planning, which took
+    ``planned_in_s``, would themselves have fitted into the pause.
 
     Raises:
         RefusedError: The pause is too short.
@@ -82,13 +82,11 @@ def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
 
 
 def _round_trips_s(run: Run, plan: Plan) -> list[float] | None:
-    """Measure the round-trip times to the master, the candidate replicas and the Sentinels, in that order.
+    """Measure the round-trip times to the master, the replicas that may be promoted, and the Sentinels, in that order.
 
-    Return ``None`` if the master is unreachable.
-
-    The master gets as much time as in the discovery, so that a slow one is not taken for a silent one. If another
-    server is silent, its group counts as 0: waiting for it measures no distance, and the master may be too slow all the
-    same.
+    Return ``None`` if the master is unreachable. It gets the full connect timeout, so that a slow master is still
+    measured. If a replica or Sentinel is unreachable, the time of its group is 0, because a timeout says nothing about
+    latency, and the master alone may be too slow.
     """
     master_s = _nodes_trip_s(run, (plan.old_master,), run.pool.options.connect_timeout_s)
     if master_s is None:

@@ -31,7 +31,7 @@ def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | N
         Its ``INFO replication``, or ``None`` if it is unreachable but was demoted at most ``STANDS_S`` ago.
 
     Raises:
-        UnknownOutcomeError: Somebody has made it a master since, or it does not answer and the demotion is longer ago.
+        UnknownOutcomeError: The old master was promoted again, or is unreachable and was demoted longer ago than that.
     """
     old_master = plan.old_master
     surely_stands = run.clock.now_s() - demotion.poll.sent_at_s <= STANDS_S
@@ -58,7 +58,7 @@ def require_no_own_writes(
     one that ended with the demotion.
 
     Raises:
-        UnknownOutcomeError: Its offset has gone on for another reason.
+        UnknownOutcomeError: The old master's offset has grown for any other reason.
     """
     if old_master.offset <= demotion.final.offset:
         return

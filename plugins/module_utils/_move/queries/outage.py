@@ -19,7 +19,10 @@ from .nodes import FAST_ANSWER_S, replications
 
 
 def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
-    """Record whether the new master rejects writes because of ``min-replicas-to-write``, or when that ended."""
+    """Record whether ``min-replicas-to-write`` makes the new master reject writes, or when it accepted them again.
+
+    ``answer`` is the new master's ``INFO replication``.
+    """
     record, known = run.record, run.snapshot.node(master)
     wanted = wanted_replicas(known) if known is not None else 0
     if not answer.is_master:

@@ -118,7 +118,7 @@ def poll_messages(run: Run, sentinels: Iterable[Address], tilt: bool = False) ->
 def poll_and_query(
     run: Run, to_sentinels: Mapping[Address, Message[SentinelReply]], to_nodes: Mapping[Address, Message[Value]]
 ) -> tuple[SentinelPoll, dict[Address, Value | ServerError]]:
-    """Poll Sentinels, and ask nodes in the same round trip.
+    """Send the given queries to Sentinels and nodes in one round trip, and return the replies of each group.
 
     The nodes are asked last, so that a replica has the most time to catch up.
     """
@@ -202,13 +202,14 @@ def note_connection_ids(run: Run, leaders: Sequence[Address]) -> None:
 
 
 def poll_until_fresh(run: Run, found: Callable[[SentinelPoll], str], since_s: float) -> str:
-    """Poll the Sentinels until a poll is recent enough to act on. Return the reason not to act, or an empty string.
+    """Query the Sentinels until they reply so quickly that their state cannot be out of date yet.
 
-    On a busy host a poll may take longer than it stays valid. Then the poll is repeated, for a second at most.
+    Return an empty string if the caller may go ahead with its change, or else the reason not to. On a busy host the
+    replies may be stale on arrival, so the query is repeated for up to a second.
 
     Args:
         run: The run.
-        found: Returns the reason why a poll forbids the action, or an empty string.
+        found: Checks the replies, and returns a reason not to go ahead, or an empty string.
         since_s: When that second began, in monotonic seconds.
     """
     while True:

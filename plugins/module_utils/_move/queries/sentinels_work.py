@@ -32,8 +32,8 @@ It waits longer only if it has connected within the last second.
 def wait_for_answers(run: Run, master: Address, meanwhile: Callable[[], None]) -> None:
     """Wait until every Sentinel that reports the new master has reached it. Record a timeout as unfinished work.
 
-    It has closed its old connections, so only now does it show whether it can still connect and log in. One that saw
-    this node down before the move is not waited for.
+    A Sentinel reconnects when it switches masters, so connection and login problems show only now. Sentinels that saw
+    this node as down before the switchover are skipped. ``meanwhile`` is called repeatedly during the wait.
     """
     excused = {view.address for view, row in run.snapshot.rows(master) if row.flags & CALLED_DOWN}
     sentinels = [address for address in run.sentinels if address not in excused]

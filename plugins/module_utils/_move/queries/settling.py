@@ -36,17 +36,17 @@ A lower value may only mean that the Sentinel has just switched masters, which r
 
 @dataclass
 class NodeStates:
-    """What the nodes have answered while a run waits for them.
+    """The latest state of each node, while the run waits for all of them to replicate from the new master.
 
     Attributes:
         wanted: The nodes that should follow the new master.
         asked: The new master, and the wanted nodes that can be asked.
         ignored: The wanted nodes that were down before the run. They are not waited for.
         syncing: Nodes that were seen in the middle of a full resync.
-        states: For each node what is missing, or an empty string if it follows.
+        states: For each node, why it is not replicating from the new master yet, or an empty string if it is.
         dead: Nodes that did not answer the last time, and unasked nodes that the Sentinels see down.
         behind: Nodes that follow another node than the new master.
-        unasked: Nodes that cannot be queried from here. What the Sentinels show of them counts.
+        unasked: Nodes that this host cannot query. Their state is taken from ``SENTINEL REPLICAS``.
         demoted: The answer of the new master, if it says that it is a replica.
         silent_since_s: Since when the new master does not answer, in monotonic seconds. ``None`` if it answers.
         heard_of: Whether a Sentinel has reached the new master since ``silent_since_s``.
@@ -223,7 +223,7 @@ def _full_resync_advice(run: Run, master: Address, waiting: NodeStates) -> str:
 
 
 def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
-    """Record for each replica whether it follows, and how it has resynchronized."""
+    """Record for each replica whether it replicates from ``master``, and whether its resync was partial or full."""
     full: int | None = None
     try:
         info = parse_info(run.pool.node(master).query("INFO", "stats"))

@@ -47,7 +47,7 @@ def agree(run: Run, promotion: Promotion) -> Promotion:
     A late Sentinel only gets a note here. The final step, ``settle``, decides whether that fails the run.
 
     Returns:
-        The promotion. If the Sentinels reported two masters and now all report the other one, that one is its master.
+        ``promotion``, updated to name the surviving master if a split brain was resolved in favour of another node.
 
     Raises:
         UnknownOutcomeError: Sentinels of one epoch still report two masters.
@@ -167,13 +167,13 @@ def _raise_if_moved_on(
 def wait_for_leaders_hello(
     run: Run, plan: Plan, led: LedFailover, promotion: Promotion, demotion: Demotion | None
 ) -> bool:
-    """Wait until the leading Sentinel has seen the promotion and told another Sentinel, usually within a second.
+    """Wait until the Sentinel running the failover has told a peer about the new master, usually within a second.
 
-    If the new master crashes before the leader has seen it, the leader is made to give up. If the leader falls silent
-    or has forgotten its failover, the others are told in its place.
+    If the new master crashes before that Sentinel sees the promotion, make the Sentinel abort. If that Sentinel becomes
+    unreachable or has dropped its failover, announce the new master to the other Sentinels directly.
 
     Returns:
-        ``False`` if the leader has given up.
+        ``False`` if the failover was aborted, and otherwise ``True``, even after a timeout.
     """
     if demotion is None or promotion.reported_by:
         return True

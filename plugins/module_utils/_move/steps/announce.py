@@ -35,9 +35,8 @@ class TriggerChecks:
     """The results of the safety checks that run while ``SENTINEL FAILOVER`` is in flight.
 
     Attributes:
-        poll: The poll of all Sentinels but the leader.
-        ineligible: Why the replica must not be promoted. Empty if it answers, and is still the process that has caught
-            up.
+        poll: The state of all Sentinels except the one that got the command.
+        ineligible: Why the chosen replica must not be promoted. Empty if it is reachable and has not restarted.
     """
 
     poll: SentinelPoll
@@ -65,9 +64,13 @@ def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerC
 def announce_to_leader(
     run: Run, plan: Plan, led: LedFailover, routes: Routes, checks: TriggerChecks, reserved: ReservedEpoch | None
 ) -> tuple[LedFailover, str]:
-    """Announce the planned master to the leading Sentinel, which ends its failover before it promotes any replica.
+    """Announce the planned master to the Sentinel running the failover ``led``, so that it stops without promoting.
 
-    Return the updated ``led``, and the reason why the module must not promote now. An empty reason means that it may.
+    The module can then promote the replica itself, which is faster. Return the updated ``led``, and the reason why the
+    module must not do so, or an empty string if it may.
+
+    ``checks`` has the results of the safety checks so far. ``reserved`` is the epoch that the other Sentinels already
+    know to be in use, if any.
     """
     with run.step(ANNOUNCE):
         if not led.ours:
@@ -108,7 +111,7 @@ def _epoch(run: Run, led: LedFailover) -> int | None:
 
 
 def announce_master(run: Run, plan: Plan, demotion: Demotion, routes: Routes, epoch: int) -> Promotion | None:
-    """Announce an already promoted replica to the Sentinels, using the reserved ``epoch``.
+    """Announce an already promoted replica to the Sentinels, with an ``epoch`` that they were told not to use.
 
     Return ``None`` if that is unsafe, for example during a competing failover, or if no Sentinel accepts it.
 

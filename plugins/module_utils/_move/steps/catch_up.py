@@ -65,13 +65,13 @@ def catch_up(run: Run, plan: Plan, fence: Fence, clients: FencedClients) -> tupl
 def _poll_and_ask_candidates(
     run: Run, plan: Plan, fence: Fence, listing: Message[str] | None
 ) -> tuple[SentinelPoll, dict[Address, str], str | ServerError]:
-    """Query the Sentinels, the candidate replicas' offsets and the master's clients in one round trip.
+    """Query the Sentinels, the offsets of the promotable replicas, and the master's clients in one round trip.
 
     Store the ``run_id`` of each replica that has caught up, so that a later restart is detected.
 
     Returns:
-        The poll; the candidates that lack something, each with the reason; and a listing of the old master's
-        connections.
+        The Sentinels' replies; the replicas that have not caught up, each with the reason; and the master's reply to
+        ``listing``, the optional ``CLIENT LIST`` request.
     """
 
     def question(address: Address) -> Message[Replication]:
@@ -117,8 +117,8 @@ def _abort_if_competing_failover(run: Run, plan: Plan, fence: Fence, poll: Senti
     """Resume writes and abort if a Sentinel has started a competing failover, or too few answer to rule that out.
 
     Raises:
-        AbortedError: A Sentinel has begun one and promoted no replica, or too few answer. Writes resume.
-        IncompleteError: A Sentinel has made one.
+        AbortedError: The competing failover promoted no replica, or too few Sentinels answer.
+        IncompleteError: The competing failover has replaced the master.
     """
     if found := concurrent_failovers(run, poll, plan.old_master):
         lift_fence(run, fence)

@@ -31,11 +31,11 @@ Answers = Mapping[Address, Union[Replication, ServerError]]
 
 
 def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: EarlyRelease) -> Demotion | None:
-    """Make the old master a replica, and close some of its connections right before.
+    """Make the old master a replica, closing the client connections in ``release`` in the same transaction.
 
     Returns:
-        ``None`` if the old master may have acknowledged more than a candidate has. Then it is still the master, or the
-        master again.
+        The completed demotion, or ``None`` if the old master may have acknowledged writes that a promotable replica
+        lacks. In that case the demotion was skipped or rolled back.
     """
     with run.step(DEMOTE):
         try:
@@ -111,7 +111,7 @@ def _record_pause(run: Run, pause_ms: float, until: str) -> None:
 
 
 def _all_have_applied(run: Run, plan: Plan, behind: Iterable[Address], wanted: Position) -> bool:
-    """Return whether the replica to promote, and every reachable replica in ``behind``, has reached ``wanted``.
+    """Return whether the replica to promote, and all reachable replicas in ``behind``, have reached offset ``wanted``.
 
     The other replicas were seen at that offset earlier, so one that has become unreachable is ignored.
     """
@@ -121,12 +121,10 @@ def _all_have_applied(run: Run, plan: Plan, behind: Iterable[Address], wanted: P
 
 
 def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answers) -> dict[Address, str]:
-    """Return the candidate replicas that have not reached the old master's ``final`` offset, each with the reason.
+    """Return the promotable replicas that have not reached the old master's ``final`` offset, each with the reason.
 
-    Sentinel could promote any of them.
-
-    All were seen to have reached the fence's position. They are asked again only if the old master went on from there.
-    Otherwise ``answers`` is enough, which the replica to promote gave during the demotion.
+    All of them had reached the offset at which writes stopped, so they are queried again only if ``final`` differs from
+    that. Otherwise ``answers`` is enough: the ``INFO replication`` that the chosen replica gave during the demotion.
     """
     if final != fence.position or not answers:
         other_candidates = () if final == fence.position else plan.other_candidates
@@ -142,10 +140,10 @@ def _behind(run: Run, plan: Plan, fence: Fence, final: Position, answers: Answer
 def _demote_once(
     run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: EarlyRelease
 ) -> tuple[Position | None, Answers]:
-    """Send the transaction that demotes the old master.
+    """Send the transaction that demotes the old master and closes the client connections in ``release``.
 
-    Return its final replication position (``None`` if a restart has hidden that), and the ``INFO replication`` that the
-    replica to promote gave in the same round trip.
+    Return the old master's final replication id and offset (``None`` if it has restarted since), and the ``INFO
+    replication`` that the replica to promote gave in the same round trip.
     """
     answers: dict[Address, Replication | ServerError] = {}
 

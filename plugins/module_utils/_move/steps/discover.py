@@ -40,10 +40,9 @@ def discover(run: Run, listen: bool) -> None:
 
 
 def _snapshot_when_all_know(run: Run) -> Snapshot:
-    """Take a snapshot.
+    """Return the state of all Sentinels and nodes, after letting the news of a recent failover spread.
 
-    If some Sentinels do not know ``expected_master`` as the master yet, wait for them: they hear of it within two
-    seconds.
+    If only some Sentinels report ``expected_master`` as the master, wait for the rest, which takes up to two seconds.
     """
     snapshot = run.shared.snapshot or take_new_snapshot(run)
     for wait in run.polling_loop(HELLO_POLL_S, SPREAD_WAIT_S):

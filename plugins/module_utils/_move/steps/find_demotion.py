@@ -34,8 +34,8 @@ def find_demotion(run: Run, plan: Plan) -> Demotion:
     """Reconstruct an interrupted run's demotion, and check that the replica to promote has every acknowledged write.
 
     Raises:
-        AbortedError: The candidate lacks writes, and the old master is the master again.
-        UnknownOutcomeError: The candidate lacks writes, and a Sentinel may be about to promote it.
+        AbortedError: That replica lacks writes, so the old master was promoted again.
+        UnknownOutcomeError: That replica lacks writes, and a Sentinel may be about to promote it.
         RefusedError: A node cannot be queried.
     """
     with run.step(FINISH):
@@ -108,14 +108,17 @@ def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
 
 
 def _continues(old_master: Replication, candidate: Replication) -> bool:
-    """Return whether the replication stream of the old master continues that of the candidate."""
+    """Return whether the replica to promote (``candidate``) is on the same replication history as the old master.
+
+    It is if their replication ids match, or if the replica has the old master's previous id and is not past its end.
+    """
     if old_master.replid == candidate.replid:
         return True
     return old_master.replid2 == candidate.replid and candidate.applied_offset < old_master.second_offset
 
 
 def _started_later(run: Run, candidate: Address, old_master: Address) -> bool:
-    """Return whether the candidate has run for a shorter time than the old master."""
+    """Return whether the replica to promote (``candidate``) is known to have a lower uptime than the old master."""
     one, other = run.snapshot.node(candidate), run.snapshot.node(old_master)
     if one is None or other is None or one.uptime_s is None or other.uptime_s is None:
         return False
@@ -123,12 +126,10 @@ def _started_later(run: Run, candidate: Address, old_master: Address) -> bool:
 
 
 def _preferred_and_behind(run: Run, plan: Plan, candidate: Replication, final: Position) -> Address | None:
-    """Find a replica that lacks acknowledged writes, but that Sentinel may prefer to the planned one.
+    """Find a replica that lacks acknowledged writes, but that Sentinel may prefer to the planned one (``candidate``).
 
-    Return ``None`` if there is none, or if this run promotes.
-
-    The interrupted run had seen to it that Sentinel chooses the candidate. A replica that was away then may have come
-    back since.
+    ``final`` is the old master's last offset. Such a replica may have been down when the interrupted run adjusted the
+    priorities, and have come back since. Return ``None`` if there is none, or if the module does the promotion itself.
     """
     if plan.promotion == PromotedBy.MODULE or candidate.is_master:
         return None

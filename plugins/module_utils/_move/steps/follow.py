@@ -63,13 +63,11 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
 
 
 def follow_in_turn(run: Run, plan: Plan, costly: Sequence[Address], master: Address, deadline_s: float) -> None:
-    """Repoint the replicas that need a full resync (``costly``) to the new master, one at a time.
+    """Repoint the replicas that need a full resync (``costly``) to the new master, one at a time to limit its load.
 
-    Each costs the new master a copy of all its data.
-
-    The copy for one replica may take minutes. So each replica is asked anew before its turn. The function stops when
-    the time is over, when this master has become a replica, or when no Sentinel reports it any more. The end of the run
-    reports the replicas that do not follow yet.
+    A resync may take minutes, so each replica's role is checked again before its turn. Stop at the deadline, or when
+    ``master`` has become a replica or no Sentinel reports it any more. Replicas that are left over are reported at the
+    end of the run.
     """
     if not costly:
         return
@@ -108,8 +106,7 @@ def _resynchronizes_partially(replica: Replication, master: Replication) -> bool
 def _wait_linked(run: Run, address: Address, master: Address, deadline_s: float) -> None:
     """Wait until a replica has finished its full resync from ``master``, or until the deadline.
 
-    The wait also ends if another failover has changed the role of the replica or of the new master. No copy would come
-    then.
+    Stop early if another failover has changed the role of either node, because the resync would then never finish.
     """
     for wait in run.polling_loop(FULL_SYNC_POLL_S, deadline_s=deadline_s, strict=True):
         try:

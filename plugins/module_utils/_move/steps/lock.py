@@ -58,8 +58,8 @@ def _refuse_new_cordon(run: Run, plan: Plan) -> None:
 def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
     """Add a note if another client has paused writes on the master, because the demotion will end that pause.
 
-    Newer servers report a pause in INFO. On others it shows by Sentinel's PUBLISH, which comes every two seconds and
-    waits.
+    Newer servers report a pause in ``INFO``. On older ones, the sign is a blocked ``PUBLISH`` in ``rows``, the master's
+    ``CLIENT LIST``: Sentinel publishes every two seconds, and a write pause blocks that command.
     """
     node = run.snapshot.node(master)
     paused = node.info.get("paused_actions", "none") if node is not None else "none"

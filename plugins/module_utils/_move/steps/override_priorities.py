@@ -38,8 +38,9 @@ def override_priorities(
     Args:
         run: The run.
         plan: The plan of the switchover.
-        raised: Keeps the priorities that are raised.
-        in_sync: Makes replicas catch up that rejoin meanwhile. Only a fenced move needs that.
+        raised: Makes the priority changes, and remembers them so that they can be undone.
+        in_sync: Called to wait until replicas that come back online meanwhile have caught up. Only the ``fenced``
+            strategy, which stops writes first, needs this.
 
     Returns:
         The plan, extended by any replicas that have become electable since it was made, and those Sentinels in
@@ -72,10 +73,10 @@ def override_priorities(
 
 
 def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
-    """Return the Sentinels in ``plan.leaders`` that would promote an acceptable replica right now.
+    """Return the Sentinels in ``plan.leaders`` that, if told to fail over now, would pick a replica the plan allows.
 
-    If a replica lags, return none until that is true of every Sentinel, so that no failover can promote the lagging
-    one.
+    If a replica lags, the result is empty until all Sentinels would pick an allowed replica, so that not even a
+    competing failover can promote the lagging one.
     """
     asked = run.sentinels if plan.lagging else plan.leaders
     shown = replicas_shown(run, asked)
@@ -88,9 +89,10 @@ def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
 
 
 def _with_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync) -> Plan:
-    """Extend the plan by replicas that have come back since it was made, and that Sentinel could now prefer.
+    """Return ``plan`` extended by replicas that have come back online since planning, and that Sentinel could prefer.
 
-    Wait for them to catch up, and raise their priority numbers where needed.
+    Call ``in_sync`` to wait until they have caught up. Where Sentinel must not pick them, raise their
+    ``replica-priority``, and track that change in ``raised``.
 
     Raises:
         RefusedError: The replica to promote, or the master, is no longer eligible.
@@ -130,7 +132,8 @@ def _rejoined(run: Run, plan: Plan) -> dict[Address, int]:
 def would_choose_acceptable_replica(run: Run, plan: Plan, sentinel: Address, entries: tuple[ReplicaEntry, ...]) -> bool:
     """Return whether a Sentinel whose ``SENTINEL REPLICAS`` reply is ``entries`` would promote an acceptable replica.
 
-    That is the planned one, or any other candidate if ``plan.any_candidate`` is set.
+    The planned replica is acceptable. With ``plan.any_candidate``, so is every replica that the run waits for to catch
+    up.
     """
     snapshot = run.snapshot
     candidate = next((entry for entry in entries if snapshot.same(entry.address, plan.new_master)), None)

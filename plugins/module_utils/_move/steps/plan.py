@@ -43,7 +43,10 @@ def make_plan(run: Run, began_s: float) -> Plan:
 
 
 def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
-    """Return a plan in which Sentinel promotes if this host's latency is too high to do it in time, else ``plan``."""
+    """Return ``plan``, changed to leave the promotion to Sentinel if this host's network latency is too high.
+
+    The module can promote the replica itself only if it gets there before Sentinel's own failover does.
+    """
     if is_near(run, plan):
         return plan
     why = f"this host's latency is too high: it could not promote and tell the leader within {PROMOTION_BUDGET_MS:g} ms"

@@ -34,8 +34,8 @@ def probe(run: Run, plan: Plan) -> Plan:
         The updated plan, in which replicas that did not catch up are no longer waited for during the write pause.
 
     Raises:
-        RefusedError: No replica that may be promoted reaches it, one cannot be queried, or the master has restarted or
-            is no longer a master.
+        RefusedError: No eligible replica catches up, a node is unreachable, or the master has restarted or is no longer
+            a master.
     """
     with run.step(PROBE):
         while True:

@@ -43,15 +43,18 @@ def promote_candidate(
 
 
 def resume_promotion(run: Run, plan: Plan, demotion: Demotion, epoch: int) -> Promotion | None:
-    """Promote the replica that an interrupted run announced to the Sentinels. Return ``None`` if it cannot be."""
+    """Promote the replica that an interrupted run announced to the Sentinels as master in ``epoch``.
+
+    Return ``None`` if the replica has crashed or rejects the promotion.
+    """
     with run.step(PROMOTE):
         return promote_announced(run, plan, demotion, plan.leaders[0], epoch)
 
 
 def _promote_and_announce(run: Run, plan: Plan, leader: Address, epoch: int, routes: Routes) -> Promotion | None:
-    """Promote the replica, and tell the other Sentinels in the same round trip.
+    """Promote the planned replica, and announce it to the Sentinels in ``routes`` in the same round trip.
 
-    Return ``None`` if the replica has not confirmed it.
+    The Sentinel ``leader`` has been told already. Return ``None`` if the replica does not confirm its promotion.
     """
     replica = plan.replica_to_promote
     try:

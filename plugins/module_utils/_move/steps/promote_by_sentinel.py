@@ -45,12 +45,12 @@ HELLO_POLL_S = 0.05
 
 @dataclass
 class _PromotionWait:
-    """The wait for a leader's promotion.
+    """The state of the loop that waits for Sentinel to promote a replica.
 
     Attributes:
         led: The failover.
-        helps_at_s: When the module next tries to promote in the leader's place, in monotonic seconds.
-        helped: Whether it has done so.
+        helps_at_s: When the module next tries the promotion itself in case Sentinel is stuck, in monotonic seconds.
+        helped: Whether the module has promoted the replica that way.
         is_over: Whether the wait is over.
         promotion: The new master, if the wait is over and there is one.
     """
@@ -63,9 +63,9 @@ class _PromotionWait:
 
 
 def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotion | None) -> Promotion | None:
-    """Wait until Sentinel's failover has produced a new master, and return that promotion.
+    """Wait until the Sentinel failover ``led`` has produced a new master, and return that promotion.
 
-    Return ``None`` if the leading Sentinel has certainly aborted the failover, perhaps because this run made it.
+    Return ``None`` if the failover was certainly aborted, either by Sentinel or by this run.
     """
     # In these cases it is not enough that the replica is a master: the leader may not continue with it.
     by_polls = led.hello_epoch is not None or (demotion is not None and demotion.candidate_is_master)
@@ -129,11 +129,10 @@ def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, dem
 
 
 def _poll_during_promotion(run: Run, plan: Plan, guard: bool) -> SentinelPoll:
-    """Poll the Sentinels.
+    """Query the Sentinels' state while waiting for one of them to promote a replica.
 
-    With ``guard``, first detach the old master from the replica to promote if that has crashed.
-
-    Otherwise the replica could restart empty, and the old master resync from it, while a slow Sentinel delays the poll.
+    If ``guard`` is true and the replica to promote has crashed, first stop the old master from replicating from it.
+    Otherwise the replica could restart empty and wipe the old master by a resync, while a slow Sentinel delays us.
     """
     if guard:
         keep_data_if_crashed(run, plan)
@@ -146,10 +145,10 @@ def _promoted(run: Run, master: Address, led: LedFailover, for_leader: bool) -> 
 
 
 def _winner(run: Run, plan: Plan, poll: SentinelPoll) -> Address | None:
-    """Return the replica that a Sentinel reports as the new master. Return ``None`` if there is none yet.
+    """Return the replica that a Sentinel reports as the new master, or ``None`` if there is none yet.
 
-    The leader reports it once it has seen the promotion, even if the module cannot reach the replica. The other
-    Sentinels report it once the leader has told them.
+    This works even if the module cannot reach the replica. The Sentinel running the failover reports the new master
+    first, and then tells its peers.
     """
     named = [
         reply.reported
@@ -169,11 +168,11 @@ def _winner(run: Run, plan: Plan, poll: SentinelPoll) -> Address | None:
 
 
 def _gave_up(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool:
-    """Return whether the leading Sentinel has certainly abandoned its failover without promoting a replica.
+    """Return whether the Sentinel running the failover ``led`` has certainly abandoned it without promoting a replica.
 
-    A silent leader may still act, unless it has crashed. No Sentinel may lead a failover or report another master.
-    Besides, an event must say that the failover was aborted, or the candidate must still be a replica 3 s after the
-    trigger.
+    The evidence is a ``-failover-abort`` event, or that no replica is a master 3 s after ``SENTINEL FAILOVER``. Return
+    ``False`` while any Sentinel runs a failover or reports another master. Also return ``False`` if our Sentinel is
+    unreachable but has not crashed, because it may still act.
     """
     if concurrent_failovers(run, poll, plan.old_master):
         return False

@@ -55,7 +55,7 @@ def recheck(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
 
 
 def _ask_candidates(run: Run, plan: Plan) -> None:
-    """Raise ``ServerError`` if a candidate replica is unreachable, rather than pause writes to wait for it."""
+    """Raise ``ServerError`` if a replica that must catch up is unreachable, so that writes are not paused in vain."""
     answers = replications(run, (plan.replica_to_promote, *plan.other_candidates), FAST_ANSWER_S)
     for answer in answers.values():
         if isinstance(answer, ServerError):
@@ -69,13 +69,13 @@ def _refuse_if_late(run: Run) -> None:
 
 
 def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
-    """Check that enough Sentinels answer, and that no other failover is in progress.
+    """Check, right before a switchover starts, that enough Sentinels answer and that no failover is in progress.
 
-    Every strategy does this right before it begins.
+    ``leader``, the Sentinel that will run the failover, must be among them. Return the Sentinels' replies.
 
     Raises:
-        RefusedError: Too few Sentinels answer, or one is in TILT, leads a failover, or reports another master. Or the
-            user wants the run to end, or it is too late.
+        RefusedError: Too few Sentinels answer, or one is in TILT, runs a failover, or reports another master. Also
+            raised if the user has cancelled the run, or the ``not_after`` deadline has passed.
     """
     run.stop_if_requested()
     _refuse_if_late(run)

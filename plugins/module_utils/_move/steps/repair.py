@@ -107,7 +107,10 @@ def _send_stranded_away(run: Run, replica: Address) -> None:
 
 
 def _repair_sentinel(run: Run, repair: Repair) -> None:
-    """Restore settings of a Sentinel. If that fails, it is only a note, because no move needs them."""
+    """Restore the Sentinel settings that an interrupted run left changed.
+
+    A failure only adds a note for the user, because a switchover can go ahead without this repair.
+    """
     try:
         for name, value in repair.settings:
             run.pool.sentinel(repair.address).execute_once("SENTINEL", "SET", run.request.master_name, name, value)
@@ -121,7 +124,8 @@ def _repair_sentinel(run: Run, repair: Repair) -> None:
 def _refuse_if_moved(run: Run, replica: Address, master: Address) -> None:
     """Check that ``replica`` and ``master`` still have those roles, before ``REPLICAOF`` is sent.
 
-    The snapshot of a drain may be old. If the replica was promoted since, it would lose what it has acknowledged.
+    A drain plans all its switchovers up front, so its view may be stale. If ``replica`` has been promoted since,
+    ``REPLICAOF`` would discard the writes that it has accepted.
 
     Raises:
         RefusedError: The roles have changed.

@@ -21,17 +21,15 @@ from ..values import ReservedEpoch, SentinelPoll
 
 
 def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> ReservedEpoch | None:
-    """Tell every Sentinel but the leader that the next epoch is in use, so that a competing failover gets a higher one.
+    """Tell all Sentinels but ``leader`` that the next epoch is in use, so that a competing failover gets a higher one.
 
-    This happens before writes stop, because each Sentinel writes its file for it.
-
-    The next epoch is a guess, and nothing depends on it. The leader draws its own epoch. If that is higher, the others
-    are told it later.
+    Each Sentinel saves the epoch to disk, which can be slow, so this is done before writes stop. The epoch is only a
+    guess at the one that ``leader`` will use. If the real one is higher, the other Sentinels are told again later.
 
     Args:
         run: The run.
         plan: The plan of the switchover.
-        leader: The Sentinel that will lead.
+        leader: The Sentinel that will get ``SENTINEL FAILOVER``.
         poll: A poll of all Sentinels that has just ended.
 
     Returns:
@@ -51,7 +49,9 @@ def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> 
 
 
 def reserve_next_epoch(run: Run, routes: Routes) -> int | None:
-    """Reserve the next epoch on these Sentinels, in order to announce a master without running a failover.
+    """Tell the Sentinels in ``routes`` that the next epoch is in use, so that no failover of theirs takes it.
+
+    The module can then announce a master with that epoch, without running a failover.
 
     Return the epoch, or ``None`` if a Sentinel did not confirm it.
     """

@@ -69,17 +69,17 @@ MAX_REPLICAOF_ATTEMPTS = 3
 
 @dataclass
 class _Settling(NodeStates):
-    """What a run has seen and tried while it waits until every server has settled.
+    """The state of the final wait, until all replicas and Sentinels use the new master.
 
     Attributes:
-        orders_sent: How often each node was told once more to follow.
+        orders_sent: How often ``REPLICAOF`` was retried on each node.
         promoted_again: Whether the new master was made a master once more.
         split: The split of the Sentinels, if the last poll showed one: some report another master with the epoch of
             this move.
         split_since_s: Since when there is a split, in monotonic seconds.
         resolve_at_s: When to try next to make the Sentinels agree, in monotonic seconds.
         gave_up: Whether the wait has ended with something left to do.
-        resolution: The result of the last attempt.
+        resolution: The result of the last attempt to make the Sentinels agree.
     """
 
     orders_sent: Counter[Address] = field(default_factory=Counter)
@@ -94,9 +94,9 @@ class _Settling(NodeStates):
 
 
 def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadline_s: float | None = None) -> None:
-    """Restore the priorities.
+    """Finish a switchover: restore each ``replica-priority``, and wait until the deployment is stable.
 
-    Wait until no failover is in progress, every replica follows, and every Sentinel reports the new master.
+    Stable means that no failover is in progress, and that every replica and Sentinel uses the new master.
 
     Args:
         run: The run.
@@ -249,7 +249,8 @@ def _wait_limit_s(
 ) -> float:
     """Return the total time to wait for the ``nodes`` and ``sentinels`` that do not use the new master yet.
 
-    It is short if all are unreachable or stuck on another master, and infinite while any may still get there by itself.
+    The limit is short if all of them are unreachable or stuck on another master. It is infinite while any of them may
+    still switch by itself, so that only the caller's deadline applies.
     """
     staying = {address for address, reply in poll.replies.items() if stays(run, reply.entry, epoch)}
     if waiting.split is not None:
@@ -263,10 +264,10 @@ def _wait_limit_s(
 
 
 def _promote_again(run: Run, master: Address, waiting: _Settling, poll: SentinelPoll) -> None:
-    """Make the new master a master again, once, if another failover at the same time has left no master at all.
+    """Promote the new master again, at most once, if a competing failover has demoted it and left no master at all.
 
-    Two leaders that chose two replicas may make each of them follow the other. Then every Sentinel reports a master
-    that is a replica. No node would take writes until the next failover of the Sentinels, half a minute later.
+    Two Sentinels that promote different replicas may make each a replica of the other. No node would then accept writes
+    until Sentinel's next failover, half a minute later.
     """
     if waiting.demoted is None:
         return
@@ -280,7 +281,7 @@ def _promote_again(run: Run, master: Address, waiting: _Settling, poll: Sentinel
 
 
 def _notice_split(run: Run, master: Address, waiting: _Settling, poll: SentinelPoll, epoch: int) -> None:
-    """Record whether Sentinels of one epoch report two masters, and since when."""
+    """Record in ``waiting`` whether Sentinels report different masters for the same ``epoch``, and since when."""
     split = find_split(run, poll, master, epoch)
     if split is not None and waiting.split is None:
         waiting.split_since_s = run.clock.now_s()
@@ -305,7 +306,10 @@ def _resolve_split_brain(run: Run, waiting: _Settling) -> Address | None:
 
 
 def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: Mapping[Address, str]) -> None:
-    """Record as unfinished work each node and Sentinel that has not settled, and a master that rejects writes."""
+    """Record as work for the operator the ``nodes`` and ``sentinels`` that still do not use the new ``master``.
+
+    Both map an address to its problem. Also record it if ``master`` rejects writes for lack of replicas.
+    """
     if run.record.refusal is not None:
         run.left(f"{master}: it needs more replicas")
     for address, text in nodes.items():
@@ -315,17 +319,14 @@ def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: M
 
 
 def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Settling, poll: SentinelPoll) -> None:
-    """Send ``REPLICAOF`` to nodes that do not follow the new master, and that Sentinel would repoint only much later.
+    """Send ``REPLICAOF`` to nodes that Sentinel would point to the new master only after ``failover-timeout``.
 
-    Sentinel would wait for ``failover-timeout``.
+    This covers four cases. The module did the promotion, and a replica that was unreachable then is back. The run
+    waited for an existing failover, which skips a master that an interrupted run had demoted. Sentinel promoted an
+    unplanned replica, so the old master still replicates from the planned one. Or resolving a split brain ended the
+    Sentinels' failovers before they had repointed any node.
 
-    There are four such cases. If the module promoted, no Sentinel led the failover to its end, and a replica that could
-    not be told before may answer now. If a failover was joined, Sentinel told only the replicas in its table, and a
-    master that an interrupted run had demoted is not among them. If Sentinel promoted another replica than was planned,
-    the demoted master still follows the planned one. If Sentinels were made to agree, their failovers ended before they
-    had told any replica or second master.
-
-    No node is told while another failover may still replace the new master.
+    Nothing is sent while another failover may still replace the new master.
     """
     nobody_leads = (plan.action == Action.JOIN or run.record.demoted_first) and not poll.in_progress()
     stays_master = is_reported(run, poll, master) and waiting.split is None and waiting.demoted is None

@@ -42,7 +42,7 @@ ROLE_WAIT_S = 11.0
 
 
 def coordinated(run: Run, plan: Plan) -> None:
-    """Move the master with the strategy ``coordinated``, which Valkey 9 has: the servers hand over to each other."""
+    """Switch over with Valkey 9's ``SENTINEL FAILOVER ... COORDINATED``, in which master and replica swap roles."""
     run.record.deny_lossless("the servers handed over at equal offsets (COORDINATED); this run could not verify that")
     with priority_overrides(run) as raised:
         plan, (leader, *_others) = override_priorities(run, plan, raised)
@@ -56,13 +56,12 @@ def coordinated(run: Run, plan: Plan) -> None:
 
 
 def _hand_over(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> Promotion:
-    """Send ``SENTINEL FAILOVER ...
+    """Send ``SENTINEL FAILOVER ... COORDINATED`` to the Sentinel ``leader``, and wait for the new master.
 
-    COORDINATED`` to ``leader``, and wait for the new master. A master that cannot connect to the replica stays demoted,
-    also after the leader has given up.
+    A master that cannot connect to the replica stays demoted, even after Sentinel has aborted the failover.
 
     Raises:
-        AbortedError: No Sentinel took the order, or the old master was seen to be a master afterwards.
+        AbortedError: Sentinel did not accept the command, or the failover failed and the old master kept its role.
         UnknownOutcomeError: There may be no master.
     """
     try:
@@ -78,7 +77,7 @@ def _hand_over(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> Pro
 
 
 def _warn_of_postponed_failovers(run: Run, poll: SentinelPoll) -> None:
-    """Say for how long a failed handover blocks automatic failovers, and how to shorten that.
+    """Warn the user how long a failed coordinated failover blocks automatic failovers, and how to shorten that time.
 
     Every Sentinel that has voted waits for twice ``failover-timeout``. It uses the current value of that setting, so
     the wait comes back if the setting is restored too early.
@@ -131,19 +130,17 @@ def _in_doubt(run: Run, plan: Plan, error: FailoverError) -> UnknownOutcomeError
 
 
 def _wait_until_heard(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
-    """Wait until the leading Sentinel gets a new ``PING`` reply from the master, which proves that the master is alive.
+    """Wait until the Sentinel ``leader`` gets a new ``PING`` reply from the master, which proves the master alive.
 
-    The module may be unable to reach the master itself, or its information may be half a minute old.
-
-    A master that has just died cannot hand over. The failover would come to nothing, and then the Sentinels begin none
-    by themselves for twice ``failover-timeout``. So the try would keep them from moving the dead master for six
-    minutes, unless the setting is lower.
+    The module may be unable to reach the master itself, or its information may be half a minute old. A coordinated
+    failover of a dead master would fail, and then block automatic failovers for twice ``failover-timeout`` (six minutes
+    by default).
 
     Returns:
         What the Sentinels said.
 
     Raises:
-        RefusedError: The leader does not hear the master, or something else has changed.
+        RefusedError: ``leader`` gets no reply from the master, or another last-minute check fails.
     """
     began_s = run.clock.now_s()
     for _waited_s in run.polling_loop(HEARD_POLL_S, HEARD_WAIT_S):

@@ -37,8 +37,8 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
         attempt: The number of this attempt, from 1 to ``FENCE_ATTEMPTS``.
 
     Returns:
-        ``None`` if a further attempt is to be made, because writes may have come after the fence. The old master is the
-        master then.
+        The completed demotion, or ``None`` if the caller should retry because writes may have slipped through after
+        they were stopped. In that case the demotion was skipped or rolled back.
 
     Raises:
         AbortedError: Nothing was moved; the old master is the master.

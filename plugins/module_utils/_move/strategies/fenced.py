@@ -66,10 +66,10 @@ def _write_pause(run: Run, plan: Plan) -> Iterator[None]:
 
 
 def _reserve_if_alone(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> ReservedEpoch | None:
-    """Reserve the next epoch on the Sentinels other than ``leader``. Return ``None`` if that is skipped or fails.
+    """Tell all Sentinels but ``leader``, which will run our failover, not to use the next epoch for their own.
 
-    It is skipped if Sentinel promotes, or if other masters are switched over in parallel: their failovers keep raising
-    the leader's epoch, so the reserved one would soon be too low.
+    Return that epoch, or ``None`` if this fails or is skipped. It is skipped if Sentinel does the promotion, or if
+    other masters are switched over in parallel: their failovers keep raising the epoch, so ours would soon be too low.
     """
     return (
         reserve_ahead(run, plan, leader, poll) if plan.promotion == PromotedBy.MODULE and run.shared.is_alone else None

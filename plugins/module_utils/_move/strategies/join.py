@@ -47,9 +47,9 @@ def join(run: Run, plan: Plan) -> None:
 
 
 def _finish_failed_failover(run: Run, plan: Plan) -> None:
-    """Finish the move if a joined failover has ended without a new master, and the old master is a replica.
+    """Complete the switchover after the Sentinel failover that this run waited for has ended with no master at all.
 
-    That happens if an interrupted run began the failover: it had demoted the old master before.
+    That happens if an interrupted run demoted the old master, and then began a failover that failed.
 
     Raises:
         AbortedError: The old master is still the master.

@@ -18,7 +18,7 @@ from .promotion import by_sentinel
 
 
 def plain(run: Run, plan: Plan) -> None:
-    """Move the master with the strategy ``plain``, ``SENTINEL FAILOVER`` alone. It is right when the master is down."""
+    """Fail over with a bare ``SENTINEL FAILOVER``. Writes are not stopped, so this suits a master that is down."""
     run.record.deny_lossless(
         "SENTINEL FAILOVER alone leaves the old master writable until Sentinel demotes it"
         if plan.master_reachable

@@ -64,9 +64,9 @@ def by_module(
     Args:
         run: The run.
         plan: The plan of the switchover.
-        leaders: The Sentinels that may lead, the best first.
+        leaders: The Sentinels to try ``SENTINEL FAILOVER`` on, in order.
         demotion: The demotion of the old master.
-        reserved: The epoch of which the other Sentinels know already that it is taken.
+        reserved: The epoch that the other Sentinels were already told not to use, if any.
 
     Raises:
         AbortedError: No replica became a master. The old master is the master again.
@@ -95,16 +95,18 @@ def by_sentinel(
     demotion: Demotion | None = None,
     led: LedFailover | None = None,
 ) -> Promotion:
-    """Trigger a Sentinel failover, and wait for the new master. In a fenced switchover, retry if Sentinel gives up.
+    """Trigger a Sentinel failover, and wait for the new master.
+
+    With the ``fenced`` strategy, which has already demoted the old master, retry if Sentinel aborts the failover.
 
     Args:
         run: The run.
         plan: The plan of the switchover.
-        leaders: The Sentinels that may lead, the best first.
+        leaders: The Sentinels to try ``SENTINEL FAILOVER`` on, in order.
         poll: The last poll of all Sentinels.
-        demotion: The demotion of the old master. ``None`` if the old master was not demoted. If the run found the
-            candidate as a master that no Sentinel knows (``candidate_is_master``), only the master that a Sentinel
-            reports counts.
+        demotion: The demotion of the old master, or ``None`` if it was not demoted. If the replica to promote was
+            already a master (``candidate_is_master``), its role proves nothing, so wait until a Sentinel reports a new
+            master.
         led: The failover that is already in progress, if there is one.
 
     Raises:
@@ -137,14 +139,12 @@ def by_sentinel(
 def by_hello(run: Run, plan: Plan, demotion: Demotion) -> Promotion | None:
     """Announce an already promoted replica to every Sentinel with a hello message, without ``SENTINEL FAILOVER``.
 
-    No Sentinel leads a failover, so none can promote another replica.
-
-    First every Sentinel is told that the next epoch is taken. Then comes a poll of all Sentinels. It shows every
-    failover that began before. A failover that begins later gets a higher epoch, and wins. A non-responding Sentinel
-    may lead a failover of the same epoch, so every one must answer.
+    No failover runs, so Sentinel cannot promote another replica. The Sentinels are first told that the next epoch is in
+    use, so that any new failover gets a higher one and wins. They are then checked for failovers that began earlier.
+    All must answer, because an unreachable Sentinel could be running a failover with the same epoch.
 
     Returns:
-        ``None`` if something speaks against telling them, or if no Sentinel reports the new master afterwards.
+        The promotion, or ``None`` if announcing is unsafe or no Sentinel accepts the new master.
 
     Raises:
         UnknownOutcomeError: Somebody has made the old master a master again, or it did not report its role.

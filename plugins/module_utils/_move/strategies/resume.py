@@ -24,7 +24,7 @@ from .promotion import by_hello, promote, recover_from_failed_promotion
 
 
 def finish(run: Run, plan: Plan) -> None:
-    """Resume an interrupted run: the old master is a replica of the candidate, and the move is not over."""
+    """Complete a switchover that an earlier run left unfinished after demoting the old master."""
     # The interrupted run had stopped the writes.
     run.record.move_begun()
     demotion = find_demotion(run, plan)
