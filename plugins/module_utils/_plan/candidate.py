@@ -41,7 +41,7 @@ HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
 
 @dataclass(frozen=True)
 class Move:
-    """Everything that a strategy needs to know to plan the move.
+    """The inputs for planning a switchover: the chosen replica, the other replicas, and the usable Sentinels.
 
     Attributes:
         snapshot: The state of all Sentinels and nodes.
@@ -52,10 +52,10 @@ class Move:
             preferred for its host, version, zone or similarity to the master.
         others: All other replicas that should follow the new master afterwards.
         electable: The other replicas that a Sentinel could choose.
-        leaders: Sentinels that could lead, and that permit SENTINEL FAILOVER.
+        leaders: The Sentinels that could run the failover, and that permit ``SENTINEL FAILOVER``.
         promoter: Whether the module or Sentinel promotes in the ``fenced`` strategy, which stops writes first.
         notes: Notes and warnings for the user.
-        unsuited: The replicas that cannot take over. They are treated like those that lag.
+        unsuited: The replicas that are unfit to be master. Like lagging replicas, they must not be promoted.
         known_losses: The replicas that are known to lack data, each with the evidence.
     """
 
@@ -88,7 +88,10 @@ class Move:
 
     @cached_property
     def lagging(self) -> tuple[Address, ...]:
-        """Return the replicas that Sentinel could promote but must not, as the run does not wait for their sync."""
+        """Return the other replicas that Sentinel could promote, but that are behind, unreachable or unsuitable.
+
+        The run does not wait for them to catch up, so promoting one could lose writes.
+        """
         waited = {it.address for it in self.waited}
         return tuple(it.address for it in self.electable if it.address not in waited)
 
@@ -119,7 +122,9 @@ class Move:
 
 
 def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsubscribed: Collection[Address]) -> Move:
-    """Choose the replica to promote, and collect what a plan needs to know.
+    """Choose the replica to promote, the Sentinels that can run the failover, and who sends the promotion.
+
+    ``unsubscribed`` are the Sentinels whose events the module cannot receive.
 
     Raises:
         RefusedError: No replica may be promoted, or no Sentinel may be told to fail over.
@@ -188,10 +193,11 @@ def _notes_on(target: Comparison) -> list[str]:
 
 
 def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> bool:
-    """Return whether Sentinel must be kept from promoting the replica ``other``.
+    """Return whether Sentinel must be kept from promoting the replica ``other`` instead of the chosen ``target``.
 
-    That is so if a difference from the master blocks its promotion. It is also so if ``other`` has a critical
-    difference that the user has waived, while ``target`` has none.
+    Each argument lists how that replica differs from the master, for example in its settings. ``other`` is ruled out by
+    a difference that blocks promotion. A critical difference that the user has chosen to accept also rules it out, if
+    ``target`` has no critical difference.
     """
     needs_waiver = bool(other.at_least(Weight.CRITICAL)) and not target.at_least(Weight.CRITICAL)
     return needs_waiver or bool(obstacles(request, other))
@@ -219,7 +225,10 @@ def _short_of_replicas(
 def _choose(
     snapshot: Snapshot, request: Request, eligibility: list[Eligibility], compared: Mapping[Address, Comparison]
 ) -> tuple[Eligibility, tuple[str, ...]]:
-    """Return the replica to promote, and notes that explain the choice if Sentinel might have made another."""
+    """Return the replica to promote, and notes that explain the choice if Sentinel might have picked another replica.
+
+    ``compared`` has each replica's differences from the master. Raise ``RefusedError`` if no replica qualifies.
+    """
     if request.target is not None:
         named = _named(snapshot, request, request.target, eligibility)
         if failed := obstacles(request, compared[named.address]):

@@ -78,10 +78,11 @@ def group_key(row: ClientRow) -> tuple[str, str, str]:
 def client_groups(
     rows: Iterable[ClientRow], release: Release | None, fence_refuses: bool = False
 ) -> tuple[ClientGroup, ...]:
-    """Group connections by host, user and library, largest first, and forecast the switchover's effect on each group.
+    """Group connections by host, user and library, largest first, and predict the errors that each group will see.
 
-    ``release`` is ``None`` for a strategy without a fence, which gets no forecast. ``fence_refuses`` says that
-    ``min-replicas-to-write`` rejects writes instead of pausing them, so every write can fail, whatever the library.
+    ``release`` says when and how clients are disconnected. It is ``None`` if the module does not stop writes, and then
+    nothing is predicted. ``fence_refuses`` says that ``min-replicas-to-write`` rejects writes instead of pausing them,
+    so every write can fail, whatever the library.
     """
     grouped: dict[tuple[str, str, str], list[ClientRow]] = {}
     for row in rows:
@@ -133,9 +134,8 @@ def with_arrivals(
 
     Args:
         groups: The old master's clients before the switchover, grouped by host, user and library.
-        arrived: The new connections of the new master. An older one may only read, as it did from the replica.
-        stayed: The connections of the old master. Their groups may read from replicas, or be refused with their next
-            write.
+        arrived: The connections opened to the new master during the run. Older ones may just be replica readers.
+        stayed: The connections still open on the old master. They may be replica readers, or fail on their next write.
         refused: The connections whose writes the old master still refuses.
     """
     reached: dict[tuple[str, str, str], bool | None] = {
@@ -161,9 +161,9 @@ def unmatched_entry_warnings(master: NodeView | None, entries: Sequence[str]) ->
 
 
 def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Iterator[str]:
-    """Warn if Celery, Spring stream listeners or Redisson seem to be in use: one rejected command harms them.
+    """Yield warnings if Celery, Spring stream listeners or Redisson seem to be in use: one rejected command harms them.
 
-    ``rows`` are the connections with ``client_libraries`` applied.
+    ``rows`` is the master's ``CLIENT LIST``, with library names filled in from the ``client_libraries`` option.
     """
     has_run = master.profile.commands if master is not None and master.profile is not None else frozenset()
     if hosts := _celery_hosts(rows):

@@ -202,7 +202,10 @@ def _plan_to_stay(
 
 
 def _explain_not_avoided(request: Request, master: Address) -> str:
-    """Say that the master stays because it is on no host to avoid. That is a warning if a target was named."""
+    """Return the message that no switchover is needed, because ``master`` is on none of the ``avoid`` hosts.
+
+    The message is a warning if the user also set ``target``, since that node is not promoted.
+    """
     note = f"the master {master} is on none of the hosts to avoid"
     if request.target is None or request.in_drain:
         return note
@@ -258,11 +261,11 @@ def _unmatched_hosts(snapshot: Snapshot, request: Request) -> list[str]:
 def _require_known_hosts(snapshot: Snapshot, request: Request) -> None:
     """Check that at least one host in ``avoid`` runs a server of this deployment.
 
-    The caller may give all addresses of one host.
+    One match is enough, because the user may list several addresses of the same host.
 
     Raises:
-        RefusedError: No host has one. If the run went on, the caller might take down a host that the master has not
-            left.
+        RefusedError: No host matches. After a typo, the user might otherwise shut down a host that still runs the
+            master.
     """
     if not request.avoid or any(snapshot.on_host(address, request.avoid) for address in snapshot.servers):
         return

@@ -22,7 +22,7 @@ The rest is a margin, in case the demotion takes longer to arrive than ``CLIENT 
 
 
 class FenceKind(TextEnum):
-    """How writes are stopped: they wait in a pause, or ``min-replicas-to-write`` refuses them."""
+    """How writes on the master are stopped: ``CLIENT PAUSE`` delays them, or ``min-replicas-to-write`` rejects them."""
 
     PAUSE = "pause"
     MIN_REPLICAS = "min_replicas"

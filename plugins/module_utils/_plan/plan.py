@@ -55,9 +55,10 @@ class Action(TextEnum):
 
 @dataclass(frozen=True)
 class PriorityOverride:
-    """A replica whose ``replica-priority`` is raised during the failover, so that Sentinel does not choose it.
+    """A replica whose ``replica-priority`` is raised during the failover, so that Sentinel does not promote it.
 
-    With ``is_precaution``, that matters only if the run is killed, so the switchover goes on if it cannot be raised.
+    ``priority`` is the original value. ``is_precaution`` marks a replica that Sentinel could pick only if this run were
+    killed halfway. Failing to change such a replica does not stop the switchover.
     """
 
     address: Address
@@ -89,7 +90,7 @@ class Repair:
 
 @dataclass(frozen=True)
 class Plan:
-    """What a run is to do.
+    """Everything decided before a switchover changes any server: the action, the nodes involved, and the time limits.
 
     Attributes:
         action: What the run does.
@@ -101,19 +102,19 @@ class Plan:
         lagging: Further replicas that Sentinel could choose, but that are too far behind to be waited for.
         priority_overrides: Replicas whose priority is raised.
         priorities: The ``replica-priority`` of each replica that Sentinel could choose.
-        any_candidate: Whether Sentinel may choose any of the candidates. Each of them has every write.
-        leaders: Sentinels that could lead, the best first.
+        any_candidate: Whether Sentinel may promote one of ``other_candidates`` instead. They too have every write.
+        leaders: The Sentinels that could run the failover, the best first.
         promotion: Who promotes; ``None`` if no replica is promoted.
         promotion_reason: Why the module or Sentinel promotes.
         promoted: Whether an interrupted run has already made the new master a master.
         epoch: The epoch in which some Sentinels already report the new master of an interrupted run.
         fence: How writes are stopped; ``None`` if the module does not stop them.
-        lease_ms: How long a pause lasts if it is not renewed.
+        lease_ms: The timeout of each ``CLIENT PAUSE``.
         fence_budget_ms: How long writes may stay stopped before the switchover is aborted.
         self_recovery_ms: When Sentinel promotes a replica by itself if no run continues after the demotion. ``None`` if
             it may never do so.
         write_pause_ms: The expected write pause.
-        disk_wait_ms: How much of it is spent waiting for slow disks.
+        disk_wait_ms: The part of the write pause that is spent waiting for slow disks.
         release: When and how the old master's clients are disconnected.
         clients: Who is connected to the old master.
         repairs: What to repair after an interrupted run.

@@ -45,9 +45,10 @@ def preference_notes(
     replicas: Sequence[Eligibility],
     compared: Mapping[Address, Comparison],
 ) -> list[str]:
-    """Say which preferred hosts have no replica, and why each preferred replica is passed over for ``target``.
+    """Return notes on the ``prefer`` option: which hosts have no replica, and why a preferred replica was not chosen.
 
-    If ``target`` is on a preferred host itself, a replica that is merely its equal needs no note.
+    ``target`` is the chosen replica. If it is on a preferred host too, equally good replicas get no note. ``compared``
+    has each replica's differences from the master.
     """
     empty = [host for host in request.prefer if not any(snapshot.on_host(it.address, (host,)) for it in replicas)]
     notes = [f"prefer: no replica of {snapshot.master_name} is on {', '.join(empty)}"] if empty else []

@@ -25,7 +25,10 @@ def find_promoter(
     leaders: list[SentinelView],
     unsubscribed: Collection[Address],
 ) -> Promoter:
-    """Decide whether the module or Sentinel promotes ``candidate``, and enforce the ``promotion`` option.
+    """Decide whether the module or Sentinel promotes the replica ``candidate``, and enforce the ``promotion`` option.
+
+    ``leaders`` are the Sentinels that could run the failover, and ``unsubscribed`` those whose events we cannot
+    receive.
 
     Raises:
         RefusedError: The caller wants the module to promote, and the module cannot.
@@ -49,13 +52,12 @@ def choose_promoter(
     Args:
         snapshot: The state of all Sentinels and nodes.
         candidate: The replica to promote.
-        leaders: The Sentinels that could lead, in the order in which they were given.
-        wish: ``auto``, ``program`` or ``sentinel``.
+        leaders: The Sentinels that could run the failover, in the order in which the user listed them.
+        wish: The ``promotion`` option: ``auto``, ``program`` (this module) or ``sentinel``.
         unsubscribed: Sentinels that send us no events. The epoch of their failover could not be read.
 
     Returns:
-        Who promotes. If the wish is ``program`` and the module cannot do it, this is ``sentinel`` with the reason,
-        which the caller refuses.
+        Who promotes, and why. This is Sentinel whenever the module cannot promote, even if ``wish`` is ``program``.
     """
     # The first Sentinel leads last: redis-py asks it for SENTINEL MASTERS, where a leader shows the old address until
     # its failover is over.

@@ -27,7 +27,10 @@ from .preference import on_preferred_hosts, shared_zone
 
 
 def obstacles(request: Request, comparison: Comparison) -> list[Check]:
-    """Return a failed check for each difference from the master that blocks a promotion and is not waived."""
+    """Return a failed check for each difference between a replica and the master that rules out promoting the replica.
+
+    Differences that the user's options explicitly accept are left out.
+    """
     return comparison.obstacles(request.waivers, request.accept_loss)
 
 
@@ -83,7 +86,7 @@ def best_suited(
 def _suited_by_zone(
     snapshot: Snapshot, chosen: Eligibility, suited: list[Eligibility]
 ) -> tuple[list[Eligibility], tuple[str, ...]]:
-    """Narrow ``suited`` down to the master's availability zone, if ``chosen`` is in that zone.
+    """Keep only the replicas of ``suited`` in the master's availability zone, if the best one (``chosen``) is there.
 
     Return the remaining replicas with ``chosen`` first, and a note if any were dropped.
     """
@@ -95,9 +98,9 @@ def _suited_by_zone(
 
 
 def _least_harmful(replicas: list[Eligibility], compared: Mapping[Address, Comparison]) -> list[Eligibility]:
-    """Return the replicas whose differences from the master would harm applications least.
+    """Return the replicas whose differences from the master, such as in settings, would harm applications least.
 
-    A replica that could not be compared has no known differences, but gains no advantage from that.
+    A replica that could not be compared does not rank higher just because none of its differences are known.
     """
     if not compared[replicas[0].address].made:
         return replicas

@@ -70,7 +70,9 @@ def is_down(snapshot: Snapshot) -> bool:
 
 
 def plan_move(move: Move, repairs: tuple[Repair, ...]) -> Plan:
-    """Plan the move with the strategy that the caller asks for, or with the first possible one.
+    """Plan the switchover with the strategy that the user set, or for ``auto`` with the safest one that is possible.
+
+    ``repairs`` is the cleanup after an interrupted run, which is added to the plan.
 
     Raises:
         RefusedError: No permitted strategy is possible; the error names every reason.
@@ -136,6 +138,8 @@ def _require_certificates_in_date(move: Move, blockers: list[Check]) -> None:
 
     The master demotes itself first, and then needs a new connection to the replica. If that handshake fails, no node is
     a master.
+
+    The error also lists ``blockers``, the failed checks that ruled out the preferred ``fenced`` strategy.
     """
     addresses = (move.old_master, move.target.address, *(it.address for it in move.electable))
     nodes = (move.snapshot.node(address) for address in addresses)
@@ -156,6 +160,8 @@ def _require_master_recently_seen(move: Move) -> None:
 
 def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check]) -> None:
     """Check the preconditions of the ``coordinated`` or ``plain`` strategy, in which the module does not stop writes.
+
+    ``asked`` is the strategy to check, and ``blockers`` are the failed checks of the ``fenced`` strategy.
 
     Raises:
         RefusedError: The servers could not hand over, or Sentinel could not be made to choose the replica that the
@@ -341,7 +347,11 @@ def _fence_notes(master: NodeView) -> list[str]:
 
 
 def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], blockers: list[Check]) -> Plan:
-    """Build the base plan for the ``coordinated`` and ``plain`` strategies, in which Sentinel promotes the replica."""
+    """Build the base plan for the ``coordinated`` and ``plain`` strategies, in which Sentinel promotes the replica.
+
+    ``leaders`` are the Sentinels that could run the failover. ``blockers`` are the failed checks that keep the module
+    from stopping writes itself.
+    """
     # With plain the master may be dead. Then the state of a link says little, and Sentinel's choice by offset loses the
     # least.
     risks_unfit = bool(move.harmful_rivals) or (strategy == Strategy.COORDINATED and move.risks_ineligible)
@@ -457,10 +467,10 @@ def _require_acceptance(move: Move) -> None:
 
 
 def _last_asked_first(snapshot: Snapshot, leaders: list[SentinelView]) -> tuple[Address, ...]:
-    """Return the addresses of ``leaders``, with the Sentinel that clients query first moved to the end.
+    """Order the Sentinels that could run the failover (``leaders``) so that the one clients query first is tried last.
 
-    ``leaders`` are the Sentinels that could run the failover. The one that clients query first is the last choice
-    when Sentinel does the promotion (for the reason, see :func:`choose_promoter`).
+    A Sentinel shows the old master in ``SENTINEL MASTERS`` until its own failover is over, and redis-py relies on that
+    reply from the first Sentinel in its list.
     """
     addresses = [view.address for view in leaders]
     first = snapshot.sentinels[0].address
@@ -470,7 +480,8 @@ def _last_asked_first(snapshot: Snapshot, leaders: list[SentinelView]) -> tuple[
 def _no_lossless_way(snapshot: Snapshot, blockers: list[Check]) -> RefusedError:
     """Build the error for ``strategy=auto`` when no lossless strategy is possible.
 
-    If the master is up, the message lists only ``blockers``, because fixing them is all that the user has to do.
+    ``blockers`` are the failed checks that keep the module from stopping writes. If the master is up, the message lists
+    only these, because fixing them is all that the user has to do.
     """
     detail = "no lossless strategy is available, and the master is not down"
     last = refusal("no_lossless_way", detail, _lossless_remedy(snapshot))

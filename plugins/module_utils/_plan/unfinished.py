@@ -103,8 +103,8 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
     """Return the plan to wait for a Sentinel failover that is already running; ``None`` if there is none.
 
     Raises:
-        RefusedError: No earlier run began that failover, it leads neither from nor to ``expected_master``, and it does
-            not satisfy ``target`` or ``avoid``.
+        RefusedError: Somebody else began the failover, ``expected_master`` is neither its old nor its new master, and
+            it does not satisfy ``target`` or ``avoid``.
     """
     leading = [view for view in snapshot.monitoring_sentinels if view.master and view.master.failover_in_progress]
     if not leading or leading[0].master is None:
@@ -217,8 +217,8 @@ def find_partial_announcement(snapshot: Snapshot) -> Announcement | None:
 def _announced_but_unpromoted_replica(snapshot: Snapshot, request: Request) -> Announcement | None:
     """Find a replica that an interrupted run announced as master but did not promote, or return ``None``.
 
-    That node and the old master are then replicas of each other. They are before the announcement too, but then the
-    Sentinels still report the old master.
+    The sign is that this node and the old master are replicas of each other, and that a Sentinel already reports this
+    node as the master.
     """
     views = [view for view in snapshot.monitoring_sentinels if view.master and view.current]
     epoch = max((view.master.config_epoch for view in views if view.master), default=0)
