@@ -64,10 +64,10 @@ def drain(
     stop_requested: Callable[[], bool] = lambda: False,
     on_ended: OnEnded = lambda _ended: None,
 ) -> tuple[DrainPlan, dict[str, dict[str, Any]]]:
-    """Move every master that is on the hosts to leave, or in check mode only plan it.
+    """Switch over every master that runs on the hosts being drained. In check mode, only plan the switchovers.
 
     Args:
-        pool: The clients.
+        pool: The connections to nodes and Sentinels.
         request: The options of the drain.
         clock: The clock.
         check_mode: Whether to change nothing.
@@ -131,7 +131,7 @@ def _snapshots_when_reconnected(pool: ConnectionPool, request: DrainRequest, clo
 
 
 def take_drain_snapshots(pool: ConnectionPool, request: DrainRequest) -> dict[str, Snapshot]:
-    """Take a snapshot of each master, by name.
+    """Query the Sentinels and nodes of every master that the drain considers, and return their state by master name.
 
     For masters with a server on a drained host, also read the settings and permissions that a switchover needs.
     """
@@ -194,10 +194,10 @@ class Events:
 
 @dataclass
 class Moves:
-    """The moves of a drain. Several run at the same time, each in its own thread.
+    """Runs the switchovers of a drain, several at a time in worker threads.
 
     Attributes:
-        pool: The clients that all moves share for events. Each thread also has its own clients.
+        pool: The shared connections for Sentinel events. Each thread also opens its own connections.
         request: The options of the drain.
         clock: The clock.
         stop_requested: Whether the user wants the drain to end.

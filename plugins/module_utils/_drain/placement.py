@@ -37,12 +37,12 @@ class DrainRequest:
     """The options of ``redis_ha.sentinel.drain``.
 
     Attributes:
-        hosts: The hosts to leave.
-        each: The request for every master, without its name, its target and the hosts to leave.
+        hosts: The hosts to move all masters away from.
+        each: The switchover options that all masters share.
         master_names: The masters to consider; empty for all that the Sentinels monitor.
-        targets: Where a master is to go, by its name.
+        targets: The replica to promote, by master name, where the user has chosen one.
         max_parallel: How many masters are moved at once, at most.
-        avoid: Hosts that get no master, although their own masters stay.
+        avoid: Hosts that must not receive a master. Masters that already run there stay.
         stop_on_failure: Whether no further move is begun once a move has failed.
     """
 
@@ -68,16 +68,16 @@ class DrainRequest:
 
 @dataclass(frozen=True)
 class Row:
-    """What is planned for one master.
+    """One master's entry in the plan of a drain.
 
     Attributes:
-        name: Its name.
+        name: The master's name in Sentinel.
         request: The request for its single move.
         plan: What that move would do; ``None`` if it is refused.
         refused: Why the move is refused.
         server_versions: Product and version of each node, if the master is to be moved.
-        unsaved: If nothing else is to be done, the nodes that show a change of role that was never saved.
-        is_pinned: Whether the master is on a host to leave, and is its own target.
+        unsaved: The nodes whose role changed without a ``CONFIG REWRITE``. Set only if the master needs no other work.
+        is_pinned: Whether the master stays on a drained host because the ``targets`` option names its current address.
     """
 
     name: str
@@ -118,13 +118,13 @@ class Row:
 
 @dataclass(frozen=True)
 class DrainPlan:
-    """Where each master goes.
+    """The plan of a drain: the action for each master, and the number of masters per host before and after.
 
     Attributes:
         rows: What is planned for each master, by name.
         load: How many masters each host has now, by its IP address.
         load_after: How many masters each host is to have afterwards.
-        spelled: The name of each of these hosts in the tables of the Sentinels.
+        spelled: Maps each host's IP address to the name that the Sentinels use for it.
         unknown_hosts: The named hosts on which no server was found.
     """
 
@@ -150,13 +150,12 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
     """Plan which masters to switch over, and spread them evenly over the remaining hosts.
 
     Args:
-        snapshots: The snapshot of each master, by its name. Where a server is on a host to avoid, it includes settings
-            and probes.
+        snapshots: The state of each master's servers, by master name. For masters with a server on a drained host, this
+            includes settings and permissions.
         request: The options of the drain.
 
     Raises:
-        RefusedError: No server of these masters is on a host to avoid, or a target is given for a master that is not
-            among them.
+        RefusedError: No server runs on the named hosts, or ``targets`` names a master that is not in ``snapshots``.
     """
     unknown = tuple(
         host
@@ -188,7 +187,7 @@ def plan_drain(snapshots: Mapping[str, Snapshot], request: DrainRequest) -> Drai
 
 
 def _request_of(snapshot: Snapshot, request: DrainRequest) -> Request:
-    """Return the switchover request for one master, adding the drain's ``avoid`` hosts only if it has to move.
+    """Return one master's switchover request, with the drain's ``avoid`` hosts only if the master is on a drained host.
 
     Otherwise a master that already runs on an ``avoid`` host would be moved off it.
     """
@@ -317,10 +316,10 @@ def _host_names(snapshots: Mapping[str, Snapshot]) -> dict[str, str]:
 def _spread(
     snapshots: Mapping[str, Snapshot], free: Mapping[str, Sequence[Address]], load: Mapping[str, int]
 ) -> dict[str, list[Address]]:
-    """Balance the masters over the hosts, and return each master's candidate replicas in the order to try them.
+    """Balance the masters over the hosts, and return for each master the replicas to try promoting, in order.
 
-    ``free`` has the candidates of each master without a fixed target, and ``load`` the number of other masters per
-    host. The replica on the assigned host comes first, then those on the emptiest hosts.
+    ``free`` maps each master without a fixed target to its equally suitable replicas. ``load`` counts all other masters
+    per host. The replica on the assigned host comes first, then those on the hosts with the fewest masters.
     """
     by_host = {name: _best_on_each_host(snapshots[name], candidates) for name, candidates in free.items()}
     given, final = spread({name: list(hosts) for name, hosts in by_host.items()}, load)

@@ -49,7 +49,7 @@ COPIED_KEYS = (
 
 @dataclass(frozen=True)
 class Ended:
-    """A move of a drain that has ended, ``at_ms`` after the start of the drain.
+    """A finished switchover within a drain. It ended ``at_ms`` after the drain began.
 
     ``count`` and ``of`` give the drain's progress, as in "switchover 3 of 10".
     """
@@ -74,7 +74,7 @@ def nothing_drained() -> dict[str, Any]:
 def drain_result(
     plan: DrainPlan, request: DrainRequest, results: Mapping[str, Mapping[str, Any]], check_mode: bool
 ) -> dict[str, Any]:
-    """Return the result of a drain, with every key that the documentation calls always returned.
+    """Build the drain module's result, with all keys documented as ``returned: always``.
 
     Args:
         plan: Where each master was to go.
