@@ -260,9 +260,8 @@ def has_copied(old_master: Replication, backlog_first_offset: int = 1) -> bool:
 def unlisted_replicas(snapshot: Snapshot) -> tuple[NodeView, ...]:
     """Return the replicas that are attached to the master and that no Sentinel lists.
 
-    They are new, or have ``replica-announced no``.
-
-    Sentinel knows replicas with ``replica-announced no``, and may promote them.
+    They are new, or have ``replica-announced no``. Sentinel hides the latter from ``SENTINEL REPLICAS``, but may
+    still promote them.
     """
     master = snapshot.node(snapshot.master_address)
     if master is None or master.replication is None:

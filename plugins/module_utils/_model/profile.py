@@ -50,8 +50,8 @@ class Clients(NamedTuple):
     ``by_user`` counts the application connections of each ACL user, ``subscribers`` has the users that use pub/sub, and
     ``highest_database`` is the highest database that an application has selected.
 
-    ``of_sentinels`` has the users as which Sentinels are logged in, and ``rows`` the applications' connections
-    themselves. ``replica_hosts`` has the addresses from which replicas connect.
+    ``of_sentinels`` has the ACL users that Sentinels log in with. ``rows`` has one entry for each application
+    connection. ``replica_hosts`` has the addresses from which replicas connect.
     """
 
     by_user: Mapping[str, int]

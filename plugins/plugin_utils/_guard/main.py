@@ -64,7 +64,8 @@ class Admitted:
     """The result of a successful validation: the options of each role, and the warnings to show.
 
     Attributes:
-        ignored_guards: A warning for each safety option given by a short name that the role ignores (``-e avoid``).
+        ignored_guards: Warnings about safety options that have no effect. For example, the user gave ``-e avoid=``,
+            but a role reads only ``failover_avoid``.
     """
 
     roles: RoleOptions = field(default_factory=dict)

@@ -119,7 +119,7 @@ def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
 
 
 def unverified(selection: Selection, cause: str) -> str:
-    """Return the error message for when the Sentinels cannot be asked whether a ``--limit`` host is one of theirs."""
+    """Return the error for a ``--limit`` that could not be checked, because the query to the Sentinels failed."""
     return (
         f"Nothing was changed: the Sentinels could not confirm that a host of --limit ({abridged(selection.hosts)}) "
         f"belongs to their deployment. {cause} No confirmation is needed if --limit names the whole group whose "

@@ -164,7 +164,7 @@ def _skipped_masters_notes(options: Result, masters: Result, unhealthy: list[str
 def _plan_lines(row: Result) -> list[str]:
     """Return the terminal lines for one master's plan.
 
-    They include the notes of an unchanged master, which the final summary omits.
+    If the master needs no recovery, its notes are shown here, because the final summary does not repeat them.
     """
     notes = row.get("notes") or () if row.get("outcome") == "unchanged" else ()
     summary = (

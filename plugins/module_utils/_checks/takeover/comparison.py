@@ -35,7 +35,8 @@ class Aspect(NamedTuple):
         compare: Finds the differences.
         text: What docs/reference/checks.md says of the check.
         alike: The message if there is no difference.
-        needs: The part of a profile that it compares, and the command that shows it, if that can be refused.
+        needs: The field of ``Profile`` that the check reads, and the Redis command that fills it. ``None`` if the
+            check needs no optional permission.
     """
 
     compare: Callable[[Pair], Iterable[Difference]]

@@ -75,8 +75,8 @@ def override_priorities(
 def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
     """Return the Sentinels in ``plan.leaders`` that, if told to fail over now, would pick a replica the plan allows.
 
-    If a replica lags, the result is empty until all Sentinels would pick an allowed replica, so that not even a
-    competing failover can promote the lagging one.
+    A lagging replica must not be promoted, not even by somebody else's failover. So while any Sentinel would still
+    pick that replica, the result is empty.
     """
     asked = run.sentinels if plan.lagging else plan.leaders
     shown = replicas_shown(run, asked)

@@ -321,10 +321,12 @@ def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: M
 def _repoint_unled_replicas(run: Run, plan: Plan, master: Address, waiting: _Settling, poll: SentinelPoll) -> None:
     """Send ``REPLICAOF`` to nodes that Sentinel would point to the new master only after ``failover-timeout``.
 
-    This covers four cases. The module did the promotion, and a replica that was unreachable then is back. The run
-    waited for an existing failover, which skips a master that an interrupted run had demoted. Sentinel promoted an
-    unplanned replica, so the old master still replicates from the planned one. Or resolving a split brain ended the
-    Sentinels' failovers before they had repointed any node.
+    That happens in four cases:
+
+    - The module did the promotion, and a replica that was unreachable then is back.
+    - The run waited for an existing failover, which skips a master that an interrupted run had demoted.
+    - Sentinel promoted an unplanned replica, so the old master still replicates from the planned one.
+    - Resolving a split brain ended the Sentinels' failovers before they had repointed any node.
 
     Nothing is sent while another failover may still replace the new master.
     """

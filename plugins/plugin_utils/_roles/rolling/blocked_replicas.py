@@ -35,7 +35,7 @@ class Blocker:
 
 @dataclass(frozen=True)
 class Repair:
-    """A master without a promotable replica, which maintaining the replicas' ``hosts`` first may fix.
+    """A plan to maintain some ``hosts`` first, in the hope that this makes their replicas promotable again.
 
     ``checks`` names the health checks that are allowed to fail until then.
     """
