@@ -411,62 +411,64 @@ releases:
         - cordon - a run that saves the priority of an earlier run reports a change.
         - failover - ``strategy=plain`` needs ``accept_loss`` if the replicas lost
           their link before the master fell silent, until Sentinel sees it down.
-        - failover, drain - if ``HINCRBYFLOAT`` is in use, a move from Redis 8.0.4 or
-          later to a server before Redis 8 or Valkey 9 needs ``accept_loss``. That held
-          only from Redis 8.2 on.
+        - failover role - ``target``, ``avoid`` and ``expected_master`` in ``module_defaults``
+          apply unless the role's variable is set. They were ignored, so the master
+          could go to a host that was ruled out. Remove those that the role is not
+          to follow.
+        - failover role - in a workflow, an approved plan now binds the job's first
+          batch also if ``redis_ha_run_once`` is false. If a master or an option has
+          changed since the dry run, launch the workflow again.
+        - failover, drain - ``auto`` refuses with ``node_tls`` if a node's certificate
+          is out of date. It fell back to ``coordinated``, which left no master. Renew
+          the certificate.
         - failover, drain - a ``coordinated`` move is refused if Sentinel might promote
-          a replica that cannot take over, is too small or would refuse writes, and its priority cannot be set. Allow ``CONFIG
-          SET``, give that replica the priority 0, or set ``accept_loss``.
+          a replica that cannot take over, is too small or would refuse writes, and
+          its priority cannot be set. Allow ``CONFIG SET``, give that replica the
+          priority 0, or set ``accept_loss``.
+        - failover, drain - a failed ``coordinated`` move is ``aborted`` only if the
+          old master is seen to be a master afterwards. Otherwise it is ``unknown``.
+          Follow the remedy.
+        - failover, drain - if ``HINCRBYFLOAT`` is in use, a move from Redis 8.0.4
+          or later to a server before Redis 8 or Valkey 9 needs ``accept_loss``. That
+          held only from Redis 8.2 on.
         - fleet playbook - no further batch begins after a deployment has become unreachable.
           Rerun the rest with ``--limit``.
-        - failover role - ``target``, ``avoid`` and ``expected_master`` in ``module_defaults``
-          apply unless the role's variable is set. They were ignored, so the master could
-          go to a host that was ruled out. Remove those that the role is not to follow.
-        - failover role - in a workflow, an approved plan now binds the job's first batch
-          also if ``redis_ha_run_once`` is false. If a master or an option has changed
-          since the dry run, launch the workflow again.
-        - fleet role - a deployment fails if the ``fleet_role`` of the first one in its
-          batch would change it, and is not its own. It was moved unasked. Give ``fleet_role``
-          with ``-e``.
-        - recover - from Redis 7.0 on, it holds a replica for deletions that the snapshot
-          of its restarted master lacks, and refuses with ``target_needed``. Choose the ``target``.
-        - replace_host and rolling roles - while a Sentinel is dead, they refuse to stop
-          another that the majority needs, also one that is alone on its host or matches
-          no host. Start the dead Sentinel, or forget it.
-        - failover, drain - ``auto`` refuses with ``node_tls`` if a node's certificate is out of
-          date. It fell back to ``coordinated``, which left no master. Renew the certificate.
-        - failover, drain - a failed ``coordinated`` move is ``aborted`` only if the old master
-          is seen to be a master afterwards. Otherwise it is ``unknown``. Follow the remedy.
-        - rolling role - it refuses the unfinished state file of another deployment with the
-          same host names. It skipped hosts, and called them done. Give each deployment its
-          own ``rolling_state_file``.
-        - replace_host role - two names that share an IP address count as one host, and
-          are refused. Give the addresses.
-        - roles - a host whose login the Sentinels reject counts as another deployment,
-          unless it names a Sentinel that the others list. Correct its password.
+        - fleet role - a deployment fails if the ``fleet_role`` of the first one in
+          its batch would change it, and is not its own. It was moved unasked. Give
+          ``fleet_role`` with ``-e``.
         - precheck - it may warn of ``persistence`` or ``sentinel_placement``. A play
           of your own that demands only ``ok`` checks must allow those.
         - recover - a refusal leaves one of several equal nodes held, none while no
           master answers, and the last replica only on a direct sign of loss. For
           every hold, give ``keep_diverged=true``.
+        - recover - from Redis 7.0 on, it holds a replica for deletions that the snapshot
+          of its restarted master lacks, and refuses with ``target_needed``. Choose
+          the ``target``.
         - recover - without ``target`` or ``accept_loss``, it waits for Sentinel before
           it replaces a silent master, and may then end as ``unchanged``. Allow it
           a ``timeout`` of 60 s or more, or skip the wait with ``target``.
+        - replace_host and rolling roles - while a Sentinel is dead, they refuse to
+          stop another that the majority needs, also one that is alone on its host
+          or matches no host. Start the dead Sentinel, or forget it.
+        - replace_host role - two names that share an IP address count as one host,
+          and are refused. Give the addresses.
+        - roles - a host whose login the Sentinels reject counts as another deployment,
+          unless it names a Sentinel that the others list. Correct its password.
         - roles - a host without a master's name goes on with the others of its batch.
-        - roles - a role that ``when`` skips leaves a skipped result again, as in
-          1.0.0, so test ``is not skipped`` in place of ``is defined``. That replaces
-          the result of an earlier call, even a failure. If a play calls a role twice,
-          put ``when`` on ``include_role``.
-        - roles - every host gets what a hook sets, also in a variable that existed,
-          or whose name begins with an underscore. In 1.1.0 only the first host of
-          a batch got those, and the others kept the earlier value, such as the address
-          of the old master.
-        - roles - some plays that only 1.1.0 refused run as on 1.0.0. The bugfixes
-          list them. The refusals ``several_deployments`` and ``hosts_disagree`` remain.
-        - roles - unlike in 1.0.0, a skipped ``failover`` or ``drill`` keeps the results
-          of earlier checks, and shows skipped checks only to its own play.
-        - rolling role - it also stops if each replica lacks a different ACL user of
-          the master. Create the users, or waive ``takeover_users``.
+        - roles - a role that ``when`` skips leaves a skipped result, so test ``is
+          not skipped`` instead of ``is defined``. It replaces the result of an earlier
+          call, even a failure. If a play calls a role twice, put ``when`` on ``include_role``.
+        - roles - a skipped ``failover`` or ``drill`` keeps the results of earlier
+          checks, and shows skipped checks only to its own play.
+        - roles - every host gets what a hook sets, even if the variable already existed
+          or its name begins with an underscore.
+        - roles - some harmless plays are no longer refused. The bugfixes list them.
+          The refusals ``several_deployments`` and ``hosts_disagree`` remain.
+        - rolling role - it also stops if each replica lacks a different ACL user
+          of the master. Create the users, or waive ``takeover_users``.
+        - rolling role - it refuses the unfinished state file of another deployment
+          with the same host names. It skipped hosts, and called them done. Give each
+          deployment its own ``rolling_state_file``.
         - status_info, status playbook - ``fail_on=warning`` now also fails on a ``loadmodule``
           in an included file, on an outdated ``sentinel-pass``, and for 15 minutes
           after replicas have copied a master that restarted without an append-only
@@ -481,111 +483,92 @@ releases:
           it is whole.
         - cordon - a run with ``rewrite_config`` saves the priority that an earlier
           run has set without it. The cordon was gone after a restart.
-        - drain - a rerun counts an interrupted move on the host that it goes to, so
-          the other masters are spread evenly, and ``masters_planned`` is right.
-        - drill role - with a shared history file, it compares with no switchover of
-          another deployment.
-        - health_check - ``min_replicas`` says ``not known`` if it cannot read the setting.
-        - recover - the remedy of ``another_run`` names the node that has the lock. It
-          sent ``CLIENT KILL ID`` to the master, where that id may be another client's.
-        - failover, drain - a Sentinel that falls silent as a ``coordinated`` move begins
-          gives ``sentinel_unreachable``, not ``sentinel_not_permitted``.
-        - failover, status_info - if all replicas of a dead master are cordoned, the
-          remedy no longer says that Sentinel cannot replace it.
+        - drain - ``coordinated`` moves run one at a time. In parallel most of them
+          lost their election, and failed.
+        - drain - a rerun counts an interrupted move on the host that it goes to,
+          so the other masters are spread evenly, and ``masters_planned`` is right.
+        - drain - a rerun saves the roles that a killed run has left unsaved, where
+          the statistics of a node show them.
+        - drain - the message says so if ``targets`` keeps a master on the hosts.
+        - drill role - an ``expected_master`` that only DNS resolves is refused with
+          the address to use. The run said that the master had moved.
+        - drill role - with a shared history file, it compares with no switchover
+          of another deployment.
+        - drill role, watch_failover - the write pause includes the wait for ``min-replicas-to-write``,
+          and is null if its end was not seen.
+        - failover - a run for a second name that a failover has left behind only
+          tells the Sentinels, even if they have a ``client-reconfig-script``. It
+          could promote a third node.
+        - failover - a task with a blank guard, such as ``avoid`` from an unset variable,
+          moves the master once. It moved it once for each host.
+        - failover - if a replica is the master already, a ``client-reconfig-script``
+          no longer makes the run trigger a failover. That could promote a third node,
+          and lose writes.
+        - failover - it warns if ``target`` is the master already, and is on a host
+          of ``avoid``.
+        - failover and replace_host roles - the message of a hook's task with ``no_log``
+          stays out of the result and the report.
+        - failover role - a replica whose checks are waived is no longer reported
+          as following.
+        - failover, drain - a Sentinel that falls silent as a ``coordinated`` move
+          begins gives ``sentinel_unreachable``, not ``sentinel_not_permitted``.
+        - failover, drain - a ``coordinated`` move steers Sentinel away from replicas
+          that are seen to be unfit.
+        - failover, drain - a master that alone answers too slowly is refused with
+          ``too_far``. It was demoted, and the run ended without a master.
+        - failover, drain - a move whose old master restarts before its demotion is
+          no longer called lossless.
+        - failover, drain - after ``catch_up_timeout`` the run notices a failover
+          that somebody has begun meanwhile, and demotes the replaced master. It left
+          two masters.
+        - failover, drain - an old master that restarts as a master during the run
+          is demoted even if it needs a while to load its data.
+        - failover, drain - if a second move is rolled back and may have lost writes,
+          ``lossless`` is false.
+        - failover, drain - if the leading Sentinel restarts right after its promotion,
+          the run tells the others of the new master. They promoted a second replica,
+          which lost writes.
         - failover, drain - if the master is dead, the replica with the highest offset
           wins among those of one priority, as in Sentinel. With ``avoid``, and in
           a drain, the run could promote one that lacked writes which another had.
-        - failover - it warns if ``target`` is the master already, and is on a host of
-          ``avoid``.
-        - recover - an old master that returns while the replicas still synchronize is
-          held at once. Sentinel could overwrite it first.
-        - recover - a master that has started empty is recognised even if clients have
-          deleted or expired keys on it since.
-        - inventory plugin - braces that a server announces in its name become underscores
-          in the name of its host. Up to ansible-core 2.18 they were evaluated.
-        - inventory plugin - the error of a server without ``AUTH`` no longer quotes the
-          password.
-        - rolling role - up to ansible-core 2.18, a missing ``sudo`` password no longer
-          ends the run with an unexpected failure. The plan says that no edits are kept.
-        - failover, drain - an old master that restarts as a master during the run is demoted
-          even if it needs a while to load its data.
-        - failover - a run for a second name that a failover has left behind only tells the
-          Sentinels, even if they have a ``client-reconfig-script``. It could promote a third node.
-        - wait_for_servers - it no longer waits for the Sentinels to list a replica with
-          ``replica-announced no``.
-        - drain - ``coordinated`` moves run one at a time. In parallel most of them lost
-          their election, and failed.
-        - failover, drain - after ``catch_up_timeout`` the run notices a failover that somebody
-          has begun meanwhile, and demotes the replaced master. It left two masters.
-        - failover, drain - if a second move is rolled back and may have lost writes,
-          ``lossless`` is false.
-        - fleet playbook - with ``confirm``, the answer counts for every deployment of the
-          batch. All but the first failed as not confirmed.
-        - recover - without a quorum, a master that its replica lost a few seconds earlier
-          gets time to restart, even if the Sentinels have not read that yet.
-        - roles - a drill or an interrupted move offers no failback to a version that
-          is known to be older, and an interrupted recovery offers none.
-        - modules - in ``hosts``, ``avoid`` and ``prefer``, a name covers all its IP addresses
-          and every ``redis_ha_address``. A drain could leave a master on such a host, and succeed.
-        - drain - a rerun saves the roles that a killed run has left unsaved, where the
-          statistics of a node show them.
-        - drill role, watch_failover - the write pause includes the wait for ``min-replicas-to-write``,
-          and is null if its end was not seen.
-        - failover - a task with a blank guard, such as ``avoid`` from an unset variable,
-          moves the master once. It moved it once for each host.
-        - failover, drain - a ``coordinated`` move steers Sentinel away from replicas that
-          are seen to be unfit.
-        - failover, status_info - they notice a replica that was cut off just before its
-          master died, even if the Sentinels have not read that yet.
-        - recover - with ``keep_diverged``, a refusal also holds the best replica of a dead
-          master, or reports it as ``endangered``.
-        - recover - a run that is killed after it has reset a single Sentinel leaves no
-          replica following itself.
-        - drain - the message says so if ``targets`` keeps a master on the hosts.
-        - drill role - an ``expected_master`` that only DNS resolves is refused with the
-          address to use. The run said that the master had moved.
-        - recover - an aborted run leads the replicas back to their silent master. They
-          followed themselves, so the next failover lost that master's later writes.
-        - recover - if Sentinel has demoted the target of a killed run, the rerun lifts
-          the master's fence, and prints the command that finishes.
-        - failover - if a replica is the master already, a ``client-reconfig-script`` no longer
-          makes the run trigger a failover. That could promote a third node, and lose writes.
-        - failover role - a replica whose checks are waived is no longer reported as following.
-        - failover, drain - a master that alone answers too slowly is refused with ``too_far``.
-          It was demoted, and the run ended without a master.
-        - playbooks - an unknown format in ``report_formats``, and most numbers of the post-check
-          that are out of range, are refused before the move. They failed the run after it.
-        - failover, drain - a move whose old master restarts before its demotion is no longer
-          called lossless.
-        - failover, drain - if the leading Sentinel restarts right after its promotion, the run
-          tells the others of the new master. They promoted a second replica, which lost writes.
-        - fleet role - an entry names the role that ran.
-        - recover - with a single Sentinel, too, an old master that returns during the
-          run is demoted, and keeps its writes.
-        - wait_for_servers - on Redis 6.0 it settles if a Sentinel is named by an address
-          that it does not announce.
-        - failover and replace_host roles - the message of a hook's task with ``no_log``
-          stays out of the result and the report.
-        - failover, drain - where Sentinel promotes, a crash of the replica just after its
-          promotion is reported as a possible loss, and Sentinel is kept from choosing a
-          replica that could not meet its ``min-replicas-to-write``.
+        - failover, drain - where Sentinel promotes, a crash of the replica just after
+          its promotion is reported as a possible loss, and Sentinel is kept from
+          choosing a replica that could not meet its ``min-replicas-to-write``.
         - failover, drain, recover - a blocking read on a replica that is pointed
           to another master is closed, and no longer fails with ``UNBLOCKED``.
         - failover, drain, recover - a promotion closes the connections that the node
           had as a replica, as Sentinel does. Before, an application with StackExchange.Redis
           could not write for up to a minute after a successful move, and readers
           of replicas stayed on the new master.
+        - failover, status_info - if all replicas of a dead master are cordoned, the
+          remedy no longer says that Sentinel cannot replace it.
+        - failover, status_info - they notice a replica that was cut off just before
+          its master died, even if the Sentinels have not read that yet.
+        - fleet playbook - with ``confirm``, the answer counts for every deployment
+          of the batch. All but the first failed as not confirmed.
+        - fleet role - a deployment that becomes unreachable is reported as failed,
+          not as never begun.
+        - fleet role - an entry names the role that ran.
+        - fleet_report playbook - if ``fleet_hosts`` is a pattern, a deployment that
+          was never begun fails the report. It went unnoticed.
         - health_check - ``certificates`` says that it reads no certificate of a CA.
-        - fleet role - a deployment that becomes unreachable is reported as failed, not
-          as never begun.
-        - fleet_report playbook - if ``fleet_hosts`` is a pattern, a deployment that was never begun fails the report. It went unnoticed.
         - health_check - ``included_users`` also finds ``loadmodule`` in an included
           file, which keeps a node from starting after a move.
+        - health_check - ``min_replicas`` says ``not known`` if it cannot read the
+          setting.
         - health_check - ``move_possible`` promises no move that a failed replication
           login would refuse.
         - health_check - ``sentinel_votes`` judges the user as which the Sentinels
           are really connected, and so finds an outdated ``sentinel-pass``.
-        - modules - a closed SSH connection no longer kills a move during its write pause.
+        - inventory plugin - braces that a server announces in its name become underscores
+          in the name of its host. Up to ansible-core 2.18 they were evaluated.
+        - inventory plugin - the error of a server without ``AUTH`` no longer quotes
+          the password.
+        - modules - a closed SSH connection no longer kills a move during its write
+          pause.
+        - modules - in ``hosts``, ``avoid`` and ``prefer``, a name covers all its
+          IP addresses and every ``redis_ha_address``. A drain could leave a master
+          on such a host, and succeed.
         - modules - no message claims that a Sentinel reaches a node which has stopped
           answering it.
         - modules - remedies name the cause or the way out for a replica in protected
@@ -595,35 +578,59 @@ releases:
           down since 1970. A replica that syncs again and again no longer counts as
           many.
         - move_back role - a master can go back to another node of the same host.
+        - playbooks - an unknown format in ``report_formats``, and most numbers of
+          the post-check that are out of range, are refused before the move. They
+          failed the run after it.
         - playbooks - if a run is refused between its plan and its first move, as
           with ``plan_changed``, its headline begins with the reason.
         - playbooks - under ``--limit``, ``--start-at-task`` works again, a hook can
           read a variable of localhost of which a part is undefined, and ``status``
           names each of several deployments.
+        - recover - a master that has started empty is recognised even if clients
+          have deleted or expired keys on it since.
         - recover - a master that loads a snapshot is waited for if the replicas were
           cut off before, or if it has only one replica before Redis 7.0.
+        - recover - a run that is killed after it has reset a single Sentinel leaves
+          no replica following itself.
         - recover - a run that is rolled back no longer leaves a replica following
           itself, to which Sentinel could not fail over later.
-        - recover - after a killed run, the rerun lists the nodes that it overwrites in ``discarded``,
-          and claims neither a proof nor a restart.
         - recover - after ``FLUSHALL`` on a new master, the old one is no longer made
           the master again, which brought the keys back.
+        - recover - after a killed run, the rerun lists the nodes that it overwrites
+          in ``discarded``, and claims neither a proof nor a restart.
+        - recover - an aborted run leads the replicas back to their silent master.
+          They followed themselves, so the next failover lost that master's later
+          writes.
+        - recover - an old master that returns while the replicas still synchronize
+          is held at once. Sentinel could overwrite it first.
         - recover - every printed command says what it gives up, a recent restart
           of the master is named with its age, and an ``incomplete`` run begins with
           what its holds cost.
+        - recover - if Sentinel has demoted the target of a killed run, the rerun
+          lifts the master's fence, and prints the command that finishes.
         - recover - it demotes an old master that returns during the run, and keeps
           that node's writes. It could end without an error beside that node.
         - recover - it no longer promotes a replica on the first refused connection.
           That lost writes when the master or its host was only restarting.
+        - recover - the remedy of ``another_run`` names the node that has the lock.
+          It sent ``CLIENT KILL ID`` to the master, where that id may be another client's.
+        - recover - with ``keep_diverged``, a refusal also holds the best replica
+          of a dead master, or reports it as ``endangered``.
+        - recover - with a single Sentinel, too, an old master that returns during
+          the run is demoted, and keeps its writes.
+        - recover - without a quorum, a master that its replica lost a few seconds
+          earlier gets time to restart, even if the Sentinels have not read that yet.
         - recover, status_info - a replica that has restarted with keys that were
           deleted long ago is no longer taken for newer than the working master.
-        - 'roles - these plays of 1.0.0 run again: one with ``strategy: free`` and
-          a deployment for each host; one whose hosts differ in a time limit or another
-          harmless option; one with a host that names no master; one with its own
-          ``-e expected_master``, ``avoid`` or ``not_after``, unless the run could
-          break that guard; one with ``accept_loss`` in ``module_defaults``, which
-          is ignored; and an import of ``failover`` whose ``when`` uses the lookup
-          ``master``.'
+        - roles - a drill or an interrupted move offers no failback to a version that
+          is known to be older, and an interrupted recovery offers none.
+        - 'roles - these plays are no longer refused: one with ``strategy: free``
+          and a deployment for each host; one whose hosts differ in a time limit or
+          another harmless option; one with a host that names no master; one with
+          its own ``-e expected_master``, ``avoid`` or ``not_after``, unless the run
+          could break that guard; one with ``accept_loss`` in ``module_defaults``,
+          which is ignored; and an import of ``failover`` whose ``when`` uses the
+          lookup ``master``.'
         - rolling role - a closing note on settings that differ says that it speaks
           of the time before the old master's maintenance.
         - rolling role - a refused login says where the variables with the password
@@ -641,13 +648,20 @@ releases:
           An edit of a relative or nested include, and a deleted include, were erased.
         - rolling role - the same edit after an interrupted move no longer demands
           a merge by hand.
+        - rolling role - up to ansible-core 2.18, a missing ``sudo`` password no longer
+          ends the run with an unexpected failure. The plan says that no edits are
+          kept.
         - rolling_maintenance playbook - an import that ``when`` skips prints no error.
         - status_info - for a dead master, the first command now waits for Sentinel.
           The one that promotes at once says what it may lose.
-        - status_info - it names the restart and ``recover`` also if the restarted master
-          refuses writes because of ``min-replicas-to-write``.
         - status_info - it finds a master that has restarted from an old snapshot
           with more than half of the keys.
+        - status_info - it names the restart and ``recover`` also if the restarted
+          master refuses writes because of ``min-replicas-to-write``.
+        - wait_for_servers - it no longer waits for the Sentinels to list a replica
+          with ``replica-announced no``.
+        - wait_for_servers - on Redis 6.0 it settles if a Sentinel is named by an
+          address that it does not announce.
         - watch_failover - a master that restarts within a second is reported as ``master_came_back``,
           not as ``master_not_stopped``.
       deprecated_features:
@@ -659,8 +673,8 @@ releases:
         - The folder ``examples`` has a site to copy, with plays that configure, patch,
           and change the password and the certificates.
         - The manual has a list of all variables, and a glossary.
-        - drain, replace_host_info - the rows of the former and the result of the latter
-          have ``server_versions``.
+        - drain, replace_host_info - the rows of the former and the result of the
+          latter have ``server_versions``.
         - failover, drain - if only Lettuce is in use, the write pause is up to 45
           ms shorter.
         - failover, drain - the plan warns if Redisson seems to wait for a blocking
@@ -680,10 +694,10 @@ releases:
           overrides, and the hosts outside ``rolling_hosts`` whose files a move rewrites.
         - rolling role, wait_for_servers - the result names a node that came back
           as a second master. The module's key is ``second_masters``.
-      release_summary: 'A promotion closes the node''s connections as Sentinel does,
-        ``recover`` gives Sentinel the first turn and holds fewer nodes, and some
-        plays of 1.0.0 that 1.1.0 refused run again. The folder ``examples`` has a site
-        to copy. Some runs end differently: read the porting guide below.'
+      release_summary: A promotion closes the node's connections, as Sentinel does.
+        ``recover`` waits for Sentinel first, and holds fewer nodes. The folder ``examples``
+        has an example project. ``docs/guides/upgrade.md`` lists the few changes that
+        most users must act on; the porting guide below also has the rare ones.
     fragments:
       - 1.2.0.yml
       - messages.yml

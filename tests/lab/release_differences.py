@@ -53,8 +53,8 @@ _CHECKS = ("* reads precheck_result: *", "* reads postcheck_result: *")
 _OF_HOOKS = tuple(f"east2 reads {name}: *" for name in ("cache_host", "stage", "is_warm", "_ticket"))
 
 STEPS = (
-    Step(V1_1, "plays that only 1.1.0 refused run as on 1.0.0", _RUN_AGAIN),
-    Step(V1_1, "leaves a skipped result again", ("*skipped*", "* with when"), ("* reads *: * -> skipped",)),
+    Step(V1_1, "some harmless plays are no longer refused", _RUN_AGAIN),
+    Step(V1_1, "leaves a skipped result", ("*skipped*", "* with when"), ("* reads *: * -> skipped",)),
     Step(V1_1, "every host gets what a hook sets", ("hooks",), _OF_HOOKS),
     Step(V1_1, "saves the priority of an earlier run", ("a cordon that *",), ("* reads saved: False -> True",)),
     *(
