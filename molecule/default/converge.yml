@@ -5,6 +5,8 @@
 #
 #   redis_ha_sentinels: ["192.0.2.11:26379", "192.0.2.12:26379", "192.0.2.13:26379"]
 #   redis_ha_master_name: mymaster
+#
+# Passwords are read from the environment variables REDIS_PASSWORD and REDIS_SENTINEL_PASSWORD.
 ---
 - name: Switch the master over to redis-2
   hosts: localhost

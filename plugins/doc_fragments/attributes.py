@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Documentation of the attributes of the modules. A module overrides ``support`` and adds ``details`` where it differs."""
+"""The attributes that modules share. A module overrides ``support`` and adds ``details`` where it differs."""
 
 from __future__ import annotations
 

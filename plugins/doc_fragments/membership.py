@@ -14,10 +14,12 @@ class ModuleDocFragment:
 options: {}
 attributes:
   action:
-    description: Shows progress while the module runs on the controller. On another host, the progress is returned in RV(progress).
+    description: Shows progress while the module runs on the controller. On another host, the progress is returned in
+      RV(progress).
     support: full
   check_mode:
-    details: Queries the servers, checks the permissions, and refuses what a real run would refuse. It cannot tell whether a file is writable.
+    details: Queries the servers, checks the permissions, and refuses what a real run would refuse. It cannot tell
+      whether a file is writable.
   diff_mode:
     details: Shows the roles, priorities and Sentinel entries that change.
     support: full

@@ -12,7 +12,8 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 attributes:
   action:
-    description: Waits and shows the progress on the controller. Each poll is a run of the module on the host of the task.
+    description: Waits and shows the progress on the controller. Each poll is a run of the module on the host of the
+      task.
     support: full
 options:
   max_lag_bytes:

@@ -9,7 +9,8 @@ DOCUMENTATION:
   version_added: 1.0.0
   short_description: '[INTERNAL] What a role does next, and its result'
   description:
-    - Takes the options of a role and the results of its tasks so far. The task files read their conditions and messages from the answer.
+    - Takes the options of a role and the results of its tasks so far. The task files read their conditions and messages
+      from the answer.
   positional: _input, role
   extends_documentation_fragment:
     - redis_ha.sentinel.internal
@@ -21,7 +22,8 @@ DOCUMENTATION:
       required: true
     role:
       description:
-        - The role that asks, and for P(redis_ha.sentinel.rolling#role) also its stage. Further arguments go to the function of that role.
+        - The role that asks, and for P(redis_ha.sentinel.rolling#role) also its stage. Further arguments go to the
+          function of that role.
       type: str
       required: true
       choices:

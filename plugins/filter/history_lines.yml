@@ -9,7 +9,8 @@ DOCUMENTATION:
   version_added: 1.0.0
   short_description: '[INTERNAL] A history of moves as a table that a person can read'
   description:
-    - Turns the file that the role P(redis_ha.sentinel.failover#role) writes, one JSON object a line, into a table, the newest move first.
+    - Turns the file that the role P(redis_ha.sentinel.failover#role) writes, one JSON object a line, into a table, the
+      newest move first.
     - A line that cannot be read is named below the table. A format of a later release is an error.
   positional: _input
   extends_documentation_fragment:

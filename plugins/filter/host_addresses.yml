@@ -9,7 +9,8 @@ DOCUMENTATION:
   version_added: 1.0.0
   short_description: '[INTERNAL] The addresses of each host of the inventory'
   description:
-    - Serves the roles that have to know on which host of the inventory a server stands. Takes the variables of all hosts.
+    - Serves the roles that have to know on which host of the inventory a server stands. Takes the variables of all
+      hosts.
   positional: _input, servers
   extends_documentation_fragment:
     - redis_ha.sentinel.internal

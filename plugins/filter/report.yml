@@ -11,7 +11,8 @@ DOCUMENTATION:
   description:
     - Turns what M(redis_ha.sentinel.failover) returned into a report that a change ticket can carry.
       The role P(redis_ha.sentinel.report#role) writes it to files.
-    - Uses a fixed list of fields from the result, none of which is secret, and escapes them. The HTML is one self-contained page without scripts.
+    - Uses a fixed list of fields from the result, none of which is secret, and escapes them. The HTML is one
+      self-contained page without scripts.
   positional: _input
   options:
     _input:
@@ -51,8 +52,8 @@ DOCUMENTATION:
       default: ""
     drill:
       description:
-        - The C(drill_result) of the role P(redis_ha.sentinel.drill#role). The report then covers that automatic failover. O(_input) is the failback, and is
-          shown beside it.
+        - The C(drill_result) of the role P(redis_ha.sentinel.drill#role). The report then covers that automatic
+          failover. O(_input) is the failback, and is shown beside it.
       type: dict
       default: {}
     title:

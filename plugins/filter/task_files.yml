@@ -9,7 +9,8 @@ DOCUMENTATION:
   version_added: 1.0.0
   short_description: '[INTERNAL] Find the task files of hooks'
   description:
-    - Looks beside the play, in the current directory, and beside the playbook on the command line, but never in the collection.
+    - Looks beside the play, in the current directory, and beside the playbook on the command line, but never in the
+      collection.
   positional: _input, role, search_path
   extends_documentation_fragment:
     - redis_ha.sentinel.internal

@@ -23,8 +23,8 @@ ROOT = Path(__file__).resolve().parents[2]
 FILES = ("plugins/doc_fragments/*.py", "playbooks/*.yml", "roles/*/meta/argument_specs.yml", "roles/*/tasks/*.yml")
 BLOCK = re.compile(r"^(( *)# BEGIN generated: ([^.\n]+).*\n)(?:.*\n)*?( *# END generated\n)", re.MULTILINE)
 LICENCE = "".join(Path(__file__).read_text().splitlines(keepends=True)[:2])
-WIDTH = 150
-"""Leaves room for the indentation of a block within the 160 characters of a line."""
+WIDTH = 114
+"""Leaves room for the indentation of a block within the 120 characters of a line."""
 
 
 def _entry(name: str, paragraphs: list[str], rules: dict[str, object]) -> Iterator[str]:

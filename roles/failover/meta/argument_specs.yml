@@ -90,22 +90,24 @@ argument_specs:
         default: "auto"
       failover_promotion:
         description:
-          - "Who promotes the replica in a V(fenced) switchover: this collection (V(program)) or Sentinel (V(sentinel))."
+          - "Who promotes the replica in a V(fenced) switchover: this collection (V(program)) or Sentinel
+            (V(sentinel))."
           - See O(redis_ha.sentinel.failover#module:promotion).
         type: str
         choices: ["auto", "program", "sentinel"]
         default: "auto"
       failover_accept_loss:
         description:
-          - Whether to go ahead although acknowledged writes may be lost. This allows the strategy V(plain) on a running master, and B(also allows promoting
-            a replica that is known to lack data).
+          - Whether to go ahead although acknowledged writes may be lost. This allows the strategy V(plain) on a running
+            master, and B(also allows promoting a replica that is known to lack data).
           - See O(redis_ha.sentinel.failover#module:accept_loss).
         type: bool
         default: false
       failover_min_sentinels:
         description:
           - Number of Sentinels that must respond, from 1 to 1000. Defaults to all known Sentinels.
-          - V(0) means not set. Defaults to C(redis_ha_min_sentinels). See O(redis_ha.sentinel.failover#module:min_sentinels).
+          - V(0) means not set. Defaults to C(redis_ha_min_sentinels). See
+            O(redis_ha.sentinel.failover#module:min_sentinels).
         type: int
         default: 0
       failover_max_lag_bytes:
@@ -116,27 +118,29 @@ argument_specs:
         default: 10485760
       failover_catch_up_timeout:
         description:
-          - How many seconds writes may stay paused while the replicas catch up. If they need longer, writes resume and the master is not moved. From 0.05
-            to 60.
+          - How many seconds writes may stay paused while the replicas catch up. If they need longer, writes resume and
+            the master is not moved. From 0.05 to 60.
           - See O(redis_ha.sentinel.failover#module:catch_up_timeout).
         type: float
         default: 1.0
       failover_timeout:
         description:
-          - How many seconds to wait for the promotion, and then for the replicas to follow the new master. From 5 to 86400.
+          - How many seconds to wait for the promotion, and then for the replicas to follow the new master. From 5 to
+            86400.
           - See O(redis_ha.sentinel.failover#module:timeout).
         type: float
         default: 120.0
       failover_waivers:
         description:
           - Names of checks whose failure you accept, such as V(takeover_settings).
-          - Accepts a comma-separated string. Adds to C(redis_ha_waivers). See O(redis_ha.sentinel.failover#module:waivers).
+          - Accepts a comma-separated string. Adds to C(redis_ha_waivers). See
+            O(redis_ha.sentinel.failover#module:waivers).
         type: list
         elements: str
       failover_rewrite_config:
         description:
-          - Whether the nodes save their new roles with C(CONFIG REWRITE). Set to V(false) if their configuration files are read-only or managed elsewhere.
-            A node that restarts then comes back in the role that its file gives it.
+          - Whether the nodes save their new roles with C(CONFIG REWRITE). Set to V(false) if their configuration files
+            are read-only or managed elsewhere. A node that restarts then comes back in the role that its file gives it.
           - Defaults to C(redis_ha_rewrite_config). See O(redis_ha.sentinel.failover#module:rewrite_config).
         type: bool
         default: true
@@ -149,9 +153,10 @@ argument_specs:
         default: "auto"
       failover_client_libraries:
         description:
-          - Which client libraries your applications use, so that each connection is closed at the right moment. Only needed if C(CLIENT LIST) does not show
-            the library, as before Redis 7.2.
-          - Accepts a comma-separated string. Defaults to C(redis_ha_client_libraries). See O(redis_ha.sentinel.failover#module:client_libraries).
+          - Which client libraries your applications use, so that each connection is closed at the right moment. Only
+            needed if C(CLIENT LIST) does not show the library, as before Redis 7.2.
+          - Accepts a comma-separated string. Defaults to C(redis_ha_client_libraries). See
+            O(redis_ha.sentinel.failover#module:client_libraries).
         type: list
         elements: str
       # END generated
@@ -212,8 +217,8 @@ argument_specs:
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - The Sentinels to connect to, each as C(host:port), or as C(host) for port 26379. Accepts a comma-separated string. One is enough, because the
-            others are discovered, but list several in case one is down.
+          - The Sentinels to connect to, each as C(host:port), or as C(host) for port 26379. Accepts a comma-separated
+            string. One is enough, because the others are discovered, but list several in case one is down.
           - If omitted or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
@@ -258,8 +263,8 @@ argument_specs:
         type: bool
       redis_ha_tls_check_hostname:
         description:
-          - Whether a server's certificate must match the host name. Set it to V(false) if the servers share a certificate that does not name them. The CA
-            and the dates are still checked.
+          - Whether a server's certificate must match the host name. Set it to V(false) if the servers share a
+            certificate that does not name them. The CA and the dates are still checked.
           - If omitted, the environment variable E(REDIS_TLS_CHECK_HOSTNAME), then V(true).
         type: bool
         version_added: "1.3.0"
@@ -285,12 +290,13 @@ argument_specs:
         type: float
       redis_ha_address_map:
         description:
-          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
-            announces it, to C(host:port) or C(host).
+          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps
+            C(host:port) or C(host), as Sentinel announces it, to C(host:port) or C(host).
         type: dict
       redis_ha_renamed_commands:
         description:
-          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to
+            C(ADMINCONFIG).
           - Keep it in Ansible Vault.
         type: dict
         no_log: true

@@ -117,8 +117,8 @@ argument_specs:
       # BEGIN generated: role variables. Edit plugins/module_utils/_ansible/connection_options.py, and run make generate.
       redis_ha_sentinels:
         description:
-          - The Sentinels to connect to, each as C(host:port), or as C(host) for port 26379. Accepts a comma-separated string. One is enough, because the
-            others are discovered, but list several in case one is down.
+          - The Sentinels to connect to, each as C(host:port), or as C(host) for port 26379. Accepts a comma-separated
+            string. One is enough, because the others are discovered, but list several in case one is down.
           - If omitted or empty, the environment variable E(REDIS_SENTINELS), then V(127.0.0.1:26379).
         type: list
         elements: raw
@@ -163,8 +163,8 @@ argument_specs:
         type: bool
       redis_ha_tls_check_hostname:
         description:
-          - Whether a server's certificate must match the host name. Set it to V(false) if the servers share a certificate that does not name them. The CA
-            and the dates are still checked.
+          - Whether a server's certificate must match the host name. Set it to V(false) if the servers share a
+            certificate that does not name them. The CA and the dates are still checked.
           - If omitted, the environment variable E(REDIS_TLS_CHECK_HOSTNAME), then V(true).
         type: bool
         version_added: "1.3.0"
@@ -190,12 +190,13 @@ argument_specs:
         type: float
       redis_ha_address_map:
         description:
-          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps C(host:port) or C(host), as Sentinel
-            announces it, to C(host:port) or C(host).
+          - Addresses to connect to, if they differ from those that Sentinel announces (NAT, containers). Maps
+            C(host:port) or C(host), as Sentinel announces it, to C(host:port) or C(host).
         type: dict
       redis_ha_renamed_commands:
         description:
-          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to C(ADMINCONFIG).
+          - Commands that are renamed with C(rename-command) on the data nodes. Maps, for example, C(CONFIG) to
+            C(ADMINCONFIG).
           - Keep it in Ansible Vault.
         type: dict
         no_log: true

@@ -2,10 +2,10 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Keeps the files of the nodes on this host as they are across a CONFIG REWRITE, which puts the running values back into them.
+# Preserves pending edits in the nodes' redis.conf across a CONFIG REWRITE, which would restore the running values.
 #     pending_edits.sh look|copy|put_back [FILE PID MASTER]...
-# FILE and PID are as the node reports them. MASTER is "HOST PORT", or empty for the role that the node has saved. The script never prints a value
-# of a file. It needs no Python, because a maintenance may need none either.
+# FILE and PID are as the node reports them. MASTER is "HOST PORT", or empty for the role that the node has saved.
+# The script never prints a value from a file. It is a shell script because the host may have no Python.
 set -eu
 umask 077
 export LC_ALL=C
@@ -18,10 +18,12 @@ lines() { grep -aiE "^[[:space:]]*($1)[[:space:]]" "$2" || [ $? = 1 ]; }
 value() { lines "$1" "$2" | tr -d "\r\"'" | awk '{ last = $2 } END { print last }'; }
 # Every rewrite writes this line, with its quotes.
 is_rewritten() { [ -e "$copy" ] && ! cmp -s "$file" "$copy" && grep -aq '^dir "' "$file"; }
-# Nothing in a file tells an edit from a rewrite. So after a killed run, only a change that came with its move counts as that move's.
+# An edit and a rewrite look the same in a file. So after a killed run, a change counts as the switchover's rewrite
+# only if it was made within MOVE_S of the copy.
 is_copy_current() { is_rewritten && [ $(($(date -r "$file" +%s) - $(stat -c %Z "$copy"))) -le "$MOVE_S" ]; }
 
-# In a container, the same number and the same path mean another process and another file. Only root can give a copy another owner.
+# If the node runs in a container, its PID and path may name another process and file on the host.
+# Only root can give a copy another owner.
 is_reachable() {
     grep -aqE 'redis|valkey' "/proc/$pid/cmdline" 2>/dev/null && [ -f "$file" ] && [ -r "$file" ] && [ -w "${file%/*}/" ] &&
         { [ "$(id -u)" = 0 ] || [ "$(id -u)" = "$(stat -L -c %u "$file")" ]; } && [ -z "$(lines 'sentinel[[:space:]]+monitor' "$file")" ]
@@ -69,14 +71,15 @@ copy() {
     mv -f "$new" "$copy"
 }
 
-# Gives the new file these lines in place of those that it has for the setting. They come last, so they also win over included files.
+# Replaces a setting's lines in the new file. They are appended, so that they also override included files.
 set_lines() {
     [ "$(lines "$1" "$new")" != "$2" ] || return 0
     others=$(grep -aviE "^[[:space:]]*($1)[[:space:]]" "$new" || [ $? = 1 ])
     printf '%s\n' "$others" ${2:+"$2"} >"$new"
 }
 
-# The copy, with the role, the cordon and the fence that the node has saved. The copy's own priority counts below the cordon.
+# The copy, with the role, the cordon and the fence that the node has saved.
+# The copy's own priority counts below the cordon.
 restore() {
     cp -aL "$copy" "$new"
     set_lines "$ROLE" "$(lines "$ROLE" "$file")"
