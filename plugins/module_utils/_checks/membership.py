@@ -15,7 +15,7 @@ from .._model.command_line import Remedy
 from .._model.finding import Check, ok, refusal
 from .._model.identity import OtherName, duplicate_addresses, foreign_nodes, is_name, may_follow_our_node, other_names
 from .._model.snapshot import NodeView, Snapshot
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 from .._state.next_commands import forget_command
 from .._state.node_remedies import hold_before_demotion, node_remedy
 from .._state.node_state import node_state
@@ -168,8 +168,8 @@ def _how_to_forget(snapshot: Snapshot) -> str:
 def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
     return refusal(
         "foreign_node",
-        f"{joined(masters)} takes writes beside the master {snapshot.master_address}: it has restarted from its own "
-        "files, or belongs to another deployment",
+        f"{with_verb(masters, 'takes', 'take')} writes beside the master {snapshot.master_address}: "
+        f"{'it' if len(masters) == 1 else 'each'} has restarted from its own files, or belongs to another deployment",
         Remedy(
             hold_before_demotion(snapshot, masters, may_be_foreign=True),
             f"Only if it belongs to another deployment, run {_how_to_forget(snapshot)}",

@@ -8,11 +8,12 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection
 from typing import NamedTuple
 
 from .address import Address
 from .replies import parse_info
+from .wording import with_verb
 
 
 class RoleChanges(NamedTuple):
@@ -41,9 +42,10 @@ class RoleChanges(NamedTuple):
         return self.has_changed and self.rewrites == 0
 
 
-def would_save(nodes: Iterable[Address]) -> str:
+def would_save(nodes: Collection[Address]) -> str:
     """Return the check-mode note that a real run would send ``CONFIG REWRITE`` to these nodes."""
-    return f"{', '.join(map(str, nodes))} would be told to save its role with CONFIG REWRITE"
+    who = with_verb(nodes, "would be told to save its role", "would be told to save their roles")
+    return f"{who} with CONFIG REWRITE"
 
 
 def parse_role_changes(text: str) -> RoleChanges:

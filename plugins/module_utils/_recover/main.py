@@ -20,7 +20,7 @@ from .._model.errors import FailoverError, ServerError, failure
 from .._model.notes import warning
 from .._model.outcome import Outcome
 from .._model.snapshot import NodeView
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 from .._state.node_state import is_loading
 from .advice import Advice
 from .announce import require_sentinel_permissions
@@ -373,7 +373,7 @@ class _RecoverRun:
         )
         if growing := triage.still_written_to([node for node in choice.others if node.address in overwritten]):
             self._result["growing"] = _address_strings(growing)
-            loss += f"; {joined(growing)} still takes writes, so the loss grows"
+            loss += f"; {with_verb(growing, 'still takes', 'still take')} writes, so the loss grows"
         self._result["lossless_reason"] = loss or None
         held = self._hold_nodes_and_unfence_before_exit()
         text = planned_recovery_message(self._name, master, loss, held, triage.why_sentinel_goes_first(master))
