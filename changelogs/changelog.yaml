@@ -702,3 +702,80 @@ releases:
       - 1.2.0.yml
       - messages.yml
     release_date: '2026-12-30'
+  1.3.0:
+    changes:
+      breaking_changes:
+        - examples - ``password.yml`` could lock out a Sentinel that logs in with
+          its own ACL user, and now refuses in that case. Update your copy before
+          you next change the password.
+        - recover - if connections to the master time out and the Sentinels cannot
+          elect a leader, the run is refused with ``master_heard``, because the master
+          may only be cut off. Confirm the promotion with the printed command, or
+          with ``target``, ``accept_loss`` or ``min_sentinels``.
+        - rolling role - it stops at the first replica that the maintenance has made
+          unable to take over, for example with too small a ``maxmemory``, if the
+          run would be refused later anyway. That host stays cordoned until you resume.
+          If the change is meant for that host only, add ``fit_replicas`` to ``waivers``.
+      bugfixes:
+        - Remedies fit nodes that only Sentinel can reach, that Sentinel lists twice,
+          or that have no writable configuration file.
+        - Replicas that follow a host name which the controller cannot resolve are
+          no longer reported as chained or foreign.
+        - cordon - if ``CONFIG REWRITE`` fails, the next run tries again.
+        - examples - ``configure.yml`` shows a true diff, writes the append-only file
+          before the restart that turns it on, and reports the server's own error.
+          ``patch.yml`` reboots after a kernel upgrade without ``unattended-upgrades``.
+          ``certificate.yml`` accepts a server-only certificate with ``tls-auth-clients
+          no``.
+        - failover - if the run is killed, Sentinel prefers the old master to a lagging
+          replica.
+        - failover role - ``failover_target`` moves the master even if ``module_defaults``
+          name other hosts in ``avoid``.
+        - failover, status - a run right after a switchover waits for Sentinel to
+          catch up, instead of reporting a fault.
+        - forget - it no longer fails after it has removed a healthy replica's second
+          address.
+        - move_back, rolling and drill roles - ``redis_ha_address`` wins over an ``ansible_host``
+          that is a port forward.
+        - recover - it leaves replicas with an append-only file or a delayed full
+          resync attached to an unreachable master, so that a killed run does not
+          strand them.
+        - recover - it waits for Sentinel's own failover if that is due within ``timeout``,
+          and waits longer for a dead master if the best replica is stale.
+        - roles - each host keeps the value that a hook gives it with ``delegate_facts``.
+        - rolling role - a corrected play can undo a change that left no replica able
+          to take over. With ``min_sentinels``, a dead Sentinel outside the inventory
+          only causes a warning. A stopped or resumed run reports only what it did.
+        - status_info - it no longer warns after a clean restart of a master. Before
+          Redis 7.0, a crash with an old snapshot looks the same once the replicas
+          have resynced, so only ``recover`` mentions that case.
+      minor_changes:
+        - For contributors, ``pytest``, ``ansible-lint``, ``mypy`` and ``molecule
+          test`` work in a fresh clone without ``make``.
+        - The check ``announced_name`` warns if Sentinel reports the master by a host
+          name that the master does not announce. It does not trigger ``fail_on``.
+        - The connection option ``tls_check_hostname=false`` checks a certificate's
+          CA but not its host name.
+        - The manual's ACL line for the nodes has ``+acl|list +acl|dryrun +module|list``.
+          Without them, a switchover cannot notice that a replica lacks an application's
+          user.
+        - The terminal shows a root cause once, merges identical findings, and counts
+          the checks that passed; ``-v`` lists them. The summary of a refused run
+          has the outcome and the error code.
+        - examples - ``examples/compose`` is a deployment for Docker Compose. The
+          example plays also support Valkey, and have an untested variant for RHEL.
+        - failover - it warns if it uses ``coordinated`` after a node has rejected
+          its login, if ``avoid`` keeps it from moving to ``target``, and if node-redis
+          could apply pipelined writes twice.
+        - health_check, status_info - new result keys are ``servers`` and ``caused_by``
+          in each check, ``promotion_blockers`` in ``health_check``, and ``candidates``
+          and ``refusal_cause`` in the ``details`` of ``status_info``.
+        - rolling role - ``rolling_resume_with_new_hosts`` resumes a maintenance with
+          a changed ``rolling_hosts``.
+      release_summary: The first run now works on ordinary deployments, including
+        Docker Compose, and a refusal names its cause once. ``recover``, rolling maintenance
+        and the example plays are safer. The manual has guides, runbooks and a full
+        reference. ``docs/guides/upgrade.md`` lists what to check when you upgrade.
+    fragments:
+      - 1.3.0.yml
+    release_date: '2026-12-30'
