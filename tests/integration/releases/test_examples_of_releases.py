@@ -44,8 +44,10 @@ def test_the_examples_of_modules_and_roles_run_and_return_what_they_did(release:
 
 
 def lead_back(deployment: Deployment) -> None:
-    """Make the first node the master, as the pages assume."""
+    """Lift any cordon that an earlier command has set, and make the first node the master, as the pages assume."""
     asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+    lifted = run_module("cordon", sentinels=deployment.sentinel_addresses, hosts=list(HOSTS), state="absent")
+    assert not lifted.get("failed"), lifted
 
     def is_back() -> bool:
         return not run_module("failover", **asked, target=deployment.nodes()[0].address).get("failed")
