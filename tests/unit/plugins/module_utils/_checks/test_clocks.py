@@ -10,10 +10,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot 
 from unit.builders import R, S, master_node, replica_node
 from unit.situations import Case, before
 
-Offset = tuple[int, int] | None
+Offset = tuple[int, int]
 
 
-def with_clocks(first: Offset, second: Offset, master: Offset = (0, 0)) -> list[NodeView]:
+def with_clocks(first: Offset | None, second: Offset | None, master: Offset | None = (0, 0)) -> list[NodeView]:
     return [
         master_node(clock_offset_ms=master),
         replica_node(R, clock_offset_ms=first),

@@ -207,7 +207,7 @@ def test_a_sentinel_with_two_addresses_is_one() -> None:
 def test_a_silent_address_that_no_sentinel_lists_is_set_apart() -> None:
     gone = Address("10.0.1.9", 26379)
     pool = ManyMastersPool([gone, S1], {**three(names(1)), gone: None})
-    (found,) = take_snapshots(pool, names(1), settings=False).values()
+    (found,) = list(take_snapshots(pool, names(1), settings=False).values())
     assert [view.address for view in found.sentinels] == [S1, S2, S3]
     assert [view.address for view in found.unlisted_sentinels] == [gone]
 
@@ -215,7 +215,7 @@ def test_a_silent_address_that_no_sentinel_lists_is_set_apart() -> None:
 def test_a_silent_sentinel_counts_if_it_is_listed_or_only_a_minority_answers() -> None:
     was_reset = {S1: SentinelScript(S1, names(1), {}), S2: None, S3: None}
     for sentinels in ({**three(names(1)), S3: None}, was_reset):
-        (found,) = take_snapshots(ManyMastersPool([S1, S2, S3], sentinels), names(1), settings=False).values()
+        (found,) = list(take_snapshots(ManyMastersPool([S1, S2, S3], sentinels), names(1), settings=False).values())
         assert (len(found.sentinels), found.unlisted_sentinels) == (3, ())
 
 
