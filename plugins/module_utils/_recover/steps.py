@@ -58,7 +58,7 @@ from .settings import (
     unfence_commands,
 )
 from .survey import refresh_snapshot, survey
-from .turn import may_copy_old_data_at_once
+from .turn import may_copy_old_data_at_once, silent_master
 
 MAX_DEMOTION_ROUNDS = 3
 """Maximum rounds of choosing the master and demoting the others.
@@ -492,9 +492,11 @@ class Recovery:
         """Return whether a replica follows an unreachable master, and would lose no data if that master returned.
 
         Such a replica is better left alone. If the run disconnected it and were killed before the promotion, the
-        returning master would have no replicas, and the next failover would lose all its new writes.
+        returning master would have no replicas, and the next failover would lose all its new writes. This only
+        applies to the master that Sentinel reports: any other server is a wrong node to sync from.
         """
-        is_orphaned = any(follows(self._snapshot, node, master) for master in self.advice.members.silent)
+        master = silent_master(self._snapshot, self.advice.members)
+        is_orphaned = master is not None and follows(self._snapshot, node, master)
         return is_orphaned and not may_copy_old_data_at_once(node)
 
     def _make_replicas_of_themselves(self, step: str, nodes: Iterable[NodeView]) -> None:

@@ -78,7 +78,10 @@ def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seeds)
     assert ends["target_needed"] > len(seeds) / 10
 
 
-@pytest.mark.parametrize("seeds", [range(4), pytest.param(range(4, 150), marks=pytest.mark.exhaustive)], ids=str)
+# With seed 125, all nodes follow an unreachable server that Sentinel does not know.
+@pytest.mark.parametrize(
+    "seeds", [[*range(4), 125], pytest.param(range(4, 150), marks=pytest.mark.exhaustive)], ids=str
+)
 def test_a_killed_run_is_finished_with_the_same_master(seeds):
     for model in (loading_master(), *map(broken, seeds)):
         options = {"nodes": NODES}
