@@ -18,6 +18,7 @@ from lab.outages import (
     APPEND_ONLY,
     NOT_YET,
     SLOW_SYNC,
+    VERSIONS,
     acting,
     addresses,
     assert_next_failover_loses_nothing,
@@ -117,22 +118,26 @@ def test_after_a_forced_failover_the_old_master_keeps_its_writes_and_the_new_one
 
 
 @exhaustive
-@on_every_version
-@pytest.mark.parametrize("is_restricted", [False, True])
-def test_an_old_master_that_returns_without_writes_rejoins(spec: str, is_restricted: bool, tmp_path: Path) -> None:
-    certificates = make_certificates(tmp_path) if is_restricted else None
-    user = "user failover on >secret +@all -@read -@scripting"
+@pytest.mark.parametrize(
+    ("spec", "is_restricted", "has_tls"),
+    [
+        *((spec, is_restricted, False) for spec in VERSIONS for is_restricted in (False, True)),
+        # These are Debian's builds. The servers from Python packages have no TLS.
+        *((spec, True, True) for spec in ("redis-6.0", "redis-7.0", "redis-8.0", "valkey-9.1")),
+    ],
+)
+def test_an_old_master_that_returns_without_writes_rejoins(
+    spec: str, is_restricted: bool, has_tls: bool, tmp_path: Path
+) -> None:
+    certificates = make_certificates(tmp_path) if has_tls else None
+    # Redis 6.0 counts ROLE as a read.
+    user = "user failover on >secret +@all -@read -@scripting +role"
     with acting(spec, replicas=1, node_config=[*APPEND_ONLY, user], tls=certificates) as deployment:
         a, b = deployment.nodes()
-        login = {}
+        login = {"redis_username": "failover", "redis_password": "secret"} if is_restricted else {}
         if certificates:
             files = certificates.client_options()
-            login = {
-                "redis_username": "failover",
-                "redis_password": "secret",
-                "tls": True,
-                "ca_certs": files["ssl_ca_certs"],
-            }
+            login |= {"tls": True, "ca_certs": files["ssl_ca_certs"]}
             login |= {"client_cert_file": files["ssl_certfile"], "client_key_file": files["ssl_keyfile"]}
         write(deployment, a, "first", [b])
         assert replace_master(deployment, a) is b
