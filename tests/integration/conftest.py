@@ -24,6 +24,7 @@ FOR_ANY_PROCESS = tuple(
         "lab/test_deployment.py",
         "modules/test_causes.py",
         "modules/test_failover.py",
+        "modules/test_recover.py::test_no_write_is_discarded",
         "modules/test_recover_outages.py",
         "modules/test_recover_restarts.py",
         "modules/test_recover_turn.py",
