@@ -108,7 +108,9 @@ def test_it_finds_what_the_check_and_the_move_find_and_fails_as_told(deployment:
         assert [bool(found["masters"][name]["details"]) for name in NAMES] == [True, True, False]
         for name, row in found["masters"].items():
             checks = run_module("health_check", **ask, master_name=name, patience=0, brief=True)["checks"]
-            assert sorted(it["name"] for it in row["findings"]) == sorted(it["name"] for it in checks)
+            # status_info has no waivers, so it leaves out what the operator may have chosen on purpose.
+            expected = [it["name"] for it in checks if it["name"] not in ("persistence", "sentinel_placement")]
+            assert sorted(it["name"] for it in row["findings"]) == sorted(expected)
             plan = run_module("failover", **ask, master_name=name, check_mode=True)
             promoted = "{host}:{port}".format(**plan["new_master"]) if plan["outcome"] == "planned" else None
             assert row["would_promote"] == promoted
