@@ -28,7 +28,7 @@ from .._state.node_history import (
     was_promoted,
 )
 from .._state.node_state import is_loading, key_count, link_down_s
-from .._state.restarted_master import can_key_counts_show_loss, is_emptied
+from .._state.restarted_master import can_key_counts_show_loss, has_data_from_before_restart, is_emptied
 from .comparison import Comparison, Difference
 from .history import Histories
 from .members import follows, follows_itself, has_fully_resynced, is_agreed_master, is_linked, is_loading_full_sync
@@ -144,7 +144,9 @@ class Evidence:
             return True
         if is_held(replica) or has_run(replica, ROLE_COMMANDS) or self.histories.are_related(master, replica):
             return False
-        return (master.uptime_s or 0) >= link_down_s(replica) and self._has_lost_a_replica(master)
+        has_outlasted_link = (master.uptime_s or 0) >= link_down_s(replica)
+        has_restarted = not has_outlasted_link or has_data_from_before_restart(replica, master)
+        return not has_restarted and self._has_lost_a_replica(master)
 
     def _has_lost_a_replica(self, master: NodeView) -> bool:
         """Return whether some replica synced from this master after its start, and has since disconnected.

@@ -51,16 +51,30 @@ def is_emptied(master: NodeView, node: NodeView) -> bool:
     if is_loading(master) or (has_kept_running and holds_data(master)) or has_run(master, FLUSHING_COMMANDS):
         return False
     # A master cannot have removed keys that it never had.
-    never_had_them = has_loaded_nothing(master) and _lost_link_before_start(node, master)
+    never_had_them = has_loaded_nothing(master) and has_data_from_before_restart(node, master)
     removed = 0 if never_had_them else removed_key_count(master)
     has_under_half = 2 * (key_count(master) + removed) < key_count(node) + is_loading(node)
     return has_under_half and can_key_counts_show_loss(master, node)
 
 
-def _lost_link_before_start(node: NodeView, master: NodeView) -> bool:
-    """Return whether a replica had a link, and has had none since the master's process started."""
-    had_link = not (node.is_master or replication_of(node).link_up or is_unlinked_since_start(node))
-    return had_link and master.uptime_s is not None and link_down_s(node) >= master.uptime_s
+def has_data_from_before_restart(replica: NodeView, master: NodeView) -> bool:
+    """Return whether a replica that kept running has its data from an earlier process of its master.
+
+    Its replication id is then not the master's, and either the master has served no sync since it started, or the link
+    was lost before that start. The times alone are not enough: a replica may notice the closed link seconds later.
+    """
+    own, theirs = replication_of(master), replication_of(replica)
+    if replica.is_master or theirs.link_up or is_unlinked_since_start(replica) or theirs.replid == own.replid:
+        return False
+    is_link_older = master.uptime_s is not None and master.uptime_s <= link_down_s(replica) + CLOCK_SLACK_S
+    # A node that was promoted has served no sync either, but has kept its backlog.
+    has_new_backlog = own.second_offset <= 0 or own.backlog_first_offset == own.second_offset
+    return is_link_older or (has_new_backlog and not _has_served_a_sync(master))
+
+
+def _has_served_a_sync(master: NodeView) -> bool:
+    # A sync is counted as soon as a replica asks for it, so those that are still waiting are subtracted.
+    return sum(master.sync_counters) > sum(replica.state != "online" for replica in replication_of(master).attached)
 
 
 def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
@@ -81,7 +95,7 @@ def restart_age_s(snapshot: Snapshot, master: NodeView) -> int | None:
         for view in snapshot.monitoring_sentinels
         if view.master and snapshot.same(view.master.address, master.address)
     )
-    was_followed = any(_lost_link_before_start(node, master) for node in older)
+    was_followed = any(has_data_from_before_restart(node, master) for node in older)
     return age_s if older and (was_watched or was_followed) else None
 
 
@@ -121,8 +135,6 @@ def replicas_to_be_overwritten(snapshot: Snapshot, master: NodeView) -> list[Nod
     own = master.replication
     if own is None:
         return []
-    # A synchronization is counted when a replica asks for it.
-    has_served = sum(master.sync_counters) > sum(replica.state != "online" for replica in own.attached)
 
     def is_in_danger(node: NodeView) -> bool:
         theirs = node.replication
@@ -131,8 +143,8 @@ def replicas_to_be_overwritten(snapshot: Snapshot, master: NodeView) -> list[Nod
         if theirs.replid == own.replid or own.continues(theirs.position):
             return False
         if is_unlinked_since_start(node):
-            return is_emptied(master, node) and not has_served and own.second_offset <= 0
-        has_restarted = master.uptime_s is not None and master.uptime_s <= link_down_s(node) + CLOCK_SLACK_S
+            return is_emptied(master, node) and not _has_served_a_sync(master) and own.second_offset <= 0
+        has_restarted = has_data_from_before_restart(node, master)
         return has_restarted and (is_emptied(master, node) or not has_append_only_file(master))
 
     nodes = (node for node in own_nodes(snapshot) if holds_data(node) and not (is_held(node) or is_loading(node)))

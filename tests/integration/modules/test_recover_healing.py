@@ -181,20 +181,28 @@ def test_a_master_that_has_started_empty_and_was_given_the_same_keys_is_not_left
         )
 
 
-def restart_master_empty(deployment: Deployment, *settings: str):
-    """Return the master, and the 200 keys that only its replicas still have."""
+def restart_master_empty(deployment: Deployment, *settings: str, noticed_after_s: int = 0):
+    """Return the master, and the 200 keys that only its replicas still have. They may notice the restart late."""
     a, b, c = deployment.nodes()
     keys = write(deployment, a, "key", [b, c], count=200)
+    late = (b, c) if noticed_after_s else ()
+    for replica in late:
+        replica.pause()
     a.kill()
     broken.delete_snapshot(a)
     configure(a, add=[*SLOW_SYNC, *settings])
     a.start()
+    deployment.wait_for(lambda: info(a)["uptime_in_seconds"] >= noticed_after_s, 30, "the master to age")
+    for replica in late:
+        replica.resume()
+    deployment.wait_for(lambda: {info(it)["master_link_status"] for it in (b, c)} == {"down"}, 30, "the links to close")
     return a, keys
 
 
-def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_replicas() -> None:
+@pytest.mark.parametrize("noticed_after_s", [pytest.param(0, marks=exhaustive), pytest.param(1, marks=exhaustive), 5])
+def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_replicas(noticed_after_s: int) -> None:
     with acting() as deployment:
-        a, keys = restart_master_empty(deployment, "appendonly yes")
+        a, keys = restart_master_empty(deployment, "appendonly yes", noticed_after_s=noticed_after_s)
         for _request in range(100):
             a.command("INCR", "rate")
             a.command("EXPIRE", "rate", 600)

@@ -110,16 +110,17 @@ def test_one_kept_node_has_no_precedence_over_another():
     assert evaluate_candidate(evidence(one, other), one, ()).contested == [other]
 
 
-HAS_SERVED = node(A, sync_full=1)
+HAS_SERVED = node(A, sync_full=1, uptime_in_seconds=55)
 PROMOTED = {"master_replid": "new", "master_replid2": "common", "second_repl_offset": 101}
 EMPTY = {"keys": 0, **UNRELATED}
 COVERS = {
     "resynchronizing": (HAS_SERVED, node(B, A, **UNRELATED), True),
     "resynchronizing and writable": (node(A), node(B, A, config={"replica-read-only": "no"}), True),
     "ahead of a promoted master": (node(A, sync_full=1, **PROMOTED), node(B, A, offset=200), False),
-    "held": (node(A, sync_full=9), node(B, A, config=HELD, **UNRELATED), False),
+    "held": (node(A, sync_full=9, uptime_in_seconds=55), node(B, A, config=HELD, **UNRELATED), False),
     "repointed": (HAS_SERVED, node(B, A, commands=["slaveof"], **UNRELATED), False),
     "older than its master": (HAS_SERVED, node(B, A, uptime_in_seconds=60, **UNRELATED), False),
+    "about as old as its master": (HAS_SERVED, node(B, A, uptime_in_seconds=54, **UNRELATED), False),
     "loads its files": (node(A), node(B, A, loading=1, **UNRELATED), False),
     "receives a transfer": (node(A), node(B, A, master_sync_in_progress=1, **UNRELATED), False),
     "loads a transfer": (node(A), node(B, A, loading=1, master_sync_in_progress=1, **UNRELATED), True),
