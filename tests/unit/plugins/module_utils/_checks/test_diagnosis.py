@@ -180,7 +180,7 @@ RESTARTS = {
     "from a snapshot with every write": (restarted(100, {"replid2": "a" * 40, "second_offset": 1001}), False),
     "from an append-only file": (restarted(90, appendonly="yes"), False),
     "from an append-only file that was lost": (restarted(3, appendonly="yes"), True),
-    "not at all": (restarted(3, uptime_s=900), False),
+    "not at all": (restarted(3, uptime_s=900, syncs=1), False),
     "before the replica's last link": (restarted(3, replid="b" * 40), False),
     "empty, with the replica": (restarted(0, **NEVER_LINKED), True),
     "not at all, and has deleted keys while the replica was down": (restarted(3, syncs=1, **NEVER_LINKED), False),
