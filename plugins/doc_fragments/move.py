@@ -115,7 +115,8 @@ options:
       - Whether the nodes save their new roles with C(CONFIG REWRITE). Set to V(false) if their configuration files
         are read-only or managed elsewhere. A node that restarts then comes back in the role that its file gives it.
       - A rewrite also saves every other setting that was changed at run time. If C(loadmodule) or C(replicaof) is
-        in an included file, a node may fail to start after a rewrite, or start in its old role.
+        in an included file, a node may fail to start after a rewrite, or start in its old role. It also fails to
+        start if it gets C(--loadmodule) on its command line, as in the official Redis 8 image.
     type: bool
     default: true
   disconnect_clients:

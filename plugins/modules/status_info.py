@@ -45,7 +45,7 @@ options:
     description:
       - Fail if RV(status) is this or worse, with the error V(not_well) and the full result. V(warning) includes
         V(critical).
-      - A warning from the check C(announced_name) is reported, but does not fail the task.
+      - A warning from the check C(announced_name) or C(module_arguments) is reported, but does not fail the task.
       - The task always fails if no Sentinel can be queried, or none knows O(master_name).
     type: str
     choices: [never, critical, warning]

@@ -74,6 +74,8 @@ class Process:
         self.port = port
         self.config_path = folder / f"{name}.conf"
         self.log_path = folder / f"{name}.log"
+        self.arguments = ["--sentinel"] if role == "sentinel" else []
+        """What follows the configuration file on the command line, from the next start on."""
         self._access = access
         self._popen: subprocess.Popen[bytes] | None = None
         self.config_path.write_text(config)
@@ -208,7 +210,7 @@ class Process:
         self._wait_state("T", expected=False)
 
     def _spawn(self) -> subprocess.Popen[bytes]:
-        argv = [*self.server.argv, str(self.config_path), *(["--sentinel"] if self.role == "sentinel" else [])]
+        argv = [*self.server.argv, str(self.config_path), *self.arguments]
         with self.log_path.open("ab") as log:
             return subprocess.Popen(
                 [*_DIE_WITH_PARENT, str(os.getpid()), *argv],

@@ -8,11 +8,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
+
 from .._model.address import Address
 from .._model.finding import CRITICAL, WARNING, Check, finding, not_known, ok
 from .._model.identity import own_nodes
 from .._model.notes import no_config_file
-from .._model.snapshot import Snapshot
+from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import counted, joined
 from .._state.markers import fenced_nodes, overridden_nodes
 from .._state.saving import lacks_config_file
@@ -22,6 +24,8 @@ from .spec import CheckSpec
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
 """Older Sentinels answer ``SENTINEL FLUSHCONFIG`` with OK even if they could not save."""
 FIRST_TO_FAIL_ON_INCLUDED_LINES = (7, 0, 0)
+_PATH_OF_THE_IMAGE = re.compile(r"/modules//[^/]+\.so$")
+"""The entry point of the official Redis 8 image passes its modules to ``--loadmodule`` with this double slash."""
 
 
 @CheckSpec(
@@ -78,6 +82,49 @@ def check_included_users(context: CheckContext) -> list[Check]:
         if node.compatible_version >= FIRST_TO_FAIL_ON_INCLUDED_LINES
         for directive, files in node.included.items()
     ] or [ok("no included file that can be read from here has a user or loadmodule line that does harm")]
+
+
+@CheckSpec(
+    "module_arguments",
+    "From Redis 7.0 on, no node with a configuration file gets [modules on its command line]"
+    "(../guides/containers.md#modules-on-the-command-line), as in the official Redis 8 image. Other start commands are "
+    "seen only on the node's own host, before its file is rewritten. This warning does not trigger `fail_on`.",
+    before=386,
+    statuses=(WARNING,),
+    warns_in_move=True,
+    is_advisory=True,
+)
+def check_module_arguments(context: CheckContext) -> list[Check]:
+    """Warn of modules that ``CONFIG REWRITE`` adds to the file although the start command loads them too.
+
+    A server that is told to load a module twice does not start.
+    """
+    nodes_by_paths: dict[tuple[str, ...], list[Address]] = {}
+    for node in context.nodes:
+        if node.info.get("config_file") and (paths := _modules_from_arguments(node)):
+            nodes_by_paths.setdefault(paths, []).append(node.address)
+    return [
+        finding(
+            WARNING,
+            f"modules are loaded with --loadmodule on {joined(nodes)}. Every switchover, failover or CONFIG REWRITE"
+            " also writes them to the configuration file, and then the node cannot start again",
+            "Load them only from the file. On one replica at a time, and on the master after a switchover: stop the"
+            " node, and replace any lines for these modules in its file with "
+            + ", ".join(f"'loadmodule {path.replace('//', '/')}'" for path in paths)
+            + ", keeping their arguments. Then start it without --loadmodule. In the official Redis image, set the"
+            " entrypoint to redis-server and the user to redis.",
+        ).about(*nodes)
+        for paths, nodes in nodes_by_paths.items()
+    ] or [ok("no node with a configuration file is known to get modules on its command line")]
+
+
+def _modules_from_arguments(node: NodeView) -> tuple[str, ...]:
+    """Return the paths of the modules that a node got on its command line, which no Redis command shows."""
+    paths = tuple(path for path in node.module_paths if path not in (node.modules_in_file or ()))
+    # Only the command line is left if neither the file nor MODULE LOAD can have loaded a module.
+    if node.modules_in_file is not None and node.setting("enable-module-command") == "no":
+        return paths
+    return tuple(filter(_PATH_OF_THE_IMAGE.search, paths))
 
 
 @CheckSpec(

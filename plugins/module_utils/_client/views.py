@@ -32,7 +32,7 @@ from .._model.snapshot import NodeView, SentinelView
 from .._state.node_state import is_loading
 from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
-from .included_files import included_directives
+from .included_files import included_directives, modules_in_file
 from .profile import profile_of, profile_questions
 from .votes import VOTE_QUESTIONS, refused_voter, sentinel_user
 
@@ -304,6 +304,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
     questions += [("CONFIG", "GET", name) for name in CONFIG_READ]
     replies = client.query_many(questions + (profile_questions(view.is_master) if probe else []), keep_errors=True)
     client_help, modules, subscribers, master_auth, own_password, *settings = replies[: len(questions)]
+    module_paths = () if isinstance(modules, ReplyError) else _module_paths(modules)
     return replace(
         view,
         config={
@@ -319,6 +320,8 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         watchers=None if isinstance(subscribers, ReplyError) else parse_watchers(subscribers),
         profile=profile_of(replies[len(questions) :], modules) if probe else None,
         included=included_directives(view.info) if probe and client.is_local else {},
+        module_paths=module_paths,
+        modules_in_file=modules_in_file(view.info) if module_paths and probe and client.is_local else None,
     )
 
 
@@ -333,6 +336,12 @@ def _is_set(setting: Any) -> bool | None:
 def _module_name(module: Any) -> str:
     fields = dict(zip(module[::2], module[1::2]))
     return str(fields.get("name", ""))
+
+
+def _module_paths(modules: Any) -> tuple[str, ...]:
+    """Return the files in a reply to ``MODULE LIST``. A built-in module has an empty path, or only its name."""
+    paths = (str(dict(zip(module[::2], module[1::2])).get("path", "")) for module in modules)
+    return tuple(sorted(path for path in paths if "/" in path))
 
 
 def _has_write_pause(client_help: Any, version: tuple[int, int, int]) -> bool:

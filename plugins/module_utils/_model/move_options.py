@@ -191,7 +191,8 @@ MOVE_OPTIONS = {
         "are read-only or managed elsewhere. A node that restarts then comes back in the role that its file gives it.",
         (
             "A rewrite also saves every other setting that was changed at run time. If C(loadmodule) or C(replicaof) "
-            "is in an included file, a node may fail to start after a rewrite, or start in its old role.",
+            "is in an included file, a node may fail to start after a rewrite, or start in its old role. It also "
+            "fails to start if it gets C(--loadmodule) on its command line, as in the official Redis 8 image.",
         ),
         default=True,
         is_shared=True,

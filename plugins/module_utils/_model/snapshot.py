@@ -106,6 +106,8 @@ class NodeView:
             before Redis 6.2, whose INFO lacks the time.
         certificate: The expiry of its TLS certificate.
         included: For ``user`` and ``loadmodule``, the readable included files that contain the directive.
+        module_paths: The files of its modules. Redis reports them from 7.0 on.
+        modules_in_file: Those that its configuration file named when it started; ``None`` if that is unknown.
     """
 
     address: Address
@@ -131,6 +133,8 @@ class NodeView:
     clock_offset_ms: tuple[int, int] | None = field(default=None, compare=False)
     certificate: Expiry | None = field(default=None, compare=False)
     included: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    module_paths: tuple[str, ...] = ()
+    modules_in_file: tuple[str, ...] | None = None
 
     @property
     def reachable(self) -> bool:

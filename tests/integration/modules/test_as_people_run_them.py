@@ -66,6 +66,19 @@ def send(remedy: str, commands: list[str], processes: list[Process], **values: s
             process.command(*(values.get(word, word) for word in command.split()))
 
 
+def build_module(folder: Path, name: str = "idle") -> None:
+    """Compile `MODULE` to idle.so in the folder. `name` is what it calls itself."""
+    if not shutil.which("cc"):
+        raise NotAvailableError("a module needs a C compiler: sudo apt-get install gcc libc6-dev")
+    folder.mkdir(exist_ok=True)
+    subprocess.run(
+        ["cc", "-shared", "-fPIC", "-o", folder / "idle.so", "-xc", "-"],
+        input=MODULE.replace("idle", name),
+        text=True,
+        check=True,
+    )
+
+
 def assert_fails_over(deployment: Deployment, also_killed: list[Process]) -> None:
     old = deployment.master()
     for process in (old, *also_killed):
@@ -167,11 +180,7 @@ def test_the_plan_says_that_the_only_replica_is_needed_for_writes() -> None:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 def test_a_module_in_an_included_file(server: str, tmp_path: Path) -> None:
-    if not shutil.which("cc"):
-        raise NotAvailableError("a module needs a C compiler: sudo apt-get install gcc libc6-dev")
-    subprocess.run(
-        ["cc", "-shared", "-fPIC", "-o", tmp_path / "idle.so", "-xc", "-"], input=MODULE, text=True, check=True
-    )
+    build_module(tmp_path)
     included = tmp_path / "modules.conf"
     included.write_text(f"loadmodule {tmp_path}/idle.so\n")
     with Deployment(server, node_config=[f"include {included}"], sentinels=1, replicas=1) as deployment:
@@ -192,6 +201,80 @@ def test_a_module_in_an_included_file(server: str, tmp_path: Path) -> None:
             node.restart()
             assert "idle" in str(node.command("MODULE", "LIST"))
         assert "included_users" not in findings(deployment)
+
+
+@pytest.mark.parametrize("server", servers("redis-7.0", since="7.0"))
+def test_modules_on_the_command_line_get_a_warning_whose_remedy_survives_a_failover(
+    server: str, tmp_path: Path
+) -> None:
+    build_module(tmp_path / "modules", "ReJSON")
+    with Deployment(server, host=HOSTS, node_config=SAVING, **QUICK) as deployment:
+        for node in deployment.nodes():
+            node.arguments = ["--loadmodule", f"{tmp_path}/modules//idle.so"]
+            node.restart()
+        deployment.wait_ready()
+        deployment.wait_for(lambda: not ask(deployment, "health_check").get("failed"), 30, "a passing pre-check")
+        found = findings(deployment)["module_arguments"]
+        assert all(node.address in found["detail"] for node in deployment.nodes())
+        assert found["detail"] in warnings(ask(deployment, "failover", check_mode=True))
+        status = ask(deployment, "status_info", fail_on="warning")
+        assert (status["status"], bool(status.get("failed"))) == ("warning", False), status["msg"]
+
+        def follow_the_remedy(node: Process) -> None:
+            node.stop()
+            kept = [line for line in node.config_path.read_text().splitlines() if not line.startswith("loadmodule")]
+            node.config_path.write_text("\n".join([*kept, *re.findall("'(loadmodule .*?)'", found["remedy"]), ""]))
+            node.arguments = []
+            node.start()
+            deployment.wait_ready()
+
+        old = deployment.master()
+        for node in deployment.replicas():
+            follow_the_remedy(node)
+        deployment.wait_for(lambda: not ask(deployment, "health_check").get("failed"), 30, "a passing pre-check")
+        assert ask(deployment, "failover")["outcome"] == "switched"
+        assert findings(deployment)["module_arguments"]["servers"] == [old.address]
+        with pytest.raises(LabError, match="Can't load module"):
+            old.restart()
+        follow_the_remedy(old)
+
+        assert_fails_over(deployment, [])
+        for node in sorted(deployment.nodes(), key=lambda it: it.alive):
+            node.restart()
+            assert "ReJSON" in str(node.command("MODULE", "LIST"))
+        assert "module_arguments" not in findings(deployment, patience=0)
+
+
+@pytest.mark.parametrize("server", servers("redis-7.0"))
+def test_only_modules_on_the_command_line_get_the_warning(server: str, tmp_path: Path) -> None:
+    build_module(tmp_path / "modules")
+    module = f"{tmp_path}/modules/idle.so"
+    with Deployment(server, sentinels=1, replicas=1) as deployment:
+        (node,) = deployment.replicas()
+        plain = node.config_path.read_text()
+
+        def warns(line: str, *arguments: str) -> bool:
+            node.stop()
+            node.config_path.write_text(f"{plain}{line}\n")
+            node.arguments = list(arguments)
+            node.start()
+            return is_warned()
+
+        def is_warned() -> bool:
+            return "module_arguments" in findings(deployment, patience=0)
+
+        assert not is_warned()
+        assert not warns(f"loadmodule {tmp_path}/modules//idle.so")
+        assert not warns(f'loadmodule "{module}"')
+        node.command("CONFIG", "REWRITE")
+        assert not is_warned()
+        node.config_path.write_text(plain)
+        assert not is_warned(), "the line was deleted for the next start"
+        is_rewritten = node.server.version >= (7, 0, 0)
+        assert warns("", "--loadmodule", module) == is_rewritten
+        assert not warns("enable-module-command yes" * is_rewritten)
+        node.command("MODULE", "LOAD", module)
+        assert not is_warned()
 
 
 def test_masters_with_passwords_of_their_own() -> None:

@@ -135,7 +135,7 @@ def plan(results: Result) -> dict[str, Any]:
     edits, edit_lines = survey(inputs.answers, wanted)
     edit_lines += left_out(groups, wanted, left)
     in_turn = [host for batch in order for host in batch]
-    warnings = refused_writes(inputs.masters, groups, in_turn)
+    warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
     return {
         **nothing,
@@ -291,6 +291,13 @@ def too_late(not_after: str, now: str) -> str:
 def _refuse_after_deadline(inputs: PlanInput, now: str) -> None:
     if why := too_late(inputs.not_after, now):
         raise RefusalError(f"No host was started: {why}.")
+
+
+def _warn_of_failing_starts(inputs: PlanInput) -> list[str]:
+    """Repeat the pre-check's warnings about nodes that would not start again once their files are rewritten."""
+    names = {"module_arguments", "included_users"} - set(inputs.waivers)
+    found = (check for health in inputs.health for check in health.of_status("warning") if check.name in names)
+    return list(dict.fromkeys(f"Warning: {check.detail}. {check.remedy}" for check in found))
 
 
 def _refuse_held_nodes(inputs: PlanInput) -> None:

@@ -23,7 +23,35 @@ from unit.situations import (
 FILE = {"loading": "0", "config_file": "/etc/redis.conf"}
 
 
+OF_THE_IMAGE = ("/usr/local/lib/redis/modules//rejson.so",)
+NO_ARGUMENTS = ("no node with a configuration file is known to get modules on its command line",)
+
+
 CASES = [
+    Case(
+        "the official image",
+        "module_arguments",
+        before(nodes=nodes(master_node(info=FILE, module_paths=OF_THE_IMAGE))),
+        "warning",
+        (
+            "modules are loaded with --loadmodule on 10.0.0.1:6379. Every switchover, failover or CONFIG REWRITE also"
+            " writes them to the configuration file, and then the node cannot start again",
+        ),
+    ),
+    Case(
+        "the official image without a file",
+        "module_arguments",
+        before(nodes=nodes(master_node(info={"config_file": ""}, module_paths=OF_THE_IMAGE))),
+        "ok",
+        NO_ARGUMENTS,
+    ),
+    Case(
+        "the modules of a package",
+        "module_arguments",
+        before(nodes=nodes(master_node(info=FILE, module_paths=("/usr/lib/redis/modules/rejson.so",)))),
+        "ok",
+        NO_ARGUMENTS,
+    ),
     Case(
         "no user is included",
         "included_users",

@@ -9,7 +9,11 @@ import os
 import subprocess
 from pathlib import Path
 
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.included_files import included_directives
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.included_files import (
+    included_directives,
+    modules_in_file,
+)
 
 
 def test_nested_files_and_patterns_are_followed_only_for_a_process_of_this_host(tmp_path: Path) -> None:
@@ -32,3 +36,28 @@ def test_nested_files_and_patterns_are_followed_only_for_a_process_of_this_host(
             "loadmodule": (str(tmp_path / "one.users"), str(tmp_path / "site.conf")),
         }
     assert included_directives({**info, "process_id": str(node.pid)}) == {}
+
+
+@pytest.mark.parametrize(
+    ("text", "paths"),
+    [
+        ("port 1", ()),
+        ("LoadModule /a.so x\n# loadmodule /b.so\n loadmodule '/c d.so'", ("/a.so", "/c d.so")),
+        ("include /other.conf", None),
+    ],
+)
+def test_the_modules_of_a_file_are_known_until_it_changes(tmp_path: Path, text: str, paths: object) -> None:
+    file = tmp_path / "main.conf"
+    file.write_text(text)
+    with subprocess.Popen(
+        ["redis-server *:6379"], executable="cat", stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as node:
+        os.write(node.stdin.fileno(), b"runs\n")
+        node.stdout.readline()
+        info = {"config_file": str(file), "tcp_port": "6379", "process_id": str(node.pid)}
+        assert modules_in_file(info) == paths
+        # Files and processes are dated only to a clock tick.
+        started_s = file.stat().st_ctime
+        while modules_in_file(info) is not None and file.stat().st_ctime < started_s + 60:
+            file.write_text(text)
+        assert modules_in_file(info) is None

@@ -739,6 +739,14 @@ def test_an_old_state_file_needs_a_word_and_an_empty_one_is_named():
     )
 
 
+@pytest.mark.parametrize("name", ["module_arguments", "included_users"])
+def test_the_plan_warns_of_nodes_that_would_not_start_again(name: str) -> None:
+    health = [{"item": "shop", "checks": [{"name": name, "status": "warning", "detail": "A fails", "remedy": "Edit."}]}]
+    planned = plan(asked(MIXED, health=health))
+    assert (planned["refusal"], planned["lines"].count("Warning: A fails. Edit.")) == ("", 1)
+    assert "A fails" not in str(plan(asked(MIXED, health=health, waivers=[name]))["lines"])
+
+
 def test_no_host_is_begun_after_the_window_and_the_one_in_hand_is_finished():
     assert "past not_after" in plan(asked(MIXED, not_after=NOW))["refusal"]
     late = flow(at(["redis-1"], began_at=NOW, not_after=NOW))["end"]
