@@ -24,6 +24,12 @@ DOCUMENTATION:
       description: If given, only the hosts that these C(host:port) name are returned.
       type: list
       elements: str
+    shared:
+      description:
+        - A host that has a C(redis_ha_address) does not get an C(ansible_host) that is the address of another host.
+          If V(true), only those addresses are returned.
+      type: bool
+      default: false
 
 EXAMPLES: |
   - name: Show by which addresses each host is known

@@ -21,7 +21,7 @@ It is needed if that is neither the host's name nor its ``ansible_host``.
 
 
 def host_addresses(
-    hostvars: Mapping[str, Mapping[str, Any]], servers: Iterable[str] | None = None
+    hostvars: Mapping[str, Mapping[str, Any]], servers: Iterable[str] | None = None, shared: bool = False
 ) -> dict[str, list[str]]:
     """Map each inventory host to the names and addresses that Sentinel may report for it, most reliable first.
 
@@ -31,6 +31,8 @@ def host_addresses(
     Args:
         hostvars: The variables of each host of the inventory.
         servers: If given, only the hosts that these ``host:port`` name are looked at.
+        shared: Return only each ``ansible_host`` that is left out for that reason. It need not be a port forward: the
+            two hosts may be one machine.
     """
     named = None if servers is None else {server.rpartition(":")[0] for server in servers}
     hosts = {str(name): hostvars[name] for name in hostvars if named is None or name in named}
@@ -38,6 +40,9 @@ def host_addresses(
     ssh = {name: listed(values.get("ansible_host")) for name, values in hosts.items()}
     own = {name: announced[name] or ssh[name] for name in hosts}
     taken = {address for name in hosts for address in (*own[name], name)}
+    if shared:
+        left_out = {name: [it for it in ssh[name] if it in taken and it not in (*own[name], name)] for name in hosts}
+        return {name: addresses for name, addresses in left_out.items() if addresses}
     return {
         name: list(dict.fromkeys([*own[name], *(address for address in ssh[name] if address not in taken), name]))
         for name in hosts

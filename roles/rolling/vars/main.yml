@@ -23,6 +23,7 @@ __rolling_asked:
   sentinels: "{{ lookup('redis_ha.sentinel.connection_options').sentinels | default([]) }}"
   wanted: "{{ __rolling_options.hosts }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
+  shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"
   groups: "{{ groups }}"
   selected: "{{ __redis_ha_selection.limit | default([]) }}"
   serial: "{{ __rolling_options.serial }}"
@@ -46,6 +47,7 @@ __rolling_answers: "{{ __rolling_edits.results | default([{'msg': __rolling_edit
 # The options and results for the batch of hosts that is being maintained.
 __rolling_batch:
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
+  shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"
   min_replicas: "{{ __rolling_options.min_replicas }}"
   min_sentinels: "{{ __rolling_options.min_sentinels }}"
   waivers: "{{ __rolling_options.waivers }}"
@@ -65,6 +67,7 @@ __rolling_seen_at_the_end:
   masters: "{{ __rolling_topology.masters }}"
   finished: "{{ __rolling_finished }}"
   hosts: "{{ hostvars | redis_ha.sentinel.host_addresses }}"
+  shared: "{{ hostvars | redis_ha.sentinel.host_addresses(shared=true) }}"
   edits: "{{ rolling_plan.edits | default({}) }}"
   answers: "{{ __rolling_answers }}"
   moved: "{{ move_back_result | default({}) }}"

@@ -26,7 +26,6 @@ from .order import (
     MasterGroup,
     RefusalError,
     expected,
-    named_hosts_first,
     read_groups,
     takedown_refusal,
     targets,
@@ -46,6 +45,7 @@ class Batch:
         batch: The hosts.
         lost: Those that Ansible can no longer reach.
         hosts: Inventory host -> its addresses.
+        shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
         state: The text of the state file.
         run: A unique id of this attempt at the batch.
         finished: The drains that have finished the moves of an interrupted run.
@@ -62,6 +62,7 @@ class Batch:
     batch: tuple[str, ...]
     lost: tuple[str, ...]
     hosts: Mapping[str, tuple[str, ...]]
+    shared: Mapping[str, tuple[str, ...]]
     min_replicas: int
     min_sentinels: int
     waivers: Names
@@ -89,12 +90,14 @@ def step(progress: Batch) -> dict[str, Any]:
     """Plan the maintenance of the hosts that go down together next.
 
     Return the masters to move, their targets, the servers to wait for afterwards, and a ``refusal`` message if taking
-    the hosts down is unsafe.
+    the hosts down is unsafe. ``leave`` has the addresses of the nodes on these hosts, and ``avoid`` also those of the
+    nodes that may be on them.
     """
     batch = progress.batch
     found: dict[str, Any] = {
         "refusal": "",
         "leave": [],
+        "avoid": [],
         "master_names": [],
         "targets": {},
         "expected": {},
@@ -109,7 +112,7 @@ def step(progress: Batch) -> dict[str, Any]:
         record = read_record(progress.state)
     except RefusalError as refusal:
         return {**found, "refusal": str(refusal)}
-    groups = read_groups(progress.topology.masters, named_hosts_first(record.hosts, progress.hosts))
+    groups = read_groups(progress.topology.masters, progress.hosts, record.hosts, progress.shared)
     leaving = [group for group in groups if group.master_on(batch)]
     unfit = {node for it in progress.takeover for node, _user in _lacking_users(it)}
     unfit |= {blocker.address for blocker in read_blockers(progress.takeover, progress.waivers)}
@@ -119,12 +122,13 @@ def step(progress: Batch) -> dict[str, Any]:
     return {
         "refusal": obstacle or _users_left_behind(progress, leaving, chosen),
         "leave": sorted({host_part(node.address) for group in groups for node in group.on(batch)}),
+        "avoid": sorted({host_part(node.address) for group in groups for node in group.possibly_on(batch)}),
         "master_names": [group.name for group in leaving],
         "targets": chosen,
         "expected": back,
         # A master that has only Sentinels on these hosts needs no check: the role has already waited for these
         # Sentinels.
-        "touched": [group.name for group in groups if group.on(batch)],
+        "touched": [group.name for group in groups if group.possibly_on(batch)],
         "places": {group.name: group.master for group in leaving},
         # An earlier run has drained these hosts and stopped their servers, which can be neither cordoned nor drained
         # again.
@@ -159,7 +163,7 @@ def _users_left_behind(progress: Batch, leaving: list[MasterGroup], chosen: Mapp
         if "checks" not in health.raw:
             return health.reason
         lacking = _lacking_users(health)
-        others = [it.address for it in group.nodes if it.is_eligible and it.priority and it.host not in progress.batch]
+        others = [it.address for it in group.candidates(progress.batch)]
         heirs = [chosen[group.name]] if group.name in chosen else others
         # Without a target, the move may choose any of the others.
         if lacking and set(heirs) <= {node for node, _user in lacking}:
@@ -226,7 +230,7 @@ def judge_takeover(progress: Batch, prechecks: list[Health], accept_loss: bool) 
     blockers = read_blockers(prechecks, [*progress.waivers, *(["takeover_data"] if accept_loss else [])])
     record = read_record(progress.state)
     masters = {health.item: health.snapshot for health in prechecks}
-    groups = read_groups(masters, named_hosts_first(record.hosts, progress.hosts))
+    groups = read_groups(masters, progress.hosts, record.hosts, progress.shared)
     later_hosts = [host for host in record.hosts if host not in (*record.done, *progress.batch)]
     tolerated = [it.address for it in blockers] if FIT_REPLICAS in progress.waivers else progress.blocked_before
     return judge_batch(groups, blockers, progress.batch, later_hosts, tolerated)

@@ -22,7 +22,7 @@ from ..._records.move import Move, completed, intent, read_moves
 from ..._records.parser import parse
 from ..window import concerned
 from .edits import Answer, calls, failures
-from .order import named_hosts_first, read_groups
+from .order import read_groups
 from .state_file import Record, read_record
 
 
@@ -90,8 +90,8 @@ def give_back(seen: Result) -> dict[str, Any]:
 
     Args:
         seen: ``state`` (the text of the state file), ``now``, ``masters`` (of topology_info), and as soon as they exist
-            the results ``finished`` and ``moved``. For pending edits: ``hosts``, ``edits`` of the plan, and the
-            ``answers`` to the last calls.
+            the results ``finished`` and ``moved``. For pending edits: ``hosts``, ``shared``, ``edits`` of the plan,
+            and the ``answers`` to the last calls.
 
     Returns:
         ``finish``: the drains for an interrupted run. ``begun`` and ``ended``: the state before and after the moves.
@@ -111,7 +111,7 @@ def give_back(seen: Result) -> dict[str, Any]:
     ]
     moved = read_moves((seen.get("moved") or {}).get("results") or ())
     hosts = (seen.get("edits") or {}).get("hosts") or ()
-    groups = read_groups(views, named_hosts_first(hosts, seen.get("hosts") or {}))
+    groups = read_groups(views, seen.get("hosts") or {}, record.hosts, seen.get("shared"))
     nodes = [node for group in groups for node in group.nodes]
     return {
         **{action: calls(action, nodes, hosts) for action in ("copy", "put_back")},

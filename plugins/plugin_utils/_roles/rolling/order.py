@@ -14,16 +14,18 @@ from typing import Any
 
 from ....module_utils._model.condition import Condition
 from ....module_utils._model.wording import counted, with_verb
-from ..._common.host_match import host_of, hosts_of
+from ..._common.host_match import hosts_of
 from ..._common.text import listed
 from ..._records.health import MasterView, NodeRow
+from .machines import Machines
 
 
 @dataclass(frozen=True)
 class Node:
     """A Redis data node. ``host`` is its inventory host (empty if none), and ``priority`` its ``replica-priority``.
 
-    ``is_eligible`` says whether it could take over as the master.
+    ``is_eligible`` says whether it could take over as the master. ``may_be_on`` has further inventory hosts that may be
+    the same machine as ``host``.
     """
 
     address: str
@@ -34,6 +36,7 @@ class Node:
     config_file: str
     process_id: int
     follows: str
+    may_be_on: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -68,6 +71,11 @@ class MasterGroup:
         away = set(hosts)
         return [node for node in self.nodes if node.host in away]
 
+    def possibly_on(self, hosts: Iterable[str]) -> list[Node]:
+        """Return the nodes that are or may be on these hosts. None may be the master when the hosts go down."""
+        away = set(hosts)
+        return [node for node in self.nodes if away & {node.host, *node.may_be_on}]
+
     def touched_by(self, hosts: Iterable[str]) -> bool:
         """Return whether a server of this master is on one of these hosts."""
         away = set(hosts)
@@ -78,8 +86,13 @@ class MasterGroup:
         return [host for host in hosts if all(sentinel.host != host for sentinel in self.sentinels)]
 
     def master_on(self, hosts: Iterable[str]) -> bool:
-        """Return whether the master is on one of these hosts."""
-        return any(node.address == self.master for node in self.on(hosts))
+        """Return whether the master is on one of these hosts. If that is unclear, assume that it is."""
+        return any(node.address == self.master for node in self.possibly_on(hosts))
+
+    def candidates(self, hosts: Iterable[str]) -> list[Node]:
+        """Return the nodes to which the master could move from these hosts."""
+        away = self.possibly_on(hosts)
+        return [node for node in self.nodes if node.is_eligible and node.priority > 0 and node not in away]
 
     def is_down_on(self, hosts: Sequence[str]) -> bool:
         """Return whether a server on these hosts is stopped, or not in sync yet."""
@@ -108,20 +121,31 @@ class RefusalError(Exception):
     """The maintenance cannot go on. The message says why, in one sentence."""
 
 
-def read_groups(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> list[MasterGroup]:
+def read_groups(
+    masters: Mapping[str, MasterView],
+    hosts: Mapping[str, Iterable[str]],
+    named: Sequence[str] = (),
+    shared: Mapping[str, Iterable[str]] | None = None,
+) -> list[MasterGroup]:
     """Return the masters that ``topology_info`` returned, with the inventory host of each server.
 
     Args:
         masters: The value ``masters`` that ``topology_info`` returned.
         hosts: Inventory host -> its addresses, as ``host_addresses`` returns them.
+        named: The hosts to maintain.
+        shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
     """
-    return [_group(name, view, hosts) for name, view in masters.items()]
+    machines = Machines(hosts, named, shared or {})
+    return [_group(name, view, machines) for name, view in masters.items()]
 
 
-def _group(name: str, view: MasterView, hosts: Mapping[str, Iterable[str]]) -> MasterGroup:
-    nodes = tuple(_node(row, hosts) for row in view.nodes if not row.foreign)
+def _group(name: str, view: MasterView, machines: Machines) -> MasterGroup:
+    own = [row for row in view.nodes if not row.foreign]
+    host = machines.assign([row.address for row in own])
+    nodes = tuple(_node(row, host[row.address], machines.aliases(host[row.address], host.values())) for row in own)
     rows = view.sentinels
-    sentinels = tuple(Sentinel(row.address, host_of(row.address, hosts), not row.error) for row in rows)
+    host = machines.assign([row.address for row in rows])
+    sentinels = tuple(Sentinel(row.address, host[row.address], not row.error) for row in rows)
     known = max((1 + len(row.sentinels) for row in rows), default=0)
     quorum = max((row.quorum for row in rows), default=0)
     return MasterGroup(name, view.master, nodes, sentinels, max(quorum, known // 2 + 1))
@@ -141,12 +165,12 @@ def with_stopped_sentinels(groups: Sequence[MasterGroup], in_hand: Sequence[str]
     return found
 
 
-def _node(row: NodeRow, hosts: Mapping[str, Iterable[str]]) -> Node:
+def _node(row: NodeRow, host: str, may_be_on: tuple[str, ...]) -> Node:
     # A lagging replica is eligible here. The switchover and the wait check its lag against max_lag_bytes.
     is_eligible = row.in_sync or row.state in (Condition.MASTER, Condition.CANNOT_SAVE, Condition.BEHIND)
     priority = 100 if row.replication.priority is None else row.replication.priority
     server = (row.config_file, row.process_id, row.replication.master)
-    return Node(row.address, host_of(row.address, hosts), is_eligible, priority, row.cordoned, *server)
+    return Node(row.address, host, is_eligible, priority, row.cordoned, *server, may_be_on)
 
 
 def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequence[str]) -> list[str]:
@@ -166,14 +190,6 @@ def named_hosts(asked: Any, groups: Mapping[str, Iterable[str]], inventory: Sequ
             raise RefusalError(f"The inventory has no host and no group {name}.")
     named = {host for name in names for host in groups.get(name, [name])}
     return [host for host in inventory if host in named]
-
-
-def named_hosts_first(names: Iterable[str], hosts: Mapping[str, Iterable[str]]) -> dict[str, Iterable[str]]:
-    """Reorder ``hosts`` so that those in ``names`` come first.
-
-    If a machine has several inventory names, its servers are assigned to the first one.
-    """
-    return {**{name: hosts[name] for name in names if name in hosts}, **hosts}
 
 
 def refuse_duplicate_addresses(masters: Mapping[str, MasterView], hosts: Mapping[str, Iterable[str]]) -> None:
@@ -394,9 +410,7 @@ def targets(
     for group in groups:
         if not group.master_on(batch):
             continue
-        is_eligible = [
-            node for node in group.nodes if node.is_eligible and node.priority > 0 and node.host not in batch
-        ]
+        is_eligible = group.candidates(batch)
         whole = [node for node in is_eligible if node.address not in lacking] or is_eligible
         least = min((node.priority for node in whole), default=0)
         preferred = [node for node in whole if node.priority == least]
@@ -433,5 +447,5 @@ def expected(
             ],
         }
         for group in groups
-        if group.touched_by(batch)
+        if group.touched_by(batch) or group.possibly_on(batch)
     }

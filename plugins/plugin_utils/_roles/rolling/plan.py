@@ -27,7 +27,6 @@ from .order import (
     batches,
     cordoned_hosts,
     named_hosts,
-    named_hosts_first,
     read_groups,
     refuse_duplicate_addresses,
     wanted_hosts,
@@ -61,6 +60,7 @@ class PlanInput:
         wanted: The option ``hosts``.
         selected: The hosts of ``--limit``; none without a limit.
         hosts: Inventory host -> its addresses.
+        shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
         missing: A sentence for each task file that was not found.
         sentinels: The Sentinels as the operator has named them.
         state: The text of the state file.
@@ -81,6 +81,7 @@ class PlanInput:
     not_after: str
     now: str
     hosts: Mapping[str, tuple[str, ...]]
+    shared: Mapping[str, tuple[str, ...]]
     groups: Result
     missing: tuple[str, ...]
     sentinels: object
@@ -110,7 +111,7 @@ def plan(results: Result) -> dict[str, Any]:
             raise RefusalError(" ".join(missing))
         named = named_hosts(inputs.wanted, inputs.groups, inventory)
         refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
-        groups = read_groups(inputs.masters, named_hosts_first(named, inputs.hosts))
+        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared)
         wanted = wanted_hosts(inputs.wanted, named, inventory, groups)
         record, is_resumed = _starting_record(inputs, wanted, groups)
         wanted = list(record.hosts)
@@ -359,5 +360,8 @@ def _plan_lines(groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], r
         for host in batch:
             masters = sorted(group.name for group in groups if group.master_on([host]))
             carried = f"leaves {abridged(masters)}" if masters else "has no master now"
+            masters_nodes = (it for group in groups for it in group.nodes if it.address == group.master)
+            if others := sorted({node.host for node in masters_nodes if host in node.may_be_on}):
+                carried += f", because it may be the same machine as {abridged(others)}"
             lines.append(f"{number:>3}. {host}: {carried}")
     return lines or ["every host is done"]

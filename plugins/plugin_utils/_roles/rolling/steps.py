@@ -19,7 +19,7 @@ from ..._records.health import Health, Topology
 from ..._records.parser import parse
 from .edits import Answer, calls, failures
 from .flow import USERS, Batch, flow, judge_takeover
-from .order import MasterGroup, Node, cordoned_hosts, named_hosts_first, read_groups
+from .order import MasterGroup, Node, cordoned_hosts, read_groups
 from .state_file import read_record
 
 
@@ -160,7 +160,11 @@ class Steps:
     def _read_groups_anew(self) -> list[MasterGroup]:
         topology = parse(Topology, self.run_module("topology_info", {}))
         self._stop_for_edits("" if "masters" in topology.raw else topology.reason)
-        return read_groups(topology.masters, named_hosts_first(self.seen["edits"]["hosts"], self.seen["hosts"]))
+        return self._groups_of(topology)
+
+    def _groups_of(self, topology: Topology) -> list[MasterGroup]:
+        named = read_record(self.seen["state"]).hosts
+        return read_groups(topology.masters, self.seen["hosts"], named, self.seen.get("shared"))
 
     def _stop_for_edits(self, failure: str) -> None:
         if failure:
@@ -179,7 +183,7 @@ class Steps:
             self._batch_state_or_raise_if_failed()
             # Include masters on other hosts: Sentinel may have moved one here since the snapshot.
             self.seen["drain"] = self._run_drain_module(
-                hosts=step["leave"], master_names=step["touched"], targets=step["targets"]
+                hosts=step["avoid"], master_names=step["touched"], targets=step["targets"]
             )
         self._save_state(self._compute_batch_state()["drained"])
         self._batch_state_or_raise_if_failed()
@@ -220,7 +224,7 @@ class Steps:
         redis.conf stays as the user's tasks left it.
         """
         progress = parse(Batch, self.seen)
-        groups = read_groups(progress.topology.masters, named_hosts_first(progress.batch, progress.hosts))
+        groups = self._groups_of(progress.topology)
         if not self._owns_cordon() and cordoned_hosts(groups, progress.batch):
             return "The existing cordon stays. Sentinel may promote any replica that it does not cover"
         if not self.options["cordon"]:

@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.host_match import host_addresses
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.health import Topology
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.move import Move
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.parser import parse
@@ -234,6 +235,56 @@ def test_a_machine_with_two_names_is_maintained_under_the_one_that_was_named() -
     assert (found["refusal"], set(found["order"])) == ("", set(HOSTS))
     step = flow(at(["redis-2"], hosts=hosts))["step"]
     assert (step["refusal"], step["leave"]) == ("", ["192.0.2.2"])
+
+
+def with_shared_address(wanted: str, **hostvars: Mapping[str, str]) -> tuple[dict[str, Any], dict[str, Any]]:
+    """The inputs of a plan and of a batch. The master is on 192.0.2.1, and a Sentinel on 192.0.2.11."""
+    inventory = {name: {"ansible_host": HOSTS[name][0]} for name in ("redis-2", "redis-3")} | hostvars
+    hosts = {"hosts": host_addresses(inventory), "shared": host_addresses(inventory, shared=True)}
+    masters = {"shop": master(6379, (1, 2, 3), (11, 2, 3))}
+    inputs = asked(masters, wanted=wanted, **hosts)
+    return inputs, at([], **hosts, topology={"masters": masters}, state=plan(inputs)["state"])
+
+
+@pytest.mark.parametrize("wanted", ["r", ""])
+@pytest.mark.parametrize(("ssh", "announced"), [("192.0.2.1", "192.0.2.11"), ("192.0.2.11", "192.0.2.1")])
+def test_the_master_leaves_every_name_of_a_machine_with_two_addresses(wanted: str, ssh: str, announced: str) -> None:
+    hostvars = {"web": {"ansible_host": ssh}, "r": {"ansible_host": ssh, "redis_ha_address": announced}}
+    inputs, batch = with_shared_address(wanted, **hostvars)
+    found = plan(inputs)
+    assert (found["refusal"], found["order"]) == ("", ["r"] if wanted else ["redis-2", "redis-3", "web", "r"])
+    for host in {"web", "r"} & set(found["order"]):
+        step = flow({**batch, "batch": [host]})["step"]
+        assert (step["refusal"], step["master_names"], step["touched"]) == ("", ["shop"], ["shop"])
+        assert step["avoid"] == ["192.0.2.1"]
+
+
+def test_a_node_on_the_shared_address_of_the_only_named_host_counts_as_down() -> None:
+    hostvars = {"web": {"ansible_host": "192.0.2.1"}}
+    hostvars["r"] = {"ansible_host": "192.0.2.1", "redis_ha_address": "192.0.2.11"}
+    inputs, _batch = with_shared_address("r", **hostvars)
+    assert "1 replica of shop in sync would be left" in plan({**inputs, "min_replicas": 2})["refusal"]
+
+
+def test_the_master_also_leaves_what_may_be_a_port_forward_but_that_node_is_not_cordoned() -> None:
+    hostvars = {"redis-1": {"ansible_host": "192.0.2.1"}}
+    hostvars["redis-2"] = {"ansible_host": "192.0.2.1", "redis_ha_address": "192.0.2.2"}
+    inputs, batch = with_shared_address("", **hostvars)
+    assert "  2. redis-2: leaves shop, because it may be the same machine as redis-1" in plan(inputs)["lines"]
+    state = {**batch["state"], "done": ["redis-1", "redis-3"]}
+    step = flow({**batch, "batch": ["redis-2"], "state": state})["step"]
+    assert (step["refusal"], step["targets"]) == ("", {"shop": "192.0.2.3:6379"})
+    assert (step["leave"], step["avoid"]) == (["192.0.2.2"], ["192.0.2.1", "192.0.2.2"])
+
+
+def test_an_address_through_which_all_nodes_are_reached_is_a_gateway() -> None:
+    hostvars = {f"redis-{n}": {"ansible_host": "192.0.2.1", "redis_ha_address": f"192.0.2.{n}"} for n in (1, 2, 3)}
+    inputs, _batch = with_shared_address("", **hostvars)
+    assert [line.strip() for line in plan(inputs)["lines"]] == [
+        "1. redis-2: has no master now",
+        "2. redis-3: has no master now",
+        "3. redis-1: leaves shop",
+    ]
 
 
 def test_one_replica_each_will_do_where_that_is_accepted() -> None:
