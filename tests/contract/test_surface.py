@@ -1,14 +1,19 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every public name and default of every release is still there."""
+"""Every public name and default of every release is still there, and a new check fails no run."""
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.registry import CHECKS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec import CheckSpec, Required
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import CRITICAL, WARNING
 from tools.surface import ROOT, surface
 
-from lab.releases import RELEASES, names
+from lab.releases import LAST_RELEASE, RELEASES, names
 
 MAY_GO = (" internal", " required")
 """An internal plugin may become public, and a required option optional."""
@@ -43,6 +48,29 @@ def test_no_option_has_become_required(release: str, today: set[str], private: s
     released = names(release, "surface.txt")
     owners = {line: " ".join(line.split()[:2]) for line in today - released if line.endswith(" required")}
     assert [line for line, owner in owners.items() if f"{owner} exists" in released and owner not in private] == []
+
+
+def ways_to_fail_a_run(spec: CheckSpec) -> list[str]:
+    """How a check can change an exit status. The unit tests hold its `statuses` against what it reports."""
+    ways = {
+        "it can be critical: declare statuses=(WARNING,)": CRITICAL in spec.statuses,
+        "it can refuse a switchover: remove required": spec.required is not None,
+        "it fails fail_on=warning: declare is_advisory=True": not spec.is_advisory,
+    }
+    return [way for way, applies in ways.items() if applies]
+
+
+def test_a_check_newer_than_the_last_release_cannot_change_an_exit_status() -> None:
+    released = names(LAST_RELEASE, "surface.txt")
+    new = [spec for name, spec in CHECKS.items() if f"check {name}" not in released]
+    assert [f"{spec.name}: {way}" for spec in new for way in ways_to_fail_a_run(spec)] == []
+
+
+@pytest.mark.parametrize(
+    "change", [{"statuses": (WARNING, CRITICAL)}, {"required": Required.TO_MOVE}, {"is_advisory": False}], ids=str
+)
+def test_each_way_to_fail_a_run_is_noticed(change: dict[str, object]) -> None:
+    assert len(ways_to_fail_a_run(replace(CHECKS["announced_name"], **change))) == 1
 
 
 def test_a_plugin_that_was_ever_public_is_not_private(private: set[str]) -> None:
