@@ -131,7 +131,11 @@ def plan(results: Result) -> dict[str, Any]:
         return {**nothing, "refusal": f"{refusal} Nothing was done."}
     sentinels = sorted({sentinel.address for group in groups for sentinel in group.sentinels})
     record = replace(
-        record, is_open=True, sentinels=tuple(sentinels), asked_sentinels=_normalize_sentinels(inputs.sentinels)
+        record,
+        is_open=True,
+        sentinels=tuple(sentinels),
+        asked_sentinels=_normalize_sentinels(inputs.sentinels),
+        blocked_before=_list_blocked_before(inputs, groups, record),
     )
     edits, edit_lines = survey(inputs.answers, wanted)
     edit_lines += left_out(groups, wanted, left)
@@ -142,7 +146,7 @@ def plan(results: Result) -> dict[str, Any]:
         **nothing,
         "calls": calls("look", (node for group in groups for node in group.nodes), wanted),
         "edits": edits,
-        "blocked_before": _list_blocked_before(inputs, groups, record),
+        "blocked_before": list(record.blocked_before),
         "batches": order,
         "order": in_turn,
         "serial": [len(batch) for batch in order] or [1],
@@ -166,11 +170,15 @@ def _starting_record(inputs: PlanInput, wanted: Sequence[str], groups: Sequence[
     return without_refusals(record), True
 
 
-def _list_blocked_before(inputs: PlanInput, groups: Sequence[MasterGroup], record: Record) -> list[str]:
-    """List the replicas that cannot be promoted, on hosts that this maintenance has not touched yet."""
-    touched = [*record.in_hand, *(host for visit in record.visits for host in visit["hosts"])]
+def _list_blocked_before(inputs: PlanInput, groups: Sequence[MasterGroup], record: Record) -> tuple[str, ...]:
+    """List the replicas that could not be promoted before this maintenance touched their hosts.
+
+    For a host that an earlier run has touched, only the state file knows that.
+    """
+    hosts = [*record.in_hand, *(host for visit in record.visits for host in visit["hosts"])]
+    touched = {node.address for group in groups for node in group.on(hosts)}
     blocked = {blocker.address for blocker in read_blockers(inputs.health, inputs.waivers)}
-    return sorted(blocked - {node.address for group in groups for node in group.on(touched)})
+    return tuple(sorted((blocked - touched) | (touched & set(record.blocked_before))))
 
 
 def connection(options: Result, state: object, hosts: Mapping[str, Sequence[str]]) -> dict[str, Any]:

@@ -30,7 +30,7 @@ _KEYS: Mapping[str, tuple[type, str]] = {
     "began_at": (str, "a time as text"),
     "ended_at": (str, 'a time as text, or ""'),
 }
-_OPTIONAL_LISTS = ("in_hand", "cordoned", "sentinels", "asked_sentinels")
+_OPTIONAL_LISTS = ("in_hand", "cordoned", "blocked_before", "sentinels", "asked_sentinels")
 _REMEDY = "Finish it, name another file, or remove this one."
 
 
@@ -51,6 +51,7 @@ class Record:
             ``second_masters``.
         in_hand: The hosts that were begun and are not done.
         cordoned: The hosts that the run cordoned when it stopped, because their replicas could not take over.
+        blocked_before: The replicas that could not take over before the maintenance touched their hosts.
         is_drained: Whether every master has left the hosts in ``in_hand``, so that their servers may be stopped.
         pending: The switchovers that were recorded as begun, and whose results are not known yet.
         sentinels: Every Sentinel. The one that the operator has named may be stopped when a run resumes.
@@ -75,6 +76,7 @@ class Record:
     is_open: bool = False
     checksums: Mapping[str, str] = field(default_factory=dict)
     cordoned: tuple[str, ...] = ()
+    blocked_before: tuple[str, ...] = ()
 
     def as_result(self) -> dict[str, Any]:
         optional = {
@@ -151,6 +153,7 @@ def read_record(state: object) -> Record:
         _rows(found, "visits", {"hosts", "outcome"}),
         in_hand=_texts(found, "in_hand"),
         cordoned=_texts(found, "cordoned"),
+        blocked_before=_texts(found, "blocked_before"),
         is_drained=found.get("is_drained") is True,
         pending=tuple(map(read_move, _rows(found, "pending", {"name", "old_master"}))),
         sentinels=_texts(found, "sentinels"),

@@ -328,6 +328,18 @@ def resumed(masters: Mapping[str, Any], *health: Mapping[str, Any], cordon: bool
     return plan(asked(masters, cordon=cordon, min_replicas=0, state=state([], list(HOSTS)[:3]), health=health))
 
 
+@pytest.mark.parametrize(("at_first", "at_resume"), [(True, True), (True, False), (False, True)])
+def test_a_resumed_run_remembers_which_replica_was_blocked_before(at_first: bool, at_resume: bool) -> None:
+    def health(is_blocked: bool) -> list[dict[str, Any]]:
+        blockers = [{"address": "192.0.2.2:6379", "error": "target_too_small"}] * is_blocked
+        return [{"item": "shop", "checks": [], "promotion_blockers": blockers}]
+
+    masters = {"shop": master(6379, (1, 2, 3))}
+    stored = json.dumps({**plan(asked(masters, health=health(at_first)))["state"], "in_hand": ["redis-2"]})
+    found = plan(asked(masters, health=health(at_resume), state=stored))
+    assert found["blocked_before"] == ["192.0.2.2:6379"] * at_first
+
+
 def test_its_own_cordon_on_the_only_replica_does_not_keep_a_maintenance_from_resuming() -> None:
     masters = {"shop": master(6379, (1, 2), cordoned=True), "cart": master(6380, (1, 3))}
     assert resumed(masters, unfit("shop"))["refusal"] == ""
