@@ -20,6 +20,8 @@ options:
   _terms:
     description:
       - V(names) or V(values). Both come in the same order.
+      - With the further term V(for_some), the variables that only some hosts take, because a hook has given the others
+        values of their own. Each name then comes as a pair of host and name.
     type: list
     elements: str
     required: true
@@ -44,7 +46,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._guard.hook_variables import set_by_hooks
+from ..plugin_utils._guard.hook_variables import set_by_hooks, set_for_some
 from ..plugin_utils._guard.variables import evaluate
 from ..plugin_utils._roles.batch import result_source_host, results
 
@@ -62,11 +64,18 @@ class LookupModule(LookupBase):
         leader = result_source_host(batch, variables["inventory_hostname"])
         if not leader:
             return []
-        found = results(batch, variables["hostvars"].raw_get(leader))
         of_hooks = set_by_hooks(variables, leader) if batch["has_hooks"] else {}
+        found: dict[Any, Any] = {}
+        if "for_some" in terms:
+            rows = set_for_some(variables, leader) if batch["has_hooks"] else []
+            unevaluated: dict[Any, Any] = {(host, name): raw for host, name, raw in rows}
+        else:
+            found, unevaluated = results(batch, variables["hostvars"].raw_get(leader)), of_hooks
         templar = self._templar.copy_with_new_env(available_variables={**variables, **of_hooks})
-        for name, raw in of_hooks.items():
+        for key, raw in unevaluated.items():
             # A file of include_vars may have a template that no task uses.
             with contextlib.suppress(AnsibleError):
-                found[name] = evaluate(templar, raw)
-        return list(found) if "names" in terms else list(found.values())
+                found[key] = evaluate(templar, raw)
+        if "names" in terms:
+            return [list(key) if isinstance(key, tuple) else key for key in found]
+        return list(found.values())

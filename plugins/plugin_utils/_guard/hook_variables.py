@@ -53,6 +53,21 @@ def set_by_hooks(task_vars: Mapping[str, Any], leader: str) -> dict[str, Any]:
     return {name: values[name] for name in _changed_names(task_vars, leader) if name not in per_host}
 
 
+def set_for_some(task_vars: Mapping[str, Any], leader: str) -> list[tuple[str, str, Any]]:
+    """Return (host, name, unevaluated value) for the hosts that :func:`set_by_hooks` would leave without a variable.
+
+    For example, a hook sets ``role`` on ``leader``, and delegates another value to a second host. The task that copies
+    to the whole batch must omit ``role``, but a third host still needs the value of ``leader``.
+    """
+    if not task_vars["__window_batch"]["is_once"]:
+        return []
+    changed = {host: _changed_names(task_vars, host) for host in task_vars["ansible_play_batch"] if host != leader}
+    per_host = {name for names in changed.values() for name in names}
+    values = task_vars["hostvars"].raw_get(leader)
+    omitted = [name for name in _changed_names(task_vars, leader) if name in per_host]
+    return [(host, name, values[name]) for name in omitted for host in changed if name not in changed[host]]
+
+
 def _changed_names(task_vars: Mapping[str, Any], host: str) -> list[str]:
     """List the variables of a host that are new or have changed since :func:`remember`."""
     if not _file_of(host).exists():

@@ -30,6 +30,23 @@
         value: {cause: "{{ ansible_failed_result }}", task: "{{ __window_batch.task }}"}
       register: __window_failure
 
+# This must come first, while only the hooks have changed the variables of the other hosts.
+- name: Give the hooks' facts to the hosts that got no value of their own
+  ansible.builtin.set_fact:
+    "{{ __window_places[__window_index][1] }}": "{{ __window_value }}"
+  with_redis_ha.sentinel.handed_on: [values, for_some]
+  loop_control:
+    loop_var: __window_value
+    index_var: __window_index
+  vars:
+    __window_places: "{{ query('redis_ha.sentinel.handed_on', 'names', 'for_some') }}"
+  # Ansible evaluates it also without an item.
+  delegate_to: "{{ __window_places[__window_index][0] if __window_index is defined else 'localhost' }}"
+  delegate_facts: true
+  become: false
+  run_once: true
+  no_log: true
+
 - name: Give the results to every host
   ansible.builtin.set_fact:
     "{{ __window_names[__window_index] }}": "{{ __window_value }}"
