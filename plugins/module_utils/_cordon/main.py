@@ -141,13 +141,16 @@ def _mark_as_unsaved(client: Client, change: NodeChange, barrier: int | None, re
     """Flag on the node that ``CONFIG REWRITE`` failed with ``refusal``, so that the next run tries to save again.
 
     The flag is a large number added to ``cluster-migration-barrier``, a setting that is unused outside Redis Cluster.
-    ``barrier`` is its current value. No flag is set if that is ``None``, or if the node has no configuration file.
+    ``barrier`` is its current value. No flag is set if that is ``None``, if the node has no configuration file,
+    or if the change lifts a cordon that never got into the file.
+
     Return ``change`` with the failure and its remedy filled in.
     """
     remedy = "Set replica-priority wherever the node gets its settings"
     if not has_no_file(refusal):
         remedy = "Let the node write to that file and its folder, and send it CONFIG REWRITE"
-        if barrier is not None:
+        is_file_right_again = (barrier or 0) >= UNSAVED and is_cordon(change.before) and not is_cordon(change.after)
+        if barrier is not None and not is_file_right_again:
             client.query("CONFIG", "SET", UNSAVED_SETTING, barrier % UNSAVED + UNSAVED)
             remedy = "Let the node write to that file and its folder, and run this again"
     return replace(change, not_saved=f"CONFIG REWRITE failed ({refusal.message}). {remedy}", is_saved_late=False)

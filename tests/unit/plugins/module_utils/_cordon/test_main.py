@@ -176,6 +176,17 @@ def test_a_cordon_that_was_never_saved_leaves_nothing_when_it_is_lifted() -> Non
     assert (world.nodes[R].settings, world.nodes[R].rewrites) == (before, 0)
 
 
+@pytest.mark.parametrize("was_saved", [False, True])
+def test_lifting_a_cordon_without_saving_leaves_work_only_if_the_file_has_it(was_saved: bool) -> None:
+    world = World()
+    for cordoned in (True, False):
+        world.faults[:] = [] if cordoned and was_saved else [Fault("refuse", "CONFIG REWRITE", R, skip=1)]
+        set_state(world, R, cordoned=cordoned)
+    assert priorities(world, R) == (100, CORDONED if was_saved else 100)
+    runs = [set_state(world, R, cordoned=False, check_mode=check_mode) for check_mode in (True, False)]
+    assert ([result["changed"] for result in runs], priorities(world, R)) == ([was_saved] * 2, (100, 100))
+
+
 def test_sentinels_that_do_not_read_it_in_time_fail_the_task() -> None:
     result = set_state(World(), R, timeout_s=0.01)
     assert (result["error"], result["changed"]) == ("cordon_incomplete", True)
