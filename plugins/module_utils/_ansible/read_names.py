@@ -51,10 +51,19 @@ def with_addresses(
                 pool, found["sentinels"], names, trimmed(found.get("master_name"))
             )
     with closing(connect(connection_options(found))) as pool:
-        listed = functools.cache(lambda: _hosts_of_servers(pool, trimmed(found.get("master_name"))))
+        servers = functools.cache(lambda: _servers_if_known(pool, trimmed(found.get("master_name"))))
+        listed = functools.cache(lambda: {host for _role, it in servers() for host in _hosts_of(pool, it)})
+        nodes = functools.cache(
+            lambda: {host for role, it in servers() if role != "sentinel" for host in _hosts_of(pool, it)}
+        )
         evidence = Evidence(lambda it: bool(_spellings(pool, it.host) & listed()), functools.partial(_is_known, pool))
         of_host = functools.partial(_all_spellings, pool)
-        whole = Evidence(lambda it: bool(of_host(it.host) & listed()), evidence.is_known, of_host)
+        whole = Evidence(
+            lambda it: bool(of_host(it.host) & listed()),
+            evidence.is_known,
+            of_host,
+            lambda it: bool(of_host(it.host) & nodes()),
+        )
         for option in (found.keys() & NAMING_OPTIONS) - {"sentinels"}:
             found[option] = names.replaced(found[option], whole if option in HOST_OPTIONS else evidence)
     return found
@@ -134,16 +143,15 @@ def locate_hosts(
     return servers, sorted({host for _role, server in listed for host in _hosts_of(pool, server)})
 
 
-def _hosts_of_servers(pool: ConnectionPool, master_name: str) -> set[str]:
-    """Return the hosts of all servers that the Sentinels list.
+def _servers_if_known(pool: ConnectionPool, master_name: str) -> set[tuple[str, Address]]:
+    """Return all servers that the Sentinels list, each with its role.
 
     Empty if they cannot be queried; the module reports that later.
     """
     try:
-        listed = _listed_servers(pool, [master_name] if master_name else watched_masters(pool))
+        return _listed_servers(pool, [master_name] if master_name else watched_masters(pool))
     except FailoverError:
         return set()
-    return {host for _role, server in listed for host in _hosts_of(pool, server)}
 
 
 def _listed_servers(pool: ConnectionPool, master_names: Sequence[str]) -> set[tuple[str, Address]]:

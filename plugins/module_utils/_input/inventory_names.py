@@ -13,6 +13,7 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import islice
 from typing import Any, Callable
 
 from .addresses import Entry, servers_or_hosts
@@ -31,11 +32,13 @@ class Evidence:
         is_known: Whether DNS or ``address_map`` knows a host.
         spellings: The name and the IP addresses of a host. It is given if a name is to stand for all addresses of its
             host.
+        has_node: Whether a master or replica is on the host of an entry. It is used only with ``spellings``.
     """
 
     has_server: Callable[[Entry], bool]
     is_known: Callable[[str], bool]
     spellings: Callable[[str], set[str]] | None = None
+    has_node: Callable[[Entry], bool] = lambda _entry: False
 
 
 @dataclass(frozen=True)
@@ -91,14 +94,19 @@ class InventoryNames:
         """Return the addresses of the inventory host in ``entry``, the best match first.
 
         Usually there is one. For an option about whole hosts (``evidence.spellings`` is set), every further address in
-        the host's variable ``redis_ha_address`` is added if a node or Sentinel runs there.
+        the host's variable ``redis_ha_address`` is added if a node or Sentinel runs there. If these addresses have only
+        Sentinels, the host's next address with a node is added, too: that node may be the master.
         """
         first = self._host(entry, evidence)
         if evidence.spellings is None:
             return [first]
         announced = (replace(entry, host=address) for address in self.announced.get(entry.host, ()))
         further = (it for it in announced if it.host.lower() not in evidence.spellings(first.host))
-        return [first, *filter(evidence.has_server, further)]
+        found = [first, *filter(evidence.has_server, further)]
+        others = [replace(entry, host=address) for address in self.hosts.get(entry.host, ())]
+        if not others or any(map(evidence.has_node, found)):
+            return found
+        return [*found, *islice(filter(evidence.has_node, others), 1)]
 
     def _host(self, entry: Entry, evidence: Evidence) -> Entry:
         """Return the entry with its inventory name replaced by the first of the host's addresses that has a server.

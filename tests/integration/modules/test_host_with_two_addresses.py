@@ -1,0 +1,22 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""An inventory host whose `redis_ha_address` has only its Sentinel, and whose `ansible_host` has its node."""
+
+from __future__ import annotations
+
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.inventory_names import (
+    INVENTORY_VARIABLE,
+    InventoryNames,
+)
+
+from lab.modules import run_module
+from lab.release_servers import HOSTS, SECOND_ADDRESS, sentinel_on_a_second_address
+
+
+def test_a_drain_by_inventory_name_moves_the_master() -> None:
+    names = InventoryNames({"redis1": [SECOND_ADDRESS, HOSTS[0]]}, announced={"redis1": [SECOND_ADDRESS]})
+    with sentinel_on_a_second_address() as deployment:
+        given = {"sentinels": deployment.sentinel_addresses, "hosts": ["redis1"]}
+        result = run_module("drain", environment={INVENTORY_VARIABLE: names.as_text()}, **given)
+        assert (result.get("failed", False), deployment.master().host) == (False, HOSTS[1]), result
