@@ -22,6 +22,8 @@ NAME = "mymaster"
 DOWN_AFTER_MS = 300_000
 """So long that Sentinel does not move a dead master before the test has, and recover does not wait for that."""
 DEAD_PORT = 9
+GIVES_UP_THE_MASTER = {"accept_loss": True}
+"""The consent that a recovery needs if no replica had a link until the master died."""
 
 
 @dataclass
@@ -300,13 +302,13 @@ def new_master_died_during_a_failover(deployment: Deployment) -> Broken:
     keys = _fail_over_halfway(deployment)
     a.kill()
     deployment.sentinels[2].kill()
-    return Broken(c, keys)
+    return Broken(c, keys, GIVES_UP_THE_MASTER.copy())
 
 
 def new_master_died_and_the_old_one_is_newest(deployment: Deployment) -> Broken:
     a = deployment.nodes()[0]
     keys = _fail_over_halfway(deployment)
-    return Broken(a, keys | write(deployment, a, "later"))
+    return Broken(a, keys | write(deployment, a, "later"), GIVES_UP_THE_MASTER.copy())
 
 
 def links_were_down_too_long(deployment: Deployment) -> Broken:
@@ -343,7 +345,7 @@ def links_were_down_too_long(deployment: Deployment) -> Broken:
         60,
         "every election to end",
     )
-    return Broken(c, keys)
+    return Broken(c, keys, GIVES_UP_THE_MASTER.copy())
 
 
 STATES: dict[str, Callable[[Deployment], Broken]] = {

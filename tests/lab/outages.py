@@ -14,7 +14,7 @@ import pytest
 
 from lab import Deployment, Process, broken
 from lab.broken import NAME, configure, info, keys_of, reported, write
-from lab.modules import run_module
+from lab.modules import RunningModule, run_module
 
 Result = dict[str, Any]
 VERSIONS = ("redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
@@ -88,6 +88,26 @@ def hurry(deployment: Deployment, down_after_ms: int = 2000) -> None:
 def stop(*processes: Process) -> None:
     for process in processes:
         process.stop()
+
+
+def until_it_waits(deployment: Deployment, running: RunningModule, polls: int = 6) -> None:
+    """Wait until the run has polled a replica so often, or has ended. Sentinels send no ROLE."""
+
+    def count() -> int:
+        return int(deployment.nodes()[1].command("INFO", "commandstats").get("cmdstat_role", {}).get("calls", 0))
+
+    enough = count() + polls
+    deployment.wait_for(lambda: running.process.poll() is not None or count() >= enough, 90, "the run to wait")
+
+
+def cut_link(deployment: Deployment, replica: Process, seconds: int) -> None:
+    replica.command("CONFIG", "SET", "masterauth", "wrong")
+    replica.command("CLIENT", "KILL", "TYPE", "master")
+    deployment.wait_for(lambda: info(replica)["master_link_down_since_seconds"] >= seconds, 60, "the link to be old")
+
+
+def status(deployment: Deployment, **options: Any) -> Result:
+    return dict(run_module("status_info", **arguments(deployment, **options))["masters"][NAME])
 
 
 def load_slowly(deployment: Deployment, *nodes: Process) -> None:

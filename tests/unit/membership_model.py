@@ -12,7 +12,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.job impo
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options import ConnectionOptions
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import LinkError, ReplyError, ServerError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
+    ErrorKind,
+    LinkError,
+    ReplyError,
+    ServerError,
+)
 from unit.answers import row
 
 A, B, C, D = HOSTS = ("10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4")
@@ -106,7 +111,7 @@ class Model(Clock):
 
     def answer(self, address, words):
         if address not in self.nodes and address not in self.tables:
-            raise LinkError(str(address), "Connection refused")
+            raise LinkError(str(address), "Connection refused", kind=ErrorKind.REFUSED)
         if " ".join(words[:2]) in self.refused:
             return ReplyError(str(address), "NOPERM", "no permission")
         return self._sentinel(address, words) if address in self.tables else self._node(address, words)
@@ -173,6 +178,7 @@ class Model(Clock):
         if node.master:
             lines += [f"master_host:{node.master.host}", f"master_port:{node.master.port}", "slave_repl_offset:9"]
             lines += ["repl_backlog_active:1", f"master_link_status:{'up' if self._is_linked(address) else 'down'}"]
+            lines += [] if self._is_linked(address) else ["master_link_down_since_seconds:0"]
             lines += [f"slave_priority:{node.settings['replica-priority']}"]
         attached = enumerate(self._attached(address))
         return "\n".join([*lines, *(f"slave{n}:ip={it.host},port={it.port},state=online" for n, it in attached)])

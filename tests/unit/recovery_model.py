@@ -55,6 +55,7 @@ class Node:
     linked: bool = False
     alive: bool = True
     started_s: float = 0.0
+    killed_s: float = 0.0
     loads_until_s: float = 0.0
     changes: int = 0
     saves: int = 0
@@ -66,6 +67,8 @@ class Node:
     dump: tuple[frozenset[str], str, int] = (frozenset(), "", 0)
     file: object = None
     clients: str = ""
+    linked_s: float | None = None
+    """When it last had a link."""
 
 
 @dataclass
@@ -87,8 +90,9 @@ class Model(Clock):
         before_order: Called before each command that changes something, with the server and the command.
         cut_off: Servers that only the module does not reach.
         stalled: Servers that accept connections, and do not answer.
+        error_kind: How connections to dead and cut-off servers fail.
         refused: Commands that every server refuses.
-        died_s: When the master died, if the Sentinels are to count from then. Otherwise they have long seen it down.
+        died_s: When the master died, if the Sentinels are to count from then. Otherwise their failover is overdue.
     """
 
     def __init__(self, modern: bool = True) -> None:
@@ -101,6 +105,7 @@ class Model(Clock):
         self.down_after_ms, self.timeout_s = 30_000, 20.0
         self.stalled: set[Address] = set()
         self.refused: set[str] = set()
+        self.error_kind = ErrorKind.REFUSED
         self.events: list[tuple[float, Callable[[], object]]] = []
         self.nodes = {it: Node(self._id(), self._id(), None if it == NODES[0] else NODES[0]) for it in NODES}
         self.sentinels = {it: Sentinel(peers=[peer for peer in SENTINELS if peer != it]) for it in SENTINELS}
@@ -152,7 +157,7 @@ class Model(Clock):
         self._replicate()
 
     def kill(self, node: int, replicas_wait: bool = False) -> None:
-        self.node(node).alive = False
+        self.node(node).alive, self.node(node).killed_s = False, self.time_s
         for other in self.nodes.values():
             if other.master == NODES[node]:
                 other.master, other.linked = other.master if replicas_wait else NOWHERE, False
@@ -251,7 +256,7 @@ class Model(Clock):
                 if not node.linked:
                     self._synchronize(node, master)
                 node.changes += len(master.keys - node.keys)
-                node.keys, node.offset = set(master.keys), master.offset
+                node.keys, node.offset, node.linked_s = set(master.keys), master.offset, self.time_s
 
     def _synchronize(self, node: Node, master: Node) -> None:
         master.served += 1
@@ -270,7 +275,7 @@ class Model(Clock):
     def answer(self, address: Address, words: list[str]) -> Any:
         server = self.nodes.get(address) or self.sentinels.get(address)
         if server is None or not server.alive or address in self.cut_off:
-            raise LinkError(str(address), "Connection refused")
+            raise LinkError(str(address), "Connection refused", kind=self.error_kind)
         if address in self.stalled:
             raise LinkError(str(address), "the reply timed out", sent=True, kind=ErrorKind.NO_REPLY)
         if self.refused & {words[0], " ".join(words[:2])}:
@@ -329,6 +334,8 @@ class Model(Clock):
                 "slave_repl_offset": node.offset,
             }
             fields |= {"master_link_status": "up" if node.linked else "down", "master_last_io_seconds_ago": 0}
+            if not node.linked and node.linked_s is not None:
+                fields |= {"master_link_down_since_seconds": int(self.time_s - node.linked_s)}
         attached = [
             address
             for address, it in self.nodes.items()
@@ -367,7 +374,8 @@ class Model(Clock):
         timers: dict[str, object] = {"down-after-milliseconds": self.down_after_ms}
         if master not in self.nodes or not self.nodes[master].alive:
             silent_ms = 600_000 if self.died_s is None else int(1000 * (self.time_s - self.died_s))
-            timers |= {} if self.died_s is None else {"last-ok-ping-reply": silent_ms}
+            killed_s = self.nodes[master].killed_s if master in self.nodes else 0.0
+            timers |= {"last-ok-ping-reply": max(100, int(1000 * (self.time_s - killed_s)))}
             if silent_ms > self.down_after_ms:
                 timers |= {"flags": f"{flags},s_down,disconnected", "s-down-time": silent_ms - self.down_after_ms}
         return row(**timers)

@@ -20,6 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.context 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import findings
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._info.output import deployment_view
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import Check, critical
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from unit.builders import (
@@ -43,12 +44,15 @@ GONE = Address("10.0.0.9", 6379)
 
 def dead(view: SentinelView) -> SentinelView:
     """The view of the same Sentinel if it could not be asked."""
-    return SentinelView(view.address, error="Connection refused", error_code="unreachable")
+    return SentinelView(
+        view.address, error="Connection refused", error_code="unreachable", error_kind=ErrorKind.REFUSED
+    )
 
 
 def unreachable(address: Address, code: str = "unreachable", error: str = "Connection refused") -> NodeView:
     """A node that could not be asked."""
-    return NodeView(address, error=error, error_code=code)
+    kind = ErrorKind.REFUSED if (code, error) == ("unreachable", "Connection refused") else ErrorKind.OTHER
+    return NodeView(address, error=error, error_code=code, error_kind=kind)
 
 
 def views(**changes: Any) -> list[SentinelView]:

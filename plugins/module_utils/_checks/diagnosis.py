@@ -27,16 +27,17 @@ from .._model.snapshot import Snapshot
 from .._model.wording import counted, joined
 from .._state.access import is_outside_network, outside_network_check
 from .._state.deployment_state import DeploymentState, Situation, deployment_state
-from .._state.eligibility import CORDONED, assess_replicas
-from .._state.lost_master import OVERDUE_MS, can_sentinels_elect, may_still_take_writes, why_replicas_may_be_older
+from .._state.eligibility import assess_replicas
+from .._state.lost_master import why_replicas_may_be_older
 from .._state.next_commands import failover_command, recover_command
 from .._state.node_remedies import FIX_THE_DISK, has_own_writes, hold_before_demotion, hold_remedy, node_remedy
 from .._state.node_state import NodeState, is_loading, key_count, node_state, why_cannot_save
+from .._state.outage import Outage, Step, assess_outage
+from .._state.outage_advice import outage_remedy
 from .._state.restarted_master import replicas_to_be_overwritten
 from .._state.stuck_leader import stuck_leader_in
 from .master import has_restarted_as_replica
 from .sentinel_links import has_never_answered, locked_out, master_login_failure, never_answered
-from .sentinel_votes import prevents_failover, refused_votes
 
 _OF_SENTINELS = {
     *("sentinels_missing", "sentinel_unreachable", "sentinels_disagree", "sentinels_apart", "no_quorum"),
@@ -57,10 +58,6 @@ _WITHOUT_LOGIN = frozenset(
     }
 )
 """The error codes and checks that are symptoms of Sentinels being unable to log in to the nodes."""
-
-DO_NOT_START = (
-    "Do not start it yet, nor its host: the replicas would copy what it had saved, and lose every newer write."
-)
 
 
 class Diagnosis(NamedTuple):
@@ -250,8 +247,9 @@ def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
 
 
 def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request) -> str:
-    if state.situation == Situation.MASTER_DEAD:
-        return _if_dead(snapshot, request)
+    outage = assess_outage(snapshot)
+    if outage and (state.situation == Situation.MASTER_DEAD or _would_recover_refuse(snapshot, state, outage)):
+        return _if_dead(snapshot, outage, request)
     if state.situation == Situation.MASTER_LOADING:
         return _if_loading(snapshot)
     if stuck := stuck_leader_in(snapshot):
@@ -308,70 +306,30 @@ def _is_half_moved(snapshot: Snapshot) -> bool:
     return followed.is_master or (followed is not named and snapshot.same(followed.role.master, named.address))
 
 
-def _if_dead(snapshot: Snapshot, request: Request) -> str:
-    if may_still_take_writes(snapshot, snapshot.master_address):
-        return Remedy(
-            "Wait: it may only be stalled or cut off, and would take writes beside a new master. After "
-            f"{snapshot.down_after_ms // 1000} s of silence Sentinel sees it down. If no replica is promoted then, "
-            "run:",
-            recover_command(snapshot),
-        )
-    if why := why_replicas_may_be_older(snapshot, request):
-        return Remedy(
-            f"Promote no replica yet: {why}. This waits for the master, or shows what each node has and how to start "
-            "the others without overwriting any:",
-            recover_command(snapshot),
-        )
-    can_fail_over = can_sentinels_elect(snapshot)
-    # Sentinel promotes a cordoned replica if it has no other.
-    has_successor = _has_eligible_replica(snapshot, request, despite=CORDONED)
-    if snapshot.master_address is None or not can_fail_over or not has_successor:
-        return Remedy(
-            f"{DO_NOT_START} Sentinel cannot replace it. To promote the node with the newest data, run:",
-            recover_command(snapshot),
-        )
-    if why := _why_not_replaced(snapshot):
-        return Remedy(
-            f"{DO_NOT_START} {why}. To promote the node with the newest data, run:", recover_command(snapshot)
-        )
-    wait = (
-        f"{DO_NOT_START} Sentinel replaces it after {snapshot.down_after_ms // 1000} s of silence. This waits for "
-        "that, and promotes a replica if Sentinel does not:"
-    )
-    if not _has_eligible_replica(snapshot, request):
-        return Remedy(wait, recover_command(snapshot))
+def _would_recover_refuse(snapshot: Snapshot, state: DeploymentState, outage: Outage) -> bool:
+    """Return whether the outage rule keeps ``recover`` from going on without an unreachable master."""
+    has_taken_over = any(snapshot.same(master, it) for master in state.masters for it in state.reported)
+    return outage.step in (Step.START_MASTER, Step.REPAIR_NETWORK) and not has_taken_over
+
+
+def _if_dead(snapshot: Snapshot, outage: Outage, request: Request) -> str:
+    """Return the outage rule's advice, and offer a plain failover where that only saves the wait for Sentinel."""
+    remedy = outage_remedy(snapshot, outage)
+    is_safe = outage.step == Step.WAIT_FOR_SENTINEL and not (outage.why_not_gone or outage.why_stale_successor)
+    is_accepted = snapshot.master_address is not None and not why_replicas_may_be_older(snapshot, request)
+    if not (is_safe and is_accepted and _has_eligible_replica(snapshot, request)):
+        return remedy
     return Remedy(
-        wait,
-        recover_command(snapshot),
+        remedy,
         "Only if the master will stay down, this promotes one at once. Its unreplicated writes are lost, and so are "
         "those that it takes if it returns:",
         failover_command(snapshot, request, "plain"),
     )
 
 
-def _why_not_replaced(snapshot: Snapshot) -> str:
-    """Explain why Sentinel will not replace a dead master, although the Sentinels and replicas look healthy.
-
-    Return an empty string if the failover may still happen.
-    """
-    if prevents_failover(snapshot):
-        return f"Sentinel cannot replace it: {refused_votes(snapshot)}"
-    entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
-    overdue_ms = [entry.down_for_ms for entry in entries if entry.down_for_ms >= OVERDUE_MS]
-    if len(overdue_ms) < min(entry.quorum for entry in entries) or not overdue_ms:
-        return ""
-    return (
-        f"Sentinel's failover is overdue: it has seen the master down for {min(overdue_ms) // 1000} s. An election "
-        "may have failed, or the Sentinels may not ask each other for votes (ACL LOG)"
-    )
-
-
-def _has_eligible_replica(snapshot: Snapshot, request: Request, despite: str = "") -> bool:
-    """Return whether any replica is eligible for promotion, ignoring objections with the error code ``despite``."""
+def _has_eligible_replica(snapshot: Snapshot, request: Request) -> bool:
     return any(
-        not it.hidden
-        and all(code == despite for code, _text in it.reasons)
-        and node_state(snapshot, it.address).condition != Condition.DEAD
+        it.eligible and node_state(snapshot, it.address).condition != Condition.DEAD
         for it in assess_replicas(snapshot, request.max_lag_bytes)
     )
 

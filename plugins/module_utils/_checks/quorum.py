@@ -39,12 +39,6 @@ def check_quorum(snapshot: Snapshot) -> list[Check]:
     ]
 
 
-def votes_needed(snapshot: Snapshot) -> int:
-    """Return how many Sentinels a failover needs: the quorum, and a majority of all."""
-    quorum = min((view.master.quorum for view in snapshot.monitoring_sentinels if view.master), default=0)
-    return max(quorum, len(snapshot.sentinels) // 2 + 1)
-
-
 def _check_redundancy(snapshot: Snapshot) -> list[Check]:
     """Warn if there are several Sentinels, but losing any one of them would prevent a failover."""
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]

@@ -12,7 +12,7 @@ from .._model.address import Address
 from .._model.finding import WARNING, Check, finding, ok
 from .._model.identity import own_nodes
 from .._model.snapshot import Snapshot
-from .quorum import votes_needed
+from .._state.election import votes_needed
 from .spec import CheckSpec
 
 PLACEMENT = "sentinel_placement"

@@ -19,7 +19,7 @@ from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import counted, joined, with_verb
 from .._state.access import DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
-from .._state.node_state import CALLED_DOWN
+from .._state.node_state import CALLED_DOWN, HELLO_OVERDUE_MS, last_hello_ms
 from .context import CheckContext
 from .spec import CheckSpec, Required
 
@@ -382,6 +382,7 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
         snapshot.identity(view.address)
         for view in snapshot.present_sentinels
         if not view.reachable and view.error_kind != ErrorKind.NO_REPLY
+        if last_hello_ms(snapshot, view) >= HELLO_OVERDUE_MS
     }
     silent_ms: dict[Address, int] = {}
     for view in snapshot.monitoring_sentinels:

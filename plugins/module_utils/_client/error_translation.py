@@ -46,14 +46,6 @@ class _FullError(LinkError):
     code = "clients"
 
 
-def is_refused(error: LinkError) -> bool:
-    """Return whether the error is "connection refused", which means that the server has crashed or was stopped.
-
-    A host that is gone or stalled does not answer at all.
-    """
-    return any(isinstance(cause, ConnectionRefusedError) for cause in _causes(error))
-
-
 def reply_error(address: Address, user: str, error: BaseException) -> ReplyError:
     """Convert redis-py's exception for an error reply to a ``ReplyError``.
 
@@ -92,10 +84,15 @@ def link_error(address: Address, access: Access, error: BaseException, sent: boo
     text = next((cause.strerror for cause in causes if isinstance(cause, OSError) and cause.strerror), str(error))
     if not answered and _is_closed(causes):
         if handshake:
-            return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent)
+            return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent, ErrorKind.HANDSHAKE_CLOSED)
         text = f"it closes the connection without an answer ({text}); if it accepts only TLS, set tls"
-    kind = ErrorKind.OTHER_SERVICE if isinstance(error, redis_errors.InvalidResponse) else ErrorKind.OTHER
-    return (ClosedError if sent else LinkError)(name, text, sent, kind)
+    return (ClosedError if sent else LinkError)(name, text, sent, _kind_of(error))
+
+
+def _kind_of(error: BaseException) -> ErrorKind:
+    if any(isinstance(cause, ConnectionRefusedError) for cause in _causes(error)):
+        return ErrorKind.REFUSED
+    return ErrorKind.OTHER_SERVICE if isinstance(error, redis_errors.InvalidResponse) else ErrorKind.OTHER
 
 
 def _causes(error: BaseException | None) -> Iterable[BaseException]:
@@ -144,7 +141,9 @@ def _whitespace_hint(access: Access) -> str:
 def _handshake_error(name: str, causes: Iterable[BaseException]) -> LinkError | None:
     for cause in causes:
         if isinstance(cause, ssl.SSLError) and not isinstance(cause, TimeoutError):
-            kind = KINDS_BY_VERIFY_CODE.get(getattr(cause, "verify_code", 0), ErrorKind.OTHER)
+            is_closed = isinstance(cause, (ssl.SSLEOFError, ssl.SSLZeroReturnError))
+            usual = ErrorKind.HANDSHAKE_CLOSED if is_closed else ErrorKind.OTHER
+            kind = KINDS_BY_VERIFY_CODE.get(getattr(cause, "verify_code", 0), usual)
             return TlsError(name, f"the TLS handshake failed: {refusal(cause)}", kind=kind)
     return None
 
@@ -163,5 +162,5 @@ def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> Li
         if isinstance(cause, socket.gaierror):
             return LinkError(name, f"the name cannot be resolved: {cause.strerror}", sent=False)
         if isinstance(cause, OSError) and cause.errno in (errno.EHOSTUNREACH, errno.ENETUNREACH, errno.EHOSTDOWN):
-            return LinkError(name, str(cause.strerror), kind=ErrorKind.NO_CONTACT) if not sent else None
+            return LinkError(name, str(cause.strerror), kind=ErrorKind.NO_ROUTE) if not sent else None
     return None

@@ -90,11 +90,16 @@ def failure(
 
 
 class ErrorKind(TextEnum):
-    """The specific cause of a failed query, for causes that need another remedy than the error code's usual one."""
+    """The specific cause of a failed query, for causes that need another remedy or prove something about the server."""
 
     OTHER = "other"
+    REFUSED = "refused"
+    """``ECONNREFUSED``: the host is up, and nothing listens on the port, unless a firewall sent that answer."""
     NO_REPLY = "no_reply"
     NO_CONTACT = "no_contact"
+    NO_ROUTE = "no_route"
+    HANDSHAKE_CLOSED = "handshake_closed"
+    """A TLS connection was closed without a reason: by a server that rejects us, or by a proxy whose server is gone."""
     DEFAULT_ADDRESS = "default_address"
     NOT_A_SENTINEL = "not_a_sentinel"
     OTHER_SERVICE = "other_service"

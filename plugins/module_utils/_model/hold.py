@@ -88,3 +88,22 @@ def hold_of(node: NodeView) -> Hold | None:
     if found is None:
         return None
     return Hold(found[3], int(found[1]) if found[1] else None, bool(found[2]))
+
+
+def current_or_new_hold(node: NodeView) -> Hold:
+    """Return the original settings to restore on a node once it is allowed to resync again.
+
+    ``recover`` blocks resyncs with an invalid ``masteruser`` that encodes those settings. If the node is not blocked
+    yet, the result has its current ``masteruser``.
+    """
+    return hold_of(node) or Hold(node.config.get("masteruser", ""))
+
+
+def hold_config_lines(sibling: NodeView) -> str:
+    """Return the redis.conf lines that keep a stopped node from resyncing when it starts, to protect its data.
+
+    The lines set an invalid ``masteruser`` that encodes the real one. The stopped node cannot be queried, so its real
+    user is taken from ``sibling``, a reachable node of the same deployment.
+    """
+    user = f"`masteruser {Hold(current_or_new_hold(sibling).user).marker}`"
+    return f"{user} and, without masterauth or primaryauth, `masterauth {PLACEHOLDER_AUTH}`"

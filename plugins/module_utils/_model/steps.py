@@ -168,3 +168,6 @@ STEPS: tuple[Step, ...] = (
     SETTLE,
 )
 """Every step, in the order in which a run can come to them."""
+
+REPORTED_WAIT = "wait"
+"""The step in which ``recover`` says by itself why it waits and for how long, so that no "still running" is needed."""

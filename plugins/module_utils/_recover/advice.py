@@ -11,12 +11,12 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from .._model.address import Address
 from .._model.command_line import Remedy, Shell
 from .._model.errors import FailoverError, failure
-from .._model.hold import PLACEHOLDER_AUTH, Hold, is_held_as_diverged
+from .._model.hold import current_or_new_hold, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.request import command
 from .._model.snapshot import NodeView
@@ -24,35 +24,27 @@ from .._model.wording import counted, joined, with_verb
 from .._state.markers import own_priority
 from .._state.node_history import has_had_no_link, replication_of
 from .._state.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s, silence_ms
+from .._state.outage import Outage, Step
+from .._state.outage_advice import REPAIR_NETWORK, how_to_start_master, how_to_start_safely
 from .._state.restarted_master import is_emptied, restart_age_s
-from .choice import Choice, RecoverRequest, is_barred_from_promotion
+from .choice import Choice, RecoverRequest, choose, given_up, is_barred_from_promotion
 from .evidence import Evidence
 from .members import Members, is_agreed_master, is_reported
 from .plan import is_recovery_needed
 from .rules import is_contested_by_evidence, targets_to_offer
-from .settings import MIN_REPLICAS, current_or_new_hold, original_priority, replicas_needed
-from .turn import cut_off_master
+from .settings import MIN_REPLICAS, original_priority, replicas_needed
 
 _UNDECIDED = "no node is known to have every write"
 _OPTION_BY_REDIS_CLI_FLAG = {"--user": "redis_username"}
 _TLS_OPTION_BY_REDIS_CLI_FLAG = {"--cacert": "ca_certs", "--cert": "client_cert_file", "--key": "client_key_file"}
 
 
-def hold_config_lines(sibling: NodeView) -> str:
-    """Return the redis.conf lines that keep a stopped node from resyncing when it starts, to protect its data.
-
-    The lines set an invalid ``masteruser`` that encodes the real one. The stopped node cannot be queried, so its real
-    user is taken from ``sibling``, a reachable node of the same deployment.
-    """
-    user = f"`masteruser {Hold(current_or_new_hold(sibling).user).marker}`"
-    return f"{user} and, without masterauth or primaryauth, `masterauth {PLACEHOLDER_AUTH}`"
-
-
 @dataclass(frozen=True)
 class Advice:
     """Builds the errors and suggested commands of ``recover`` for one state of a deployment.
 
-    ``reach`` maps a node's announced address to the one that this host connects to.
+    ``reach`` maps a node's announced address to the one that this host connects to. ``outage`` is set if promoting the
+    chosen node would replace an unreachable master.
     """
 
     evidence: Evidence
@@ -61,6 +53,7 @@ class Advice:
     sentinels: Sequence[Address]
     reach: Callable[[Address], Address]
     rewrite_config: bool
+    outage: Outage | None = None
 
     def redis_cli(self, address: Address, *words: object) -> Shell:
         """Return a ``redis-cli`` command for a node, with this run's user and TLS options.
@@ -93,16 +86,16 @@ class Advice:
             **snapshot.connection,
         )
 
-    def refusal(self, choice: Choice) -> FailoverError | None:
+    def refusal(self, choice: Choice, can_wait: bool = False) -> FailoverError | None:
         """Return one error that lists every reason not to promote the chosen node, or ``None`` if there is none.
 
-        The error takes its error code from the first reason.
+        The error takes its error code from the first reason. With ``can_wait``, the outage rule alone is no reason yet.
         """
         found = [*self._unrelated_master_errors(), *self._data_loss_errors(choice)]
         if not found and not is_recovery_needed(self.evidence.snapshot, choice, self.request):
             return None
         found += [*self._missing_sentinel_errors(), *self._unreachable_node_errors(choice)]
-        found += self._cut_off_master_errors(choice.master)
+        found += self._outage_errors(choice) if found or not can_wait else ()
         if not found:
             return self._plan_changed_error(choice)
         # Advise starting the unreachable nodes before giving up on the unreachable Sentinels, which may be on the same
@@ -112,6 +105,11 @@ class Advice:
         reasons = [found[0].message, *(error.message for error in found[1:] if error.message != _UNDECIDED)]
         text = "; ".join(filter(None, (self.restart_of_master(), *reasons)))
         return failure(found[0].code, text, remedy=Remedy(*remedies, *self._rerun_instructions(choice)))
+
+    @property
+    def is_sentinels_turn(self) -> bool:
+        """Whether Sentinel is going to replace the unreachable master, and a current replica exists."""
+        return self.outage is not None and self.outage.step == Step.WAIT_FOR_SENTINEL
 
     def restart_of_master(self) -> str:
         """Return "ADDRESS restarted N s ago" if the current master restarted recently, or else an empty string."""
@@ -168,23 +166,18 @@ class Advice:
                 remedy="Make sure that the others are down.",
             )
 
-    def _cut_off_master_replaced_by(self, chosen: NodeView) -> NodeView | None:
-        """Return the master that may still take writes behind a partition, if promoting ``chosen`` would replace it."""
-        snapshot = self.evidence.snapshot
-        has_taken_over = chosen.is_master and is_reported(snapshot, chosen)
-        return None if has_taken_over else cut_off_master(snapshot, self.members)
-
-    def _cut_off_master_errors(self, chosen: NodeView) -> Iterator[FailoverError]:
-        request, master = self.request, self._cut_off_master_replaced_by(chosen)
-        is_confirmed = request.target or request.accept_loss or request.min_sentinels
+    def _outage_errors(self, choice: Choice) -> Iterator[FailoverError]:
+        """Yield an error for each condition of the outage rule that is neither shown nor waived by the operator."""
+        outage = self.outage
+        if outage is None or self.request.has_consent:
+            return
         # Without a majority, another error already asks the operator to confirm that the other hosts are down.
-        if master is not None and not is_confirmed and not self._lacks_sentinel_majority:
-            yield failure(
-                "master_heard",
-                f"the master {master.address} is unreachable, but may only be cut off and still take writes,"
-                " and the Sentinels cannot elect a leader",
-                remedy="Repair the network, or make sure that the master is down.",
-            )
+        if outage.why_not_gone and not (self.request.min_sentinels or self._lacks_sentinel_majority):
+            alone = "" if outage.can_elect else ", and the Sentinels cannot elect a leader"
+            text = f"the master {outage.master.address} may still take writes: {outage.why_not_gone}{alone}"
+            yield FailoverError("master_heard", text, "" if outage.why_stale else REPAIR_NETWORK)
+        if outage.why_stale and not [*self._unreachable_node_errors(choice)]:
+            yield FailoverError("loss_not_accepted", outage.why_stale, self._first_start(choice))
 
     def _why_candidate_may_be_stale(self, master: NodeView) -> str:
         """Explain why an unreachable node may have much newer data than ``master``, the proposed new master.
@@ -201,8 +194,25 @@ class Advice:
         """
         if not (self.members.silent and self.evidence.nodes):
             return ""
-        silent = joined(node.address for node in self.members.silent)
-        return f"Start {silent} with {hold_config_lines(self.evidence.nodes[0])} in the configuration, and rerun."
+        silent = [node.address for node in self.members.silent]
+        return f"{self._how_to_start_master() or how_to_start_safely(silent, self.evidence.nodes)}, and rerun."
+
+    def _how_to_start_master(self) -> str:
+        if self.outage is None or self.outage.step != Step.START_MASTER:
+            return ""
+        return how_to_start_master(self.evidence.snapshot, self.outage)
+
+    def while_waiting(self, chosen: NodeView) -> str:
+        """Say what the operator can do while the run waits for an unreachable master."""
+        start = self._how_to_start_master()
+        sooner = "To give up writes only on the master and promote at once, cancel this run, and add"
+        return f"{start and start + '. '}{sooner} target={chosen.address}"
+
+    def _first_start(self, choice: Choice) -> str:
+        """Say that the unreachable nodes should be started. Beside other errors, the notes have the instructions."""
+        if [*self._data_loss_errors(choice), *self._missing_sentinel_errors()]:
+            return f"First start {joined(node.address for node in self.members.silent)} (see notes)."
+        return self.safe_start_advice()
 
     def why_silent_may_be_newer(self, master: NodeView) -> str:
         """Explain why an unreachable node may be ahead of ``master`` by more than ordinary replication lag.
@@ -232,15 +242,9 @@ class Advice:
         ]
         if stale and not is_waived:
             silent = joined(node.address for node in self.members.silent)
-            text = f"{stale[0]}, so the silent {silent} may have more"
+            text = f"{stale[0]}, so {silent} may have more"
             text += ". Hurry, Sentinel may promote a replica" * self._may_sentinel_promote
-            # If there are other errors, the long instructions go into the notes instead.
-            is_alone = not [*self._data_loss_errors(choice), *self._missing_sentinel_errors()]
-            yield FailoverError(
-                "loss_not_accepted",
-                text,
-                self.safe_start_advice() if is_alone else f"First start {silent} (see notes).",
-            )
+            yield FailoverError("loss_not_accepted", text, self._first_start(choice))
 
     @property
     def _may_sentinel_promote(self) -> bool:
@@ -270,10 +274,21 @@ class Advice:
         """
         if self.request.target is None and any(map(is_loading, choice.contested)):
             return ["To wait for the loading nodes:", self.rerun_command()]
+        if better := self._choice_without_loss(choice):
+            first = self._command_to_promote(better.master, better, [better.master])
+            second = self._command_to_promote(choice.master, choice, [choice.master])
+            return [f"{better.master.address} has every write of the nodes that answer.", *first, *second]
         offered = self._targets_to_offer(choice)
         verdict = [f"{choice.master.address} is likely the best."] * bool(choice.likely and not self.request.target)
         verdict += ["Choose; other data stay readable."] * (len(offered) > 1)
         return [*verdict, *(step for node in offered for step in self._command_to_promote(node, choice, offered))]
+
+    def _choice_without_loss(self, choice: Choice) -> Choice | None:
+        """Return the choice of a node that has every write, if the operator's ``target`` lacks some."""
+        if self.request.target is None or not [*self._data_loss_errors(choice)]:
+            return None
+        best = choose(self.evidence, replace(self.request, target=None), given_up(self.evidence, has_target=True))
+        return best if best and not best.contested else None
 
     def _command_to_promote(self, node: NodeView, choice: Choice, offered: Sequence[NodeView]) -> tuple[str, str]:
         options, fate = self._options_required_to_promote(node), ""
@@ -283,7 +298,7 @@ class Advice:
             fate = ", and keep the others' data" if is_contested else ", and overwrite the others' data"
         elif self.request.target or is_barred_from_promotion(self.evidence.snapshot, node) or self.members.doubtful:
             options = {"target": node.address, "keep_diverged": bool(options), **options}
-        elif not options and self._cut_off_master_replaced_by(node):
+        elif not options and [*self._outage_errors(choice)]:
             options = {"target": node.address}
         name = f"the current master {node.address}" if node is self.evidence.agreed_master else node.address
         if loss := self._what_is_given_up(node):
@@ -295,7 +310,10 @@ class Advice:
     def _what_is_given_up(self, master: NodeView) -> str:
         """Describe the data on unreachable servers that promoting ``master`` abandons; an empty string if none."""
         if self.members.silent and not is_agreed_master(self.evidence.snapshot, master):
-            return f"writes only on {joined(node.address for node in self.members.silent)}"
+            # With consent the refusal does not mention the gap, and the command must not hide it.
+            seconds = self.outage.missed_s if self.outage and self.request.has_consent else 0
+            gap = f" (up to {seconds} s of them)" if seconds else ""
+            return f"writes only on {joined(node.address for node in self.members.silent)}{gap}"
         return "any master of the silent Sentinels" * self._lacks_sentinel_majority
 
     def _options_required_to_promote(self, master: NodeView) -> dict[str, object]:

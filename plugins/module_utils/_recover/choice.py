@@ -14,10 +14,9 @@ from dataclasses import dataclass, replace
 from .._model.address import Address
 from .._model.condition import Condition
 from .._model.hold import is_held_as_diverged
-from .._model.identity import holds_data
 from .._model.replies import Position
 from .._model.snapshot import NodeView, Snapshot
-from .._state.node_history import replication_of, write_count
+from .._state.node_history import has_data, replication_of, write_count
 from .._state.node_state import is_loading, node_state
 from .evidence import Evidence
 from .members import (
@@ -59,6 +58,11 @@ class RecoverRequest:
     def overwrites(self) -> bool:
         """Whether the options allow overwriting nodes that may have writes which the target lacks."""
         return self.target is not None and self.accept_loss and not self.keep_diverged
+
+    @property
+    def has_consent(self) -> bool:
+        """Whether the operator has given up an unreachable master, so that the outage rule does not apply."""
+        return self.target is not None or self.accept_loss
 
     def has_outgrown_plan(self, node: NodeView) -> bool:
         limits = (entry.partition("=") for entry in self.approved)
@@ -195,7 +199,7 @@ def evaluate_candidate(evidence: Evidence, master: NodeView, ignored: Collection
     ``ignored`` has the nodes whose data the run is prepared to discard (see :func:`given_up`). Such a node is listed
     only if its replication offset is ahead. That exemption ends if ``master`` is empty or is itself in ``ignored``.
     """
-    counts_all = master.address in ignored or not holds_data(master)
+    counts_all = master.address in ignored or not has_data(master)
     exempt = frozenset(
         node.address
         for node in evidence.nodes
@@ -252,7 +256,7 @@ def _candidate_sort_key(
         bool(choice.contested),
         not choice.likely,
         len(choice.contested),
-        not holds_data(node) and any(map(holds_data, choice.nodes)),
+        not has_data(node) and any(map(has_data, choice.nodes)),
         is_barred_from_promotion(snapshot, node),
         node.address in ignored,
         # Sentinel may have promoted an equal node since the approval.
@@ -294,7 +298,7 @@ def _has_data_and_no_live_master(snapshot: Snapshot, node: NodeView) -> bool:
     master = master_address_of(node)
     if master is not None and is_linked(node) and node_state(snapshot, master).condition != Condition.DEAD:
         return False
-    return (holds_data(node) or is_loading(node)) and not is_loading_full_sync(node)
+    return (has_data(node) or is_loading(node)) and not is_loading_full_sync(node)
 
 
 def fewest_nodes_with_all_writes(

@@ -16,13 +16,13 @@ from functools import cached_property
 
 from .._model.address import Address
 from .._model.hold import is_held, is_held_as_diverged
-from .._model.identity import holds_data
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import counted
 from .._state.node_history import (
     DELETING_COMMANDS,
     ROLE_COMMANDS,
     WRITING_COMMANDS,
+    has_data,
     has_run,
     replication_of,
     was_promoted,
@@ -125,7 +125,7 @@ class Evidence:
         if is_loading(other):
             return "is still loading its data, which cannot be compared yet"
         if is_loading(holder):
-            return f"has keys, and {holder.address} is still loading" if key_count(other) else ""
+            return f"has data, and {holder.address} is still loading" if has_data(other) else ""
         return "" if self.compared.proves_covered(holder, other) else self.histories.why_lacking(holder, other)
 
     def covers(self, holder: NodeView, other: NodeView) -> bool:
@@ -181,8 +181,10 @@ class Evidence:
         has_restarted = master.is_master and not was_promoted(master) and master.config.get("appendonly") == "no"
         waits = follows(self.snapshot, replica, master) or follows_itself(self.snapshot, replica)
         waits = waits or (was_promoted(replica) and (replica.uptime_s or 0) > (master.uptime_s or 0))
-        has_data = holds_data(replica) and replication_of(replica).backlog_active and not is_held_as_diverged(replica)
-        return has_restarted and waits and has_data
+        has_kept_data = (
+            has_data(replica) and replication_of(replica).backlog_active and not is_held_as_diverged(replica)
+        )
+        return has_restarted and waits and has_kept_data
 
     def has_unsaved_deletions(self, replica: NodeView, master: NodeView) -> bool:
         """Return whether the master's restart from an old RDB file brought back keys that the replica has deleted.

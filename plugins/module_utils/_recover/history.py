@@ -14,10 +14,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .._model.identity import holds_data
 from .._model.replies import Position, Replication
 from .._model.snapshot import NodeView
-from .._state.node_history import WRITING_COMMANDS, has_run, is_unwritten, replication_of
+from .._state.node_history import WRITING_COMMANDS, has_data, has_run, is_unwritten, replication_of
+from .._state.node_state import key_count
 
 MAX_OFFSET = 2**63
 UNRELATED = -1
@@ -75,12 +75,12 @@ class Histories:
         if holder is other or (own.is_master and theirs.link_up and theirs.replid == own.replid):
             return ""
         related = self.are_related(holder, other)
-        if not holds_data(other) and (not holds_data(holder) or (not related and _restarted_empty(other))):
+        if not has_data(other) and (not has_data(holder) or (not related and _restarted_empty(other))):
             return ""
         # A replica may have dropped its keys for a transfer. A master with a backlog has deleted them, and its history
         # shows that.
-        if not holds_data(holder) and not (related and own.is_master and own.backlog_active):
-            return f"has keys, and {holder.address} has none"
+        if not has_data(holder) and not (related and own.is_master and own.backlog_active):
+            return f"has {'keys' if key_count(other) else 'functions'}, and {holder.address} has none"
         if not related:
             return f"has a replication history that cannot be compared with that of {holder.address}"
         if missing_bytes := self.bytes_beyond(holder, self._last_write_position(theirs)):

@@ -22,6 +22,7 @@ from .._model.outcome import Outcome
 from .._model.snapshot import NodeView
 from .._model.wording import joined, with_verb
 from .._state.node_state import is_loading
+from .._state.outage import unreachable_master
 from .advice import Advice
 from .announce import require_sentinel_permissions
 from .choice import Choice, RecoverRequest, evaluate_candidate
@@ -53,7 +54,7 @@ from .summary import (
     with_holds,
 )
 from .triage import Triage
-from .turn import silent_master
+from .turn import Wait
 
 
 def recover(job: Job, request: RecoverRequest, should_stop: Callable[[], bool] = lambda: False) -> dict[str, Any]:
@@ -76,7 +77,7 @@ class _RecoverRun:
         self._detached: dict[Address, Address] = {}
         self._returned: set[Address] = set()
         self._would_hold = False
-        self._silent_at_first = silent_master(triage.evidence.snapshot, triage.members)
+        self._silent_at_first = unreachable_master(triage.evidence.snapshot)
 
     def run(self) -> str:
         """Run the recovery and return the module's ``msg``.
@@ -145,8 +146,8 @@ class _RecoverRun:
         if healed := self._report_healing():
             return healed
         choice = triage.end_needless_holds(choice)
-        snapshot = triage.evidence.snapshot
-        if refusal := triage.advice.refusal(choice):
+        snapshot, advice, wait = triage.evidence.snapshot, triage.advice, triage.wait_before(choice)
+        if refusal := advice.refusal(choice, can_wait=self._can_wait(wait)):
             raise refusal
         if not is_recovery_needed(snapshot, choice, triage.request):
             require_no_rival(triage.members, snapshot)
@@ -154,13 +155,26 @@ class _RecoverRun:
         require_reachable(snapshot, choice.master)
         require_commands(choice, job.rewrite_config)
         require_sentinel_permissions(job, snapshot, choice.master)
-        if job.check_mode or triage.request.plan_only:
-            return self._report_planned_recovery(choice)
-        if triage.why_sentinel_goes_first(choice.master):
-            triage.give_sentinel_its_turn(choice.master)
+        if self._is_plan:
+            return self._report_planned_recovery(choice, wait.why if wait else "")
+        if wait and wait.left_s <= 0:
+            raise failure("master_heard", wait.why, remedy="Wait for Sentinel, or rerun with a longer timeout.")
+        if wait:
+            triage.give_sentinel_its_turn(choice)
             return ""
         triage.raise_if_cancelled()
-        return self._execute_recovery(Recovery(job, triage.holds, triage.advice, choice, triage.should_stop))
+        return self._execute_recovery(Recovery(job, triage.holds, advice, choice, triage.should_stop))
+
+    @property
+    def _is_plan(self) -> bool:
+        return self._job.check_mode or self._triage.request.plan_only
+
+    def _can_wait(self, wait: Wait | None) -> bool:
+        """Return whether to put off the outage rule's refusal, because a wait may make it needless.
+
+        A plan does not wait. It shows that refusal at once, unless the real run would wait for an ordinary failover.
+        """
+        return wait is not None and wait.left_s > 0 and (not self._is_plan or self._triage.advice.is_sentinels_turn)
 
     def _report_healing(self) -> str:
         """Finish the run and return ``msg`` if Redis and Sentinel are already repairing the deployment themselves.
@@ -228,7 +242,7 @@ class _RecoverRun:
         an approved plan is executed.
         """
         request = self._triage.request
-        is_plan = self._job.check_mode or request.plan_only or bool(request.approved)
+        is_plan = self._is_plan or bool(request.approved)
         nodes = (
             [node for node in choice.others if node.address in choice.lacking]
             if request.overwrites
@@ -359,7 +373,7 @@ class _RecoverRun:
             self._report_held_diverged_nodes(master, kept),
         )
 
-    def _report_planned_recovery(self, choice: Choice) -> str:
+    def _report_planned_recovery(self, choice: Choice, why_wait: str) -> str:
         triage, master, snapshot = self._triage, choice.master, self._triage.evidence.snapshot
         overwritten = [address for address in choice.lacking if triage.request.overwrites]
         kept = [address for address in choice.lacking if address not in overwritten]
@@ -369,20 +383,21 @@ class _RecoverRun:
         loss = (
             why_diverged(overwritten, choice.unproved, kept)
             or late_hold_message(triage.overwritten)
-            or why_not_lossless(snapshot, triage.members, choice)
+            or why_not_lossless(snapshot, triage.members, choice, triage.outage(choice))
         )
         if growing := triage.still_written_to([node for node in choice.others if node.address in overwritten]):
             self._result["growing"] = _address_strings(growing)
             loss += f"; {with_verb(growing, 'still takes', 'still take')} writes, so the loss grows"
         self._result["lossless_reason"] = loss or None
         held = self._hold_nodes_and_unfence_before_exit()
-        text = planned_recovery_message(self._name, master, loss, held, triage.why_sentinel_goes_first(master))
+        text = planned_recovery_message(self._name, master, loss, held, why_wait)
         starved = triage.advice.too_few_replicas(master, kept) or triage.advice.cost_of_holds(triage.holds.held)
         return Remedy(starved.sentence.strip() if starved else "", text, self._check_mode_remedy())
 
     def _execute_recovery(self, recovery: Recovery) -> str:
         first, result, silent = recovery.choice, self._result, self._triage.members.silent
-        loss = why_not_lossless(self._triage.evidence.snapshot, self._triage.members, first)
+        outage = recovery.advice.outage
+        loss = why_not_lossless(self._triage.evidence.snapshot, self._triage.members, first, outage)
         try:
             recovery.run()
         finally:
@@ -394,7 +409,7 @@ class _RecoverRun:
             if has_new_choice:
                 self._record_node_table(recovery.advice, choice)
             if has_new_choice or members.silent != silent:
-                loss = why_not_lossless(evidence.snapshot, members, choice) or loss
+                loss = why_not_lossless(evidence.snapshot, members, choice, outage) or loss
             self._triage.detect_overwrites(evidence)
             self._triage.stop_detecting_overwrites()
             # A node that restarted after the promotion was checked again, and may now be in one of the other lists.

@@ -14,7 +14,7 @@ from .._checks.sentinels import check_master_known, check_sentinels_reachable
 from .._model.address import Address
 from .._model.command_line import Remedy
 from .._model.condition import Condition
-from .._model.errors import FailoverError, failure
+from .._model.errors import ErrorKind, FailoverError, failure
 from .._model.finding import critical, refuse
 from .._model.hold import hold_of, is_held, is_held_as_diverged
 from .._model.snapshot import NodeView, Snapshot, is_loopback
@@ -22,10 +22,11 @@ from .._model.wording import joined, with_verb
 from .._state.access import access_check
 from .._state.commands import command_checks, is_out_of_memory
 from .._state.deployment_state import Situation, deployment_state
-from .._state.lost_master import cut_off_before_s, may_still_take_writes
+from .._state.lost_master import may_still_take_writes
 from .._state.markers import own_priority
 from .._state.node_history import has_had_no_link, replication_of, was_promoted
-from .._state.node_state import is_loading, node_state
+from .._state.node_state import heard_by, is_loading, node_state
+from .._state.outage import Outage
 from .choice import Choice, RecoverRequest
 from .members import (
     UNKNOWN_SENTINELS,
@@ -113,12 +114,14 @@ def why_stalled(snapshot: Snapshot, members: Members, request: RecoverRequest) -
     """Return a message if the master is unreachable but no Sentinel sees it down, or else an empty string.
 
     Such a master may be stalled or partitioned, and still accept writes. The check is skipped if ``accept_loss`` is set
-    and no node has had a replication link since it started, as after a power cut.
+    and no node has had a replication link since it started, as after a power cut. It is also skipped if a firewall
+    turns us away while other servers reach the master, because waiting does not change that.
     """
     if request.accept_loss and all(map(has_had_no_link, members.answering)):
         return ""
     for node in members.silent:
-        if is_reported(snapshot, node) and may_still_take_writes(snapshot, node.address):
+        is_rejected = node.error_kind == ErrorKind.NO_ROUTE and heard_by(snapshot, node.address)
+        if is_reported(snapshot, node) and may_still_take_writes(snapshot, node.address) and not is_rejected:
             return f"the master {node.address} does not answer, but may still take writes: no Sentinel sees it down"
     return ""
 
@@ -207,7 +210,7 @@ def why_diverged(overwritten: Collection[Address], unproved: Collection[Address]
     return "; ".join(fates + ([f"writes that the master lacks may be on {joined(kept)}"] if kept else []))
 
 
-def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> str:
+def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice, outage: Outage | None) -> str:
     """Explain why the recovery may lose acknowledged writes even if no node has diverged.
 
     Return an empty string only if the recovery merely tells the Sentinels of a switchover that the nodes have
@@ -225,8 +228,7 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> st
     if members.silent:
         silent = [node.address for node in members.silent]
         owner = "it has" if len(silent) == 1 else "they have"
-        missed_s = 0 if master.is_master else cut_off_before_s(snapshot, master)
-        lag = f"; {master.address} had already lost its link {missed_s} s earlier" if missed_s else ""
+        lag = _how_current(master, outage) if outage else ""
         return f"{with_verb(silent, 'does', 'do')} not answer, and writes that only {owner} are lost{lag}"
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:
         return "most Sentinels do not answer, and may have another master"
@@ -235,6 +237,14 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice) -> st
     return (
         f"{master.address} has every write that a node still had; one that has restarted or copied it may have had more"
     )
+
+
+def _how_current(master: NodeView, outage: Outage) -> str:
+    """Return a suffix that says what the new ``master`` may have missed of the unreachable one; empty if nothing."""
+    if outage.missed_s:
+        return f"; {master.address} had already lost its link up to {outage.missed_s} s earlier"
+    assumed = f"; it is only assumed that {master.address} was current, because no Sentinel can date the outage"
+    return assumed if outage.is_assumed else ""
 
 
 def _was_clean_switchover(snapshot: Snapshot, choice: Choice) -> bool:

@@ -11,12 +11,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .._model.hold import is_held
+from .._model.hold import hold_config_lines, is_held
 from .._model.outcome import Outcome
 from .._model.snapshot import NodeView
-from .._state.node_history import replication_of, write_count
+from .._state.node_history import has_data, replication_of, write_count
 from .._state.node_state import is_loading, key_count
-from .advice import Advice, hold_config_lines
+from .advice import Advice
 from .choice import Choice
 from .evidence import Evidence
 from .members import Members, is_loading_full_sync, master_address_of
@@ -92,7 +92,7 @@ def _check_master_has_writes_of(evidence: Evidence, choice: Choice, node: NodeVi
         return True, "has dropped its data for those of its master" if is_loading_full_sync(
             node
         ) else "is resynchronizing"
-    return True, f"{choice.master.address} has all its writes"
+    return True, f"{choice.master.address} has all its writes" if has_data(node) else "has neither keys nor functions"
 
 
 def node_line(row: Mapping[str, Any]) -> str:

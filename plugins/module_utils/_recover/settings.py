@@ -10,7 +10,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from .._model.hold import PLACEHOLDER_AUTH, Hold, hold_of
+from .._model.hold import PLACEHOLDER_AUTH, Hold, current_or_new_hold, hold_of
 from .._model.snapshot import NodeView
 from .._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS, OVERRIDE_PRIORITY, own_priority, without_override
 
@@ -122,15 +122,6 @@ def restore_commands(node: NodeView) -> list[RedisCommand]:
     """Return the commands that restore a node's original ``min-replicas-*`` settings and ``replica-priority``."""
     priority = own_priority(node)
     return [*unfence_commands(node), *([_config_set(PRIORITY, without_override(priority))] if priority else [])]
-
-
-def current_or_new_hold(node: NodeView) -> Hold:
-    """Return the original settings to restore on a node once it is allowed to resync again.
-
-    ``recover`` blocks resyncs with an invalid ``masteruser`` that encodes those settings. If the node is not blocked
-    yet, the result has its current ``masteruser``.
-    """
-    return hold_of(node) or Hold(node.config.get("masteruser", ""))
 
 
 def hold_commands(node: NodeView, is_promotable: bool = False) -> list[RedisCommand]:

@@ -23,13 +23,13 @@ from .._client.promotion import PromotionOrder, prepare_promotion
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.hold import is_held, is_held_as_diverged
-from .._model.identity import holds_data
 from .._model.notes import UNWRITABLE_REMEDY, warning
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
 from .._state.markers import own_priority
-from .._state.node_history import replication_of
+from .._state.node_history import has_data, replication_of
 from .._state.node_state import is_loading, node_state
+from .._state.outage import unreachable_master
 from .advice import Advice
 from .announce import announce
 from .choice import Choice, choose, endangered, evaluate_candidate
@@ -58,7 +58,7 @@ from .settings import (
     unfence_commands,
 )
 from .survey import refresh_snapshot, survey
-from .turn import may_copy_old_data_at_once, silent_master
+from .turn import may_copy_old_data_at_once
 
 MAX_DEMOTION_ROUNDS = 3
 """Maximum rounds of choosing the master and demoting the others.
@@ -281,7 +281,7 @@ class Recovery:
         nodes = [
             node
             for node in ([] if master.is_master else allowed_to_sync)
-            if holds_data(node)
+            if has_data(node)
             and not is_marked_for_overwrite(node)
             and replication_of(node).replid != replication_of(master).replid
         ]
@@ -495,7 +495,7 @@ class Recovery:
         returning master would have no replicas, and the next failover would lose all its new writes. This only
         applies to the master that Sentinel reports: any other server is a wrong node to sync from.
         """
-        master = silent_master(self._snapshot, self.advice.members)
+        master = unreachable_master(self._snapshot)
         is_orphaned = master is not None and follows(self._snapshot, node, master)
         return is_orphaned and not may_copy_old_data_at_once(node)
 

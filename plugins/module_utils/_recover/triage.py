@@ -24,14 +24,24 @@ from .._model.errors import ServerError, failure
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.notes import warning
-from .._model.snapshot import NodeView
+from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
-from .._state.lost_master import cut_off_before_s
+from .._state.lost_master import NO_ANSWER, missed_s
 from .._state.markers import own_priority
-from .._state.node_history import write_count
+from .._state.node_history import has_data, write_count
 from .._state.node_state import is_loading
+from .._state.outage import Outage, assess_outage, unreachable_master
 from .advice import Advice
-from .choice import Choice, RecoverRequest, choose, endangered, fewest_nodes_with_all_writes, given_up, why_unfit
+from .choice import (
+    Choice,
+    RecoverRequest,
+    choose,
+    endangered,
+    evaluate_candidate,
+    fewest_nodes_with_all_writes,
+    given_up,
+    why_unfit,
+)
 from .compare import compare
 from .evidence import Compared, Evidence
 from .holds import Holds, accepts_config_set, lock
@@ -49,15 +59,8 @@ from .rules import healing, lasting_holds, left_for_sentinel, master_to_return_t
 from .settings import fence_commands, has_leftovers, is_fenced, postpones_syncs, unfence_commands
 from .summary import unfit_target
 from .survey import any_finished_loading, refresh_snapshot, survey
-from .turn import (
-    MAX_RESTART_S,
-    can_elect_leader,
-    is_sentinels_turn,
-    is_too_stale_for_sentinel,
-    needs_hold_meanwhile,
-    refuses_connections,
-    silent_master,
-)
+from .turn import Wait, needs_hold_meanwhile, wait_for
+from .waiting import WaitReporter
 
 POLL_S = 0.25
 LOADING_POLL_S = 0.02
@@ -66,7 +69,6 @@ LOADING_POLL_S = 0.02
 It is short because before Redis 7.0 the node rejects ``CONFIG SET`` while loading, and can resync or accept writes
 right afterwards.
 """
-PROGRESS_S = 2.0
 IDLE_S = 1.0
 UNREACHABLE_MASTER_WAIT_S = 3.5
 """How long to wait for a master that the module cannot reach while Sentinels or replicas still see it up.
@@ -88,6 +90,7 @@ class Triage:
         self._fenced: set[Address] = set()
         self._at_risk_of_resync: dict[Address, NodeView] = {}
         self._refused_since_s, self._has_given_a_turn = math.inf, False
+        self._cut_off: dict[str, NodeView] = {}
         self.overwritten: list[Address] = []
         """The replicas that lost their data in a full sync before this run could prevent it."""
         self._discover_and_query_servers()
@@ -98,11 +101,38 @@ class Triage:
         self.evidence = Evidence(snapshot, self.members.answering, own_holds=frozenset(self.holds.made))
         self.holds.track_held_nodes(self.evidence.nodes)
         self.detect_overwrites(self.evidence)
-        master = silent_master(snapshot, self.members)
-        is_refusing = master is not None and refuses_connections(master)
-        self._refused_since_s = min(self._refused_since_s, self.job.clock.now_s()) if is_refusing else math.inf
+        self._track_outage(snapshot)
         for address, why in self.members.strangers.items():
             self.job.note(f"{address} is left alone, because {why}")
+
+    def _track_outage(self, snapshot: Snapshot) -> None:
+        """Remember since when connections to the master fail at once, and which links are up but without traffic.
+
+        Once such a link has closed, the replica no longer shows when it had its last traffic.
+        """
+        master = unreachable_master(snapshot)
+        is_refusing = master is not None and master.error_kind not in NO_ANSWER
+        self._refused_since_s = min(self._refused_since_s, self.job.clock.now_s()) if is_refusing else math.inf
+        if master is None:
+            self._cut_off.clear()
+            return
+        for node in filter(is_linked, self.members.answering):
+            if missed_s(snapshot, master.address, node):
+                self._cut_off[node.run_id] = node
+            else:
+                self._cut_off.pop(node.run_id, None)
+
+    def outage(self, choice: Choice | None) -> Outage | None:
+        """Apply the outage rule to the chosen node. Return ``None`` if it would replace no unreachable master."""
+        snapshot = self.evidence.snapshot
+        if choice is None:
+            return assess_outage(snapshot)
+        if choice.master.is_master and is_reported(snapshot, choice.master):
+            return None
+        # A node vouches for the chosen one if that has all its writes. An empty node has none to vouch with.
+        covered = [node for node in choice.others if has_data(node) and self.evidence.covers(choice.master, node)]
+        nodes = [choice.master, *covered]
+        return assess_outage(snapshot, [it if it.is_master else self._cut_off.get(it.run_id, it) for it in nodes])
 
     def refresh(self) -> None:
         """Query again the nodes and Sentinels that answered last time."""
@@ -139,8 +169,9 @@ class Triage:
     @property
     def advice(self) -> Advice:
         options = self.job.pool.options
+        reach, outage = options.reachable, self.outage(self.choice())
         return Advice(
-            self.evidence, self.members, self.request, options.sentinels, options.reachable, self.job.rewrite_config
+            self.evidence, self.members, self.request, options.sentinels, reach, self.job.rewrite_config, outage
         )
 
     def choice(self) -> Choice | None:
@@ -313,7 +344,7 @@ class Triage:
         Raises:
             RefusedError: The failover is still running, or a node is alive but cannot be queried.
         """
-        job, said, said_at_s, stalled_at_s = self.job, "", -PROGRESS_S, -math.inf
+        job, reporter, stalled_at_s = self.job, WaitReporter(self.job), -math.inf
         for attempt, waited_s in enumerate(polling_loop(job.clock, self._next_poll_delay_s, deadline_s=job.deadline_s)):
             if attempt:
                 self.raise_if_cancelled()
@@ -330,61 +361,47 @@ class Triage:
             )
             if not why:
                 break
-            if why != said and waited_s - said_at_s >= PROGRESS_S:
-                said, said_at_s = why, waited_s
-                job.say("wait", why)
+            reporter.report(Wait(why, job.deadline_s - job.clock.now_s()))
         if moving := why_failing_over(self.evidence.snapshot):
             raise failure("failover_started", moving, remedy="Wait until it has finished, and rerun.")
         if stalled:
             raise failure("master_heard", stalled, remedy="Rerun when it answers or Sentinel sees it down, or stop it.")
         require_inspectable_nodes(self.evidence.snapshot, self.members)
 
-    def why_sentinel_goes_first(self, chosen: NodeView) -> str:
-        """Explain why to wait for Sentinel's failover, or the master's return, before promoting ``chosen``.
+    def wait_before(self, choice: Choice) -> Wait | None:
+        """Return the wait for Sentinel's failover, or for the master's return, that precedes a promotion or refusal."""
+        outage, job = self.outage(choice), self.job
+        if outage is None or choice.master.is_master or self.request.has_consent:
+            return None
+        now_s = job.clock.now_s()
+        refused_s, time_left_s = now_s - self._refused_since_s, job.deadline_s - now_s
+        return wait_for(self.evidence.snapshot, outage, refused_s, time_left_s, job.timeout_s)
 
-        Return an empty string if ``chosen`` may be promoted now.
-        """
-        snapshot, request = self.evidence.snapshot, self.request
-        master = silent_master(snapshot, self.members)
-        if master is None or chosen.is_master or request.target or request.accept_loss:
-            return ""
-        now_s = self.job.clock.now_s()
-        if not is_sentinels_turn(snapshot, chosen, now_s - self._refused_since_s, self.job.deadline_s - now_s):
-            return ""
-        reason = f"the master {master.address} does not answer, but may only be restarting"
-        if is_too_stale_for_sentinel(snapshot, chosen):
-            return f"{reason}, and {chosen.address} lacks its last {cut_off_before_s(snapshot, chosen)} s of writes"
-        if can_elect_leader(snapshot):
-            return f"{reason}, so Sentinel has the first turn"
-        return f"{reason}, so it gets {MAX_RESTART_S} s to come back"
-
-    def give_sentinel_its_turn(self, chosen: NodeView) -> None:
-        """Give Sentinel time to fail over, or the master time to return, before this run promotes ``chosen``.
+    def give_sentinel_its_turn(self, choice: Choice) -> None:
+        """Give Sentinel time to fail over, or the master time to return, before this run promotes the chosen node.
 
         The wait ends when the master answers, a failover starts, a node's role changes, or no reason to wait is left.
 
-        Meanwhile ``chosen`` may be blocked from resyncing, but keeps its priority so that Sentinel can promote it. A
+        Meanwhile that node may be blocked from resyncing, but keeps its priority so that Sentinel can promote it. A
         promotable replica must not go stale, so the block must end with the run, and is not saved to redis.conf.
 
         Raises:
-            RefusedError: The time is up, the run was cancelled, or another run has locked a node.
+            RefusedError: The run was cancelled, or another run has locked a node.
         """
-        job, why, roles = self.job, self.why_sentinel_goes_first(chosen), self._roles()
-        sooner = f"To give up writes only on it and promote at once, cancel this run, and add target={chosen.address}"
-        job.say("wait", f"{why}. {sooner}")
-        self._has_given_a_turn = True
-        for _waited_s in polling_loop(job.clock, POLL_S, deadline_s=job.deadline_s, strict=True):
+        job, roles, reporter = self.job, self._roles(), WaitReporter(self.job)
+        hint, self._has_given_a_turn = self.advice.while_waiting(choice.master), True
+        while (wait := self.wait_before(choice)) and wait.left_s > 0:
             self.raise_if_cancelled()
-            if needs_hold_meanwhile(chosen):
+            reporter.report(wait, hint)
+            if needs_hold_meanwhile(choice.master):
                 lock(job, self.evidence.nodes)
-                self.holds.hold(self.evidence, [chosen], is_promotable=True, is_saved=False)
+                self.holds.hold(self.evidence, [choice.master], is_promotable=True, is_saved=False)
+            job.clock.sleep(POLL_S)
             self._discover_and_query_servers()
-            chosen = self.evidence.snapshot.node(chosen.address) or chosen
-            has_changed = self._roles() != roles or why_failing_over(self.evidence.snapshot)
-            if has_changed or not self.why_sentinel_goes_first(chosen):
+            if self._roles() != roles or why_failing_over(self.evidence.snapshot):
                 return
-        first = "Wait for Sentinel" if can_elect_leader(self.evidence.snapshot) else "Wait for the master"
-        raise failure("master_heard", why, remedy=f"{first}, or rerun with a longer timeout.")
+            chosen = next(node for node in self.evidence.nodes if node.run_id == choice.master.run_id)
+            choice = evaluate_candidate(self.evidence, chosen, choice.given_up)
 
     def _roles(self) -> set[tuple[str, bool]]:
         return {(node.run_id, node.is_master) for node in self.evidence.nodes}
@@ -403,7 +420,7 @@ class Triage:
 
         ``down_s`` is the time since the run saw Sentinel mark the master down.
         """
-        is_silent = silent_master(self.evidence.snapshot, self.members) is not None
+        is_silent = unreachable_master(self.evidence.snapshot) is not None
         is_due = is_silent and down_s < UNREACHABLE_MASTER_WAIT_S and not self.job.check_mode
         return "Sentinel sees the master down, and is about to replace it" if is_due else ""
 

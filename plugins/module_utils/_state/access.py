@@ -31,9 +31,10 @@ _REMEDIES_BY_KIND = {
     ErrorKind.NOT_A_SENTINEL: (
         "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379."
     ),
-    ErrorKind.NO_CONTACT: (
+    **dict.fromkeys(
+        (ErrorKind.NO_CONTACT, ErrorKind.NO_ROUTE),
         "Start it, or make it reachable; behind NAT or a container network set address_map. Nothing refuses the "
-        "connection, so look for a firewall or a host that is off."
+        "connection, so look for a firewall or a host that is off.",
     ),
     ErrorKind.OTHER_SERVICE: "Another service seems to answer there: check the host, the port and address_map.",
     ErrorKind.PROTECTED_MODE: (
@@ -98,7 +99,7 @@ _ONE_LOGIN = (
     "master_names)."
 )
 _REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
-_START_IT = f"Start it. If it is gone for good, let the Sentinels forget it: {FORGET}."
+_OR_FORGET_IT = f"If it is gone for good, let the Sentinels forget it: {FORGET}."
 _MAY_BE_NEWER = (
     "Do not start it yet: it may have newer data than the master, which has restarted. "
     "Start it held, as docs/runbooks/master-down.md shows, or it loses them."
@@ -150,9 +151,24 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
         )
     if node.error_kind in (ErrorKind.OTHER_SERVICE, ErrorKind.NO_REPLY):
         return check
-    master = snapshot.node(snapshot.master_address)
-    start = _MAY_BE_NEWER if master is not None and is_unlinked_since_start(master) else _START_IT
-    return replace(check, remedy=_REACH_IT if heard_by(snapshot, node.address) else start)
+    return replace(check, remedy=_REACH_IT if heard_by(snapshot, node.address) else _how_to_start(snapshot, node))
+
+
+def _how_to_start(snapshot: Snapshot, node: NodeView) -> str:
+    """Say how to start a dead node that the Sentinels list as a replica.
+
+    It may be a master that they have replaced. Its configuration then still says that it is a master.
+    """
+    address, master = snapshot.master_address, snapshot.node(snapshot.master_address)
+    if master is not None and is_unlinked_since_start(master):
+        return _MAY_BE_NEWER
+    if address is None or any(snapshot.same(row.master, address) for _view, row in snapshot.rows(node.address)):
+        return f"Start it. {_OR_FORGET_IT}"
+    return (
+        f"Add `replicaof {address.host} {address.port}` to its configuration, and only then start it: otherwise it may "
+        "start as a second master. To keep writes that only it has, see docs/runbooks/master-down.md first. "
+        f"{_OR_FORGET_IT}"
+    )
 
 
 def is_outside_network(snapshot: Snapshot) -> bool:

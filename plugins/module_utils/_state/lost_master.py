@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Detects when a master that has died or restarted may cost more writes than ordinary replication lag.
+"""Measures which writes of a lost master its replicas have missed, and says when ``failover`` must not replace it.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -15,59 +15,74 @@ from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined, with_verb
 from .eligibility import assess_replicas
-from .node_state import DEAD_AFTER_MS, is_loading, is_unlinked_since_start
+from .node_state import DEAD_AFTER_MS, REPLICATION_PING_S, is_loading, is_unlinked_since_start
 
-OVERDUE_MS = 10_000
-"""A failover is overdue once the master has been down this long. An election normally takes about two seconds."""
-
-
-def can_sentinels_elect(snapshot: Snapshot) -> bool:
-    """Return whether enough Sentinels answer, and reach each other, for quorum and majority."""
-    views = snapshot.monitoring_sentinels
-    has_quorum = any(view.quorum_ok and view.master and view.master.quorum <= len(views) for view in views)
-    return has_quorum and 2 * len(views) > len(snapshot.sentinels)
+DEFAULT_REPL_TIMEOUT_S = 60
+NO_ANSWER = (ErrorKind.NO_REPLY, ErrorKind.NO_CONTACT, ErrorKind.NO_ROUTE)
+"""The connection errors of a master that is stalled, cut off or switched off. Sentinel needs time to notice those."""
 
 
-def cut_off_before_s(snapshot: Snapshot, replica: NodeView) -> int:
-    """Return for how many seconds a replica had already been disconnected when its master last answered Sentinel.
+def master_silent_ms(snapshot: Snapshot, master: Address, replica: NodeView) -> int | None:
+    """Return for how long the master had not answered any Sentinel at the moment when ``replica`` was queried.
 
-    Return 0 if the replica was still connected then. Sentinel's view of the link may be ten seconds old, so the
-    replica's own counter is also used.
+    Return ``None`` if no Sentinel has had an answer since it started: then nothing dates the master's last answer.
     """
-    earlier_ms = max(_cut_off_by_sentinels_ms(snapshot, replica), _cut_off_by_own_count_ms(snapshot, replica))
-    return earlier_ms // 1000 if earlier_ms > DEAD_AFTER_MS else 0
-
-
-def _cut_off_by_sentinels_ms(snapshot: Snapshot, replica: NodeView) -> int:
+    # The nodes are asked after the Sentinels: seconds later, if one of those has timed out.
     return min(
         (
-            row.link_down_ms + row.info_age_ms - view.master.last_ok_ping_ms
-            for view, row in snapshot.rows(replica.address)
-            if view.master and view.master.has_answered and _is_since_start(replica, row.link_down_ms)
+            view.master.last_ok_ping_ms + replica.answered_ms - view.answered_ms
+            for view in snapshot.monitoring_sentinels
+            if view.master and view.master.has_answered and snapshot.same(view.master.address, master)
         ),
-        default=0,
+        default=None,
     )
 
 
-def _cut_off_by_own_count_ms(snapshot: Snapshot, replica: NodeView) -> int:
-    own = replica.replication
-    if own is None or own.link_up or not _is_since_start(replica, 1000 * own.link_down_s):
-        return 0
-    # The nodes are asked after the Sentinels: seconds later, if one of those has timed out.
-    silences_ms = [
-        view.master.last_ok_ping_ms + max(0, replica.answered_ms - view.answered_ms)
-        for view in snapshot.monitoring_sentinels
-        if view.master and view.master.has_answered
-    ]
-    return 1000 * own.link_down_s - min(silences_ms) if silences_ms else 0
+def cut_off_before_s(snapshot: Snapshot, master: Address, replica: NodeView) -> int:
+    """Return for how many seconds a replica's link had already been closed when its master last answered Sentinel.
 
-
-def _is_since_start(replica: NodeView, link_down_ms: int) -> bool:
-    """Return whether ``link_down_ms``, the reported downtime of a replication link, fits in the replica's uptime.
-
-    Any other value is not a real downtime: a replica that never had a link reports -1, or the time since 1970.
+    Return 0 if the difference is too small to measure, or unknown.
     """
-    return 0 < link_down_ms <= 1000 * ((replica.uptime_s or 0) + 1)
+    silent_ms, closed_s = master_silent_ms(snapshot, master, replica), closed_link_s(replica)
+    earlier_ms = 0 if silent_ms is None or closed_s is None else 1000 * closed_s - silent_ms
+    return earlier_ms // 1000 if earlier_ms > DEAD_AFTER_MS else 0
+
+
+def missed_s(snapshot: Snapshot, master: Address, replica: NodeView) -> int:
+    """Return how many of the master's last seconds a replica may have missed; 0 if that is too little to measure.
+
+    A link whose packets are dropped says ``up`` until ``repl-timeout``, so the last traffic counts. An idle link has
+    none for up to one replication ping.
+    """
+    silent_ms = master_silent_ms(snapshot, master, replica)
+    earlier_s = 0 if silent_ms is None else _without_traffic_s(replica, silent_ms) - silent_ms // 1000
+    return max(cut_off_before_s(snapshot, master, replica), earlier_s if earlier_s > REPLICATION_PING_S else 0)
+
+
+def closed_link_s(replica: NodeView) -> int | None:
+    """Return for how long a replica's link has been closed; ``None`` if it is up, or if there has never been one."""
+    own = replica.replication
+    # A replica that never had a link reports -1, or the time since 1970.
+    if own is None or own.link_up or not 0 <= own.link_down_s <= (replica.uptime_s or 0) + 1:
+        return None
+    return own.link_down_s
+
+
+def _without_traffic_s(replica: NodeView, silent_ms: int) -> int:
+    """Return for how long a replica has had no traffic from its master, or 0 if it does not show that.
+
+    A closed link no longer reports its last traffic. But if it has outlasted the master, and the replica gets no answer
+    from the master's host, it has presumably run into ``repl-timeout``.
+    """
+    closed_s = closed_link_s(replica)
+    if closed_s is None:
+        last_io = replica.info.get("master_last_io_seconds_ago", "")
+        return int(last_io) if last_io.isdecimal() else 0
+    gets_no_answer = replica.role is not None and replica.role.link == "connecting"
+    if gets_no_answer and 1000 * closed_s + DEAD_AFTER_MS < silent_ms:
+        timeout = replica.setting("repl-timeout")
+        return closed_s + (int(timeout) if timeout.isdecimal() else DEFAULT_REPL_TIMEOUT_S)
+    return 0
 
 
 def is_stalled(snapshot: Snapshot, address: Address | None) -> bool:
@@ -87,7 +102,7 @@ def may_still_take_writes(snapshot: Snapshot, address: Address | None) -> bool:
     node = snapshot.node(address)
     entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
     is_down = any("s_down" in entry.flags and snapshot.same(entry.address, address) for entry in entries)
-    return node is not None and node.error_kind in (ErrorKind.NO_REPLY, ErrorKind.NO_CONTACT) and not is_down
+    return node is not None and node.error_kind in NO_ANSWER and not is_down
 
 
 def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
@@ -109,7 +124,7 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
     if all(map(is_unlinked_since_start, candidates)):
         who = with_verb(addresses, "has", "have")
         return f"{who} had no link to the master since starting, so newer data may be on {joined(others)}"
-    earlier_s = min(cut_off_before_s(snapshot, node) for node in candidates)
+    earlier_s = min(cut_off_before_s(snapshot, master.address, node) for node in candidates)
     if earlier_s and not (master.reachable or snapshot.master_is_down):
         who = with_verb(addresses, "lost its", "lost their")
         return f"{who} link {earlier_s} s before the master fell silent, and the master may only be restarting"

@@ -44,6 +44,11 @@ def replication_of(node: NodeView) -> Replication:
     return node.replication
 
 
+def has_data(node: NodeView) -> bool:
+    """Return whether a node has anything that a full resync would replace: keys, or function libraries."""
+    return holds_data(node) or node.info.get("number_of_libraries", "0") != "0"
+
+
 def has_run(node: NodeView, commands: frozenset[str]) -> bool:
     """Return whether a node is known to have run one of these commands since it started."""
     return node.profile is not None and not node.profile.commands.isdisjoint(commands)

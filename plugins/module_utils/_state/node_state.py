@@ -18,8 +18,8 @@ from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import is_foreign, is_unresolved, may_follow_our_node, written_apart
 from .._model.profile import keys_by_database
-from .._model.replies import AttachedReplica, Replication
-from .._model.snapshot import NodeView, Snapshot, lag_bytes, once_per_snapshot
+from .._model.replies import NEVER_MS, AttachedReplica, Replication
+from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes, once_per_snapshot
 from .._model.versions import can_copy
 
 DEFAULT_MAX_LAG_BYTES = 10 * 1024 * 1024
@@ -27,6 +27,8 @@ DEAD_AFTER_MS = 3_000
 """After this long without a reply (three of its pings), a Sentinel no longer counts as reaching a node."""
 _PING_OVERDUE_MS = 1_500
 """If the last answer is this old, a ping is unanswered."""
+HELLO_OVERDUE_MS = 5_000
+"""A Sentinel says hello to the others every two seconds. After this long without one, they no longer hear it."""
 CLOCK_SLACK_S = 2
 """The tolerance for comparing durations that two nodes report in whole seconds."""
 REPLICATION_PING_S = 10
@@ -176,6 +178,29 @@ def heard_by(snapshot: Snapshot, address: Address) -> str:
     return _heard_by_nodes(snapshot).get(snapshot.identity(address), "")
 
 
+def last_hello_ms(snapshot: Snapshot, sentinel: SentinelView) -> int:
+    """Return the time since any other Sentinel last got a hello from this one."""
+    rows = (row for view in snapshot.monitoring_sentinels for row in view.peers)
+    return min((row.last_hello_ms for row in rows if snapshot.same(row.address, sentinel.address)), default=NEVER_MS)
+
+
+def sentinel_behind_firewall(snapshot: Snapshot, node: NodeView) -> SentinelView | None:
+    """Return a Sentinel on this node's host that refuses our connections although it runs, or ``None``.
+
+    That it runs shows in a recent hello. The hello must be later than the node's last answer, because otherwise both
+    may just have been stopped together.
+    """
+    limit_ms = min(HELLO_OVERDUE_MS, (silence_ms(snapshot, node.address) or 0) - _PING_OVERDUE_MS)
+    neighbours = (view for view in snapshot.sentinels if snapshot.on_host(view.address, (node.address.host,)))
+    refusing = (view for view in neighbours if view.error_kind == ErrorKind.REFUSED)
+    return next((view for view in refusing if last_hello_ms(snapshot, view) < limit_ms), None)
+
+
+def is_stopped(snapshot: Snapshot, node: NodeView) -> bool:
+    """Return whether a node's port is closed. Any other connection error, such as a timeout, shows nothing."""
+    return node.error_kind == ErrorKind.REFUSED and sentinel_behind_firewall(snapshot, node) is None
+
+
 @once_per_snapshot
 def _heard_by_nodes(snapshot: Snapshot) -> dict[Address, str]:
     """Map each node with a live replication link to a description of the node at the other end."""
@@ -233,9 +258,12 @@ def _describe_last_contact(snapshot: Snapshot, node: NodeView, witness: str) -> 
 
 
 def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -> NodeState:
+    witness = heard_by(snapshot, node.address)
+    if node.error_kind == ErrorKind.HANDSHAKE_CLOSED and not witness:
+        # A forwarded port accepts connections, and closes them when it finds that the server is gone.
+        node = replace(node, error="the connection is closed before the TLS handshake ends", error_code="unreachable")
     if node.error_code not in ("", "unreachable") or node.error_kind == ErrorKind.PROTECTED_MODE:
         return NodeState(node.address, Condition.NO_ACCESS, f"cannot be queried: {node.error}")
-    witness = heard_by(snapshot, node.address)
     if not witness:
         since_ms = silence_ms(snapshot, node.address) or 0
         since = f", and no Sentinel has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""

@@ -18,6 +18,7 @@ from .node_history import (
     FLUSHING_COMMANDS,
     WRITING_COMMANDS,
     has_append_only_file,
+    has_data,
     has_had_no_link,
     has_loaded_nothing,
     has_run,
@@ -147,5 +148,5 @@ def replicas_to_be_overwritten(snapshot: Snapshot, master: NodeView) -> list[Nod
         has_restarted = has_data_from_before_restart(node, master)
         return has_restarted and (is_emptied(master, node) or not has_append_only_file(master))
 
-    nodes = (node for node in own_nodes(snapshot) if holds_data(node) and not (is_held(node) or is_loading(node)))
+    nodes = (node for node in own_nodes(snapshot) if has_data(node) and not (is_held(node) or is_loading(node)))
     return list(filter(is_in_danger, nodes))

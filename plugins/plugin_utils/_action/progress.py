@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, Callable, Protocol
 
 from ...module_utils._model.entry_kinds import ENTRY_KINDS, WHO_MODULE, EntryKind
-from ...module_utils._model.steps import STEPS
+from ...module_utils._model.steps import REPORTED_WAIT, STEPS
 from .._common.text import escaped
 from .._records.move import read_move
 from .._terminal.moves import master_lines
@@ -64,6 +64,8 @@ _ENTRY_KINDS_PRINTED_VERBATIM = (
 POLL_S = 0.25
 
 MAX_SILENCE_S = 2.5
+LONG_STEP_S = 10.0
+"""After this long without news, "still running" is printed at growing intervals, so that the news stay on screen."""
 
 
 class MoveFormatter:
@@ -175,7 +177,7 @@ class ProgressPrinter:
         self._file = GrowingFile(path) if path else None
         self._formatter = formatter
         self._over = threading.Event()
-        self._began_s = self._shown_s = time.monotonic()
+        self._began_s = self._shown_s = self._news_s = time.monotonic()
         self._thread = threading.Thread(target=self._poll_until_run_ends, daemon=True)
 
     def __enter__(self) -> ProgressPrinter:
@@ -203,14 +205,15 @@ class ProgressPrinter:
                     self._began_s = time.monotonic() - entry["at_ms"] / 1000
                 if (line := self._formatter.line(entry)) is not None:
                     self._print_line(line)
+                    self._news_s = self._shown_s
         except (OSError, ValueError, LookupError, TypeError) as error:
             self._file = None
             self._print_line(f"Live progress cannot be shown: {error}")
 
     def _print_heartbeat_if_due(self) -> None:
-        now_s = time.monotonic()
-        if now_s - self._shown_s >= MAX_SILENCE_S:
-            step = self._formatter.step
+        now_s, step, without_news_s = time.monotonic(), self._formatter.step, self._shown_s - self._news_s
+        interval_s = MAX_SILENCE_S if without_news_s < LONG_STEP_S else without_news_s
+        if now_s - self._shown_s >= interval_s and step != REPORTED_WAIT:
             doing = f"{step:<10}  still running" if step else f"running on {self._where}"
             self._print_line(f"{f'{now_s - self._began_s:.1f} s':>11}  {doing}")
 

@@ -13,7 +13,18 @@ import pytest
 from lab import Deployment, broken
 from lab.broken import info, write
 from lab.modules import RunningModule
-from lab.outages import APPEND_ONLY, acting, arguments, assert_whole, exhaustive, follow, hurry, printed, recover
+from lab.outages import (
+    APPEND_ONLY,
+    acting,
+    arguments,
+    assert_whole,
+    exhaustive,
+    follow,
+    hurry,
+    printed,
+    recover,
+    until_it_waits,
+)
 from lab.tripwire import Tripwire
 
 
@@ -66,10 +77,12 @@ def test_without_a_quorum_a_master_that_refuses_connections_gets_time_to_restart
         keys = write(deployment, a, "key", [b, c])
         deployment.sentinels[0].kill()
         a.kill()
-        result = recover(deployment, timeout=5)
-        assert (result["error"], result["changed"]) == ("master_heard", False), result
-        assert "gets 30 s to come back" in result["msg"]
-        a.start()
+        with RunningModule("recover", **arguments(deployment)) as running:
+            until_it_waits(deployment, running)
+            a.start()
+            result = running.result()
+        assert (result["outcome"], result["changed"]) == ("unchanged", False), result
+        assert any("gets time to come back (waiting for up to" in line for line in result["progress"]), result
         assert_whole(deployment, a, keys)
 
 

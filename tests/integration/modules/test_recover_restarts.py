@@ -6,18 +6,15 @@
 from __future__ import annotations
 
 import re
-from typing import Any
 
 import pytest
 
 from lab import Deployment, broken
-from lab.broken import NAME, configure, info, keys_of, write
-from lab.modules import run_module
+from lab.broken import configure, info, keys_of, write
 from lab.outages import (
     APPEND_ONLY,
     SLOW_SYNC,
     acting,
-    arguments,
     assert_next_failover_loses_nothing,
     assert_whole,
     exhaustive,
@@ -27,6 +24,7 @@ from lab.outages import (
     recover,
     replace_master,
     set_all,
+    status,
     stop,
 )
 from lab.pages import blocks, with_addresses
@@ -36,10 +34,6 @@ SNAPSHOTS = ["save 3600 1"]
 with_either_files = pytest.mark.parametrize(
     "files", [APPEND_ONLY, pytest.param(SNAPSHOTS, marks=exhaustive)], ids=["append-only", "snapshots"]
 )
-
-
-def status(deployment: Deployment) -> dict[str, Any]:
-    return dict(run_module("status_info", **arguments(deployment))["masters"][NAME])
 
 
 def let_it_age(deployment: Deployment) -> None:

@@ -9,7 +9,7 @@ import signal
 
 import pytest
 
-from lab import Deployment, Process, broken, outages
+from lab import broken, outages
 from lab.broken import info, keys_of, reported, write
 from lab.modules import RunningModule, run_module
 from lab.outages import (
@@ -17,29 +17,15 @@ from lab.outages import (
     acting,
     arguments,
     assert_whole,
+    cut_link,
     exhaustive,
     follow,
     hurry,
     on_every_version,
     setting,
+    until_it_waits,
 )
 from lab.sickness import printed
-
-
-def until_it_waits(deployment: Deployment, running: RunningModule, polls: int = 6) -> None:
-    """Wait until the run has polled a replica so often, or has ended. Sentinels send no ROLE."""
-
-    def count() -> int:
-        return int(deployment.nodes()[1].command("INFO", "commandstats").get("cmdstat_role", {}).get("calls", 0))
-
-    enough = count() + polls
-    deployment.wait_for(lambda: running.process.poll() is not None or count() >= enough, 90, "the run to wait")
-
-
-def cut_link(deployment: Deployment, replica: Process, seconds: int) -> None:
-    replica.command("CONFIG", "SET", "masterauth", "wrong")
-    replica.command("CLIENT", "KILL", "TYPE", "master")
-    deployment.wait_for(lambda: info(replica)["master_link_down_since_seconds"] >= seconds, 60, "the link to be old")
 
 
 @on_every_version

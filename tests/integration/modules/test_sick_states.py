@@ -184,6 +184,7 @@ def for_recover(name: str, state: str, cause: str) -> Build:
 
 LOADING = "No node takes writes: the master .* has restarted and is loading"
 DEAD = "No node takes writes: the master .* does not answer"
+UNREACHED = "No server reaches the master .*: it does not answer"
 
 
 def master_is_loading_and_plain_is_used(deployment: Deployment) -> Iterator[Sickness]:
@@ -220,7 +221,7 @@ def master_stalls(deployment: Deployment) -> Iterator[Sickness]:
         assert (printed(remedy)[0], plain_is_refused(deployment, master)) == ("recover", "master_not_down")
         master.resume()
 
-    yield Sickness("master_dead", DEAD, cure, None, {"redis_username": "operator", "redis_password": "opensesame"})
+    yield Sickness("master_dead", UNREACHED, cure, None, {"redis_username": "operator", "redis_password": "opensesame"})
 
 
 def master_loads_an_append_only_file(deployment: Deployment) -> Iterator[Sickness]:

@@ -9,9 +9,8 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from ..._client.connection import Client
-from ..._client.error_translation import is_refused
 from ..._model.address import Address
-from ..._model.errors import LinkError, ReplyError, ServerError, failure
+from ..._model.errors import ErrorKind, LinkError, ReplyError, ServerError, failure
 from ..._model.replies import (
     Replication,
     parse_info,
@@ -77,7 +76,7 @@ def refuses_connection(client: Client) -> bool:
     try:
         client.query("ROLE", timeout_s=FAST_ANSWER_S)
     except LinkError as error:
-        return is_refused(error)
+        return error.kind == ErrorKind.REFUSED
     except ReplyError:
         pass
     return False

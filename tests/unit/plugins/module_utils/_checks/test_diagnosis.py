@@ -20,7 +20,21 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.replicas import replication_progress
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import everything, missing
-from unit.builders import L0, L1, L2, NAME, OM, R, S, master_node, replica_entry, replica_node, snapshot, snapshot_with
+from unit.builders import (
+    L0,
+    L1,
+    L2,
+    NAME,
+    OM,
+    R,
+    S,
+    master_node,
+    peer_entry,
+    replica_entry,
+    replica_node,
+    snapshot,
+    snapshot_with,
+)
 from unit.plugins.module_utils._state.test_deployment_state import DEMOTED, SILENT, SITUATIONS
 from unit.situations import before, dead, nodes, unreachable, views
 
@@ -29,7 +43,11 @@ RECOVER = "ansible localhost -m redis_ha.sentinel.recover -a"
 
 
 def dead_master(dead_sentinels: int = 0, **changes: object) -> Snapshot:
-    seen = views(master=SILENT, **changes)
+    peers = tuple(peer_entry(it, last_hello_ms=SILENT.last_ok_ping_ms) for it in (L0, L1, L2))
+    seen = [
+        replace(view, peers=tuple(it for it in peers if it.address != view.address))
+        for view in views(master=SILENT, **changes)
+    ]
     return snapshot([*map(dead, seen[:dead_sentinels]), *seen[dead_sentinels:]], nodes(unreachable(OM)))
 
 

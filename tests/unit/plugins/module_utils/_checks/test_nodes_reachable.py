@@ -98,5 +98,11 @@ def test_a_server_that_cannot_be_asked(code: str, expected: str) -> None:
 
 def test_the_remedy_follows_the_kind_of_an_error_and_not_its_words() -> None:
     remedies = {kind: access_check(NodeView(R, "no", "unreachable", kind)).remedy for kind in ErrorKind}
-    assert len(set(remedies.values())) == len(ErrorKind)
+    shared = {
+        ErrorKind.REFUSED: ErrorKind.OTHER,
+        ErrorKind.HANDSHAKE_CLOSED: ErrorKind.OTHER,
+        ErrorKind.NO_ROUTE: ErrorKind.NO_CONTACT,
+    }
+    assert all(remedies[kind] == remedies[like] for kind, like in shared.items())
+    assert len(set(remedies.values())) == len(ErrorKind) - len(shared)
     assert access_check(NodeView(R, "its reply says protected mode", "unreachable")).remedy == remedies[ErrorKind.OTHER]

@@ -78,7 +78,7 @@ def alone(node: NodeView) -> Snapshot:
 
 
 def gone(address: Address, code: str = "unreachable") -> NodeView:
-    return NodeView(address, error="Connection refused", error_code=code)
+    return NodeView(address, error="Connection refused", error_code=code, error_kind=ErrorKind.REFUSED)
 
 
 def no_sentinel(code: str) -> Snapshot:

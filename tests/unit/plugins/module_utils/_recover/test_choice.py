@@ -126,6 +126,8 @@ COVERS = {
     "loads a transfer": (node(A), node(B, A, loading=1, master_sync_in_progress=1, **UNRELATED), True),
     "loads a transfer aside": (node(A), node(B, A, async_loading=1, **UNRELATED), True),
     "its master loads": (node(A, loading=1), node(B, A), False),
+    "has only functions": (node(A, keys=0), node(B, C, number_of_libraries=1, **EMPTY), False),
+    "has neither keys nor functions": (node(A, keys=0), node(B, C, number_of_libraries=0, **EMPTY), True),
     "came back empty": (node(A), node(B, **EMPTY), True),
     "has copied an empty node": (node(A), node(B, C, rdb_changes_since_last_save=5, **EMPTY), True),
     "has unsaved deletions": (node(A), node(B, rdb_changes_since_last_save=5, **EMPTY), False),

@@ -873,8 +873,9 @@ def test_nodes_that_were_held_beside_a_working_master_do_not_replace_it_unasked(
     result = model.recover(keep_diverged=True)
     assert (model.node(1).settings, model.node(2).settings) == (BARRED, BARRED)
     assert result["msg"].startswith(f"{A} has no replica")
+    model.sleep(10)
     model.kill(0, replicas_wait=True)
-    assert model.recover()["error"] == "loss_not_accepted"
+    assert model.recover()["error"] == model.recover(target=B)["error"] == "loss_not_accepted"
     assert model.recover(accept_loss=True)["outcome"] == "switched"
     assert (model.node(1).settings, model.node(2).settings) == (USUAL, USUAL)
 

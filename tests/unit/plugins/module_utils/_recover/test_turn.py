@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.turn import is_sentinels_turn
-from unit.builders import L0, L1, OM, R, master_entry, replica_node, sentinel_view, snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
 from unit.plugins.module_utils._recover.test_recover import A, B, C, ending, once
 from unit.recovery_model import NODES, SENTINELS, USUAL, Model, Sentinel
-from unit.situations import unreachable
 
 
 def just_died(down_after_ms=120_000):
@@ -53,23 +53,68 @@ def test_the_run_does_not_wait_for_sentinels_that_list_no_replica():
     assert promoted_after_s(model, nodes=NODES) == 0
 
 
+def without_successor(missed_s=0, kind=ErrorKind.REFUSED):
+    """The master has died, and no Sentinel lists a replica. The replicas may have lost their links earlier."""
+    model = Model()
+    model.write(0, "first")
+    for replica in (1, 2) if missed_s else ():
+        model.follow(replica, None)
+    model.time_s += missed_s
+    model.kill(0, replicas_wait=True)
+    model.died_s, model.error_kind, model.timeout_s = model.time_s - 60, kind, 8
+    for sentinel in model.sentinels.values():
+        sentinel.replicas = []
+    return model
+
+
+STALE, MAY_RUN = {"missed_s": 60}, {"kind": ErrorKind.OTHER}
+
+
 @pytest.mark.parametrize(
-    ("link_down_s", "refused_s", "waits"), [(1, 0, True), (1, 30, False), (1, -1, False), (6, -1, True)]
+    ("doubt", "options", "error"),
+    [
+        ({}, {}, None),
+        (STALE, {}, "loss_not_accepted"),
+        (STALE, {"min_sentinels": 2}, "loss_not_accepted"),
+        (STALE, {"keep_diverged": True}, "loss_not_accepted"),
+        (STALE, {"approved": (B,)}, "loss_not_accepted"),
+        (STALE, {"target": B}, None),
+        (STALE, {"accept_loss": True}, None),
+        (MAY_RUN, {}, "master_heard"),
+        (MAY_RUN, {"min_sentinels": 2}, None),
+        (MAY_RUN, {"target": B}, None),
+        (MAY_RUN, {"accept_loss": True}, None),
+        (STALE | MAY_RUN, {}, "master_heard"),
+        (STALE | MAY_RUN, {"min_sentinels": 2}, "loss_not_accepted"),
+    ],
+    ids=str,
 )
-def test_without_a_quorum_a_master_that_refuses_connections_gets_time_to_restart(link_down_s, refused_s, waits):
-    views = [sentinel_view(it, master=master_entry(quorum=3, last_ok_ping_ms=1000)) for it in (L0, L1)]
-    link = {"link_up": False, "link_down_s": link_down_s, "backlog_active": True}
-    replica = replica_node(R, link=link, info={"loading": "0", "uptime_in_seconds": "600"})
-    assert is_sentinels_turn(snapshot(views, (unreachable(OM), replica)), replica, refused_s, 100) == waits
+def test_which_option_lifts_which_refusal_of_the_outage_rule(doubt, options, error):
+    model = without_successor(**doubt)
+    result = model.recover(nodes=NODES, **options)
+    assert (result["error"], model.masters(), result["held"]) == (error, [] if error else [1], [])
+    if error:
+        assert result["remedy"].commands[0].options["target"] == B
+        assert [node.settings for node in model.nodes.values()] == [USUAL] * 3
 
 
-@pytest.mark.parametrize(("time_left_s", "waits"), [(31, True), (30, False)])
-def test_a_master_with_writes_that_its_replica_missed_gets_most_of_the_timeout(time_left_s, waits):
-    entry = master_entry(quorum=3, last_ok_ping_ms=50_000, down_for_ms=45_000)
-    views = [sentinel_view(it, master=entry) for it in (L0, L1)]
-    link = {"link_up": False, "link_down_s": 110, "backlog_active": True}
-    replica = replica_node(R, link=link, info={"loading": "0", "uptime_in_seconds": "600"})
-    assert is_sentinels_turn(snapshot(views, (unreachable(OM), replica)), replica, 50, time_left_s) == waits
+@pytest.mark.parametrize("mode", [{"check_mode": True}, {"plan_only": True}], ids=str)
+@pytest.mark.parametrize(("doubt", "error"), [(STALE, "loss_not_accepted"), (MAY_RUN, "master_heard")], ids=str)
+def test_a_plan_shows_the_refusal_of_the_outage_rule_without_waiting(doubt, error, mode):
+    model = without_successor(**doubt)
+    began_s = model.time_s
+    assert (model.recover(nodes=NODES, **mode)["error"], model.time_s, model.orders) == (error, began_s, [])
+
+
+def test_the_result_names_the_gap_that_the_operator_has_given_up():
+    assert "lost its link up to 59 s earlier" in without_successor(60).recover(nodes=NODES, target=B)["lossless_reason"]
+
+
+def test_a_wait_is_reported_at_growing_intervals_with_the_time_that_is_left():
+    model = just_died(60_000)
+    lines = [line for line in model.recover()["progress"] if "waiting for up to" in line]
+    assert [int(re.search(r"up to (\d+) s", line)[1]) for line in lines] == [100, 96, 88, 72, 42]
+    assert ["target=" in line for line in lines] == [True, False, False, False, False]
 
 
 def test_a_run_that_would_refuse_does_so_at_once():

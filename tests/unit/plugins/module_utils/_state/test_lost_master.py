@@ -14,7 +14,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.decide import decide
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._status.rows import with_outage
-from unit.builders import NAME, OM, R, S, master_node, replica_entry, replica_node, snapshot
+from unit.builders import NAME, OM, R, S, master_node, replica_node, snapshot
 from unit.plugins.module_utils._state.test_deployment_state import SILENT, SITUATIONS
 from unit.situations import nodes, unreachable, views
 
@@ -46,19 +46,11 @@ def test_a_master_that_sentinel_sees_down_is_replaced_while_a_replica_has_outliv
     assert decide(snapshot(views(master=down), nodes(STALLED, replica_node(S, link=RESTARTED))), PLAIN).new_master == R
 
 
-@pytest.mark.parametrize("earlier_ms", [0, 12_000])
-def test_plain_is_not_advised_for_replicas_that_lost_their_link_before_the_master_fell_silent(earlier_ms: int) -> None:
-    rows = tuple(replica_entry(it, link_down_ms=SILENT.last_ok_ping_ms + earlier_ms, info_age_ms=0) for it in (R, S))
-    replicas = [replica_node(it, link={"link_up": False}, info={"uptime_in_seconds": "9000"}) for it in (R, S)]
-    remedy = state_result(snapshot(views(master=SILENT, replicas=rows), nodes(unreachable(OM), *replicas)))["remedy"]
-    assert ("strategy=plain" in remedy, "lost their link 12 s before" in remedy) == (not earlier_ms, bool(earlier_ms))
-
-
 @pytest.mark.parametrize(
     ("earlier_s", "asked_later_s", "is_cut_off"),
-    [(0, 0, False), (6, 0, True), (0, 6, False), (6, 6, True), (1_700_000_000, 0, False)],
+    [(0, 0, False), (6, 0, True), (0, 6, False), (6, 6, True)],
 )
-def test_a_replica_s_own_count_shows_a_lost_link_that_the_sentinels_have_not_read(
+def test_plain_is_refused_for_replicas_that_lost_their_link_before_the_master_last_answered(
     earlier_s: int, asked_later_s: int, is_cut_off: bool
 ) -> None:
     link = {"link_up": False, "link_down_s": SILENT.last_ok_ping_ms // 1000 + earlier_s + asked_later_s}

@@ -17,6 +17,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps imp
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.progress import (
     MAX_SILENCE_S,
     GrowingFile,
+    LineFormatter,
     MoveFormatter,
     ProgressPrinter,
 )
@@ -143,6 +144,22 @@ def test_a_silent_run_is_said_to_be_at_work(tmp_path: Path, monkeypatch: pytest.
         now_s += 0.25
     assert lines[1] == "      3.0 s  fence       still running"
     assert (len(lines) - 1) == int(39 * 0.25 / MAX_SILENCE_S)
+
+
+@pytest.mark.parametrize(("step", "times_s"), [("follow", [2.5, 5, 7.5, 10, 20, 40, 80]), ("wait", [])])
+def test_still_running_comes_at_growing_intervals_unless_the_module_reports_its_wait(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, step: str, times_s: list[float]
+) -> None:
+    now_s = 100.0
+    monkeypatch.setattr(time, "monotonic", lambda: now_s)
+    path = tmp_path / "entries"
+    path.write_text(json.dumps({"at_ms": 0, "step": step, "text": "why"}) + "\n")
+    lines: list[str] = []
+    telling = ProgressPrinter(lines.append, "localhost", path, LineFormatter())
+    for _look in range(480):
+        telling.poll()
+        now_s += 0.25
+    assert [float(line.split()[0]) for line in lines[1:]] == times_s
 
 
 def test_before_the_first_entry_it_says_where_the_work_is(monkeypatch: pytest.MonkeyPatch) -> None:

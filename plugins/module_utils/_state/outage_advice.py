@@ -1,0 +1,88 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Puts the next step of an outage into words. ``status`` and ``recover`` print the same sentences.
+
+Pure. This module is private to the collection redis_ha.sentinel.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from .._model.address import Address
+from .._model.command_line import Remedy
+from .._model.hold import hold_config_lines
+from .._model.identity import own_nodes
+from .._model.snapshot import NodeView, Snapshot
+from .._model.wording import joined
+from .next_commands import recover_command
+from .node_history import has_append_only_file
+from .outage import Outage, Step
+
+DO_NOT_START = (
+    "Do not start it yet, nor its host: the replicas would copy what it had saved, and lose every newer write."
+)
+REPAIR_NETWORK = "Repair the network, or make sure that the master is down."
+
+
+def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
+    """Return the next step for an operator who has not run ``recover`` yet, followed by that command."""
+    recover = recover_command(snapshot)
+    if outage.step == Step.START_MASTER:
+        hurry = "Hurry, because Sentinel is going to promote one." * (not outage.why_not_replaced)
+        start = how_to_start_master(snapshot, outage)
+        return Remedy(f"Promote no replica yet: {outage.why_stale}.", hurry, f"{start}. Then run:", recover)
+    if outage.step == Step.REPAIR_NETWORK:
+        return Remedy(
+            f"Promote no replica yet: the master may still take writes, because {outage.why_not_gone}.",
+            f"{outage.why_not_replaced}. {REPAIR_NETWORK} This shows what each node has, and how to go on without it:",
+            recover,
+        )
+    if outage.step == Step.PROMOTE:
+        return Remedy(
+            f"{DO_NOT_START} {outage.why_not_replaced}. To promote the node with the newest data, run:", recover
+        )
+    after = f"{snapshot.down_after_ms // 1000} s of silence"
+    wait = f"Wait: it may still take writes, because {outage.why_not_gone}." if outage.why_not_gone else ""
+    return Remedy(
+        wait or DO_NOT_START,
+        f"Sentinel replaces it after {after}.",
+        outage.why_stale_successor and f"Its choice is not the best: {outage.why_stale_successor}.",
+        "This waits for that, and promotes a replica if Sentinel does not:",
+        recover,
+    )
+
+
+def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
+    """Say how to start a master that may have writes which no replica has, as a sentence without a full stop.
+
+    The master cannot be asked, so it is assumed to save its data as its replicas do. With an append-only file it
+    returns with every write. It then needs a hold only if a replica may be promoted first.
+    """
+    nodes = own_nodes(snapshot)
+    answering = [node for node in nodes if node.reachable]
+    may_be_replaced = outage.successors or 2 * len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels)
+    if _have_append_only_files(answering) and not (may_be_replaced or any(node.is_master for node in answering)):
+        start = f"Start {outage.master.address} as it is, provided that it has an append-only file like its replicas"
+    else:
+        start = how_to_start_safely([node.address for node in nodes if not node.reachable], answering)
+    return f"If it still runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start
+
+
+def how_to_start_safely(stopped: Sequence[Address], answering: Sequence[NodeView]) -> str:
+    """Say how to start nodes so that no full resync overwrites their data or that of the ``answering`` nodes.
+
+    A hold protects the node itself. ``replicaof`` keeps it from starting as a master, whose snapshot the replicas would
+    copy however old it is. A master with an append-only file has all their writes, so it may return as one.
+    """
+    if not answering:
+        return f"Start {joined(stopped)} safely, as docs/runbooks/master-down.md shows"
+    first = min(answering, key=lambda node: not node.is_master)
+    may_be_master = _have_append_only_files(answering) and not first.is_master
+    follow = "" if may_be_master else f"`replicaof {first.address.host} {first.address.port}`, "
+    return f"Start {joined(stopped)} with {follow}{hold_config_lines(first)} in the configuration"
+
+
+def _have_append_only_files(nodes: Sequence[NodeView]) -> bool:
+    return bool(nodes) and all(map(has_append_only_file, nodes))

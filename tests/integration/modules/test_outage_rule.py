@@ -1,0 +1,223 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""With an unreachable master, `status` and `recover` act only on proof, and their advice loses nothing."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+import redis
+
+from lab import Deployment, Process, broken
+from lab.broken import configure, info, keys_of, write
+from lab.certificates import make_certificates
+from lab.distance import Distance
+from lab.modules import RunningModule
+from lab.outages import (
+    APPEND_ONLY,
+    SLOW_SYNC,
+    acting,
+    arguments,
+    assert_whole,
+    cut_link,
+    exhaustive,
+    follow,
+    hurry,
+    on_every_version,
+    printed,
+    recover,
+    replace_master,
+    status,
+    until_it_waits,
+)
+from lab.sickness import words_besides_commands
+
+
+def wait_until_unheard(deployment: Deployment) -> None:
+    def is_unheard(sentinel: Process) -> bool:
+        return not sentinel.alive or int(broken.entry(sentinel)["last-ok-ping-reply"]) > 3500
+
+    deployment.wait_for(lambda: all(map(is_unheard, deployment.sentinels)), 60, "the master to be unheard")
+
+
+def kill_master_after_its_links(deployment: Deployment) -> tuple[set[str], set[str]]:
+    """The replicas lose their links, and later the master dies. Return their keys, and the master's."""
+    a, b, c = deployment.nodes()
+    keys = write(deployment, a, "saved", [b, c])
+    a.command("SAVE")
+    keys |= write(deployment, a, "replicated", [b, c])
+    cut_link(deployment, b, 0)
+    cut_link(deployment, c, 7)
+    missed = write(deployment, a, "missed")
+    deployment.wait_for(lambda: int(broken.entry(deployment.sentinels[1])["last-ok-ping-reply"]) < 1000, 30, "a ping")
+    a.kill()
+    for replica in (b, c):
+        replica.command("CONFIG", "SET", "masterauth", "")
+    return keys, keys | missed
+
+
+def start_as_advised(node: Process, advice: str) -> None:
+    configure(node, add=re.findall(r"`([^`]+)`", advice))
+    node.start()
+
+
+@on_every_version
+def test_a_master_with_writes_that_no_replica_has_is_started_and_not_replaced(spec: str) -> None:
+    with acting(spec, quorum=3, node_config=APPEND_ONLY) as deployment:
+        a, b, _c = deployment.nodes()
+        deployment.sentinels[0].kill()
+        _replicated, keys = kill_master_after_its_links(deployment)
+        wait_until_unheard(deployment)
+        advice = status(deployment)["state"]["remedy"]
+        refusals = [recover(deployment, check_mode=True), recover(deployment, timeout=5, min_sentinels=2)]
+        assert [(it["error"], it["changed"]) for it in refusals] == [("loss_not_accepted", False)] * 2, refusals
+        for text in (advice, *(it["msg"] for it in refusals)):
+            assert re.search(rf"may lack its last \d+ s of writes\. Start {a.address} as it is", text), text
+        assert f"To give up writes only on {a.address}" in refusals[1]["remedy"]
+        assert (len(words_besides_commands(refusals[1])) <= 70, info(b)["role"]) == (True, "slave")
+        start_as_advised(a, advice)
+        assert follow(advice)["outcome"] == "unchanged"
+        assert_whole(deployment, a, keys)
+
+
+@on_every_version
+@pytest.mark.parametrize("newest", ["replicas", pytest.param("snapshot", marks=exhaustive)])
+def test_a_master_with_only_a_snapshot_is_started_so_that_the_newer_data_win(spec: str, newest: str) -> None:
+    with acting(spec, quorum=3) as deployment:
+        a, b, c = deployment.nodes()
+        deployment.sentinels[0].kill()
+        if newest == "snapshot":
+            write(deployment, a, "replicated", [b, c])
+            cut_link(deployment, b, 0)
+            cut_link(deployment, c, 7)
+            write(deployment, a, "missed")
+            a.command("SAVE")
+            keys = keys_of(a)
+            a.kill()
+            for replica in (b, c):
+                replica.command("CONFIG", "SET", "masterauth", "")
+        else:
+            keys, _lost = kill_master_after_its_links(deployment)
+        wait_until_unheard(deployment)
+        advice = status(deployment)["state"]["remedy"]
+        start = re.search(rf"Start {a.address} with `replicaof .* in the configuration", advice)[0]
+        assert start in recover(deployment, check_mode=True)["msg"]
+        start_as_advised(a, start)
+        result = follow(advice)
+        assert (result["outcome"], result["discarded"]) == ("switched", []), result
+        assert (deployment.master() is a) == (newest == "snapshot")
+        assert_whole(deployment, deployment.master(), keys)
+
+
+def test_a_stale_replica_is_left_to_sentinel_and_the_run_says_so() -> None:
+    with acting(node_config=APPEND_ONLY, down_after_ms=300_000) as deployment:
+        a, _b, _c = deployment.nodes()
+        _replicated, keys = kill_master_after_its_links(deployment)
+        wait_until_unheard(deployment)
+        assert "Sentinel is going to promote one" in status(deployment)["state"]["remedy"]
+        refused = recover(deployment, timeout=5)
+        assert (refused["error"], refused["changed"]) == ("loss_not_accepted", False), refused
+        (said, *_later) = (line for line in refused["progress"] if "going to promote old data" in line)
+        with RunningModule("recover", **arguments(deployment)) as running:
+            until_it_waits(deployment, running)
+            start_as_advised(a, said)
+            result = running.result()
+        while result["error"] or result["held"]:
+            assert printed(result["msg"])[0]["target"] == a.address, result
+            result = follow(result["msg"])
+        assert_whole(deployment, a, keys)
+
+
+def test_the_first_command_names_the_replica_that_has_every_write() -> None:
+    with acting(down_after_ms=300_000) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "first", [b, c])
+        cut_link(deployment, c, 0)
+        keys |= write(deployment, a, "second", [b], count=200)
+        a.kill()
+        c.command("CONFIG", "SET", "masterauth", "")
+        refused = recover(deployment, target=c.address)
+        assert [options["target"] for options in printed(refused["remedy"])] == [b.address, c.address], refused
+        assert follow(refused["remedy"])["outcome"] == "switched"
+        assert_whole(deployment, b, keys)
+
+
+def test_a_replaced_master_is_started_as_a_replica() -> None:
+    with acting() as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        new = replace_master(deployment, a)
+        remedies = deployment.wait_for(
+            lambda: {it["remedy"] for it in status(deployment)["findings"] if "Add `replicaof" in it["remedy"]},
+            30,
+            "the advice",
+        )
+        assert not [it for it in status(deployment)["findings"] if it["remedy"].startswith("Start it")]
+        start_as_advised(a, remedies.pop())
+        with pytest.raises(redis.ReadOnlyError):
+            a.command("SET", "lost", 1)
+        assert_whole(deployment, new, keys)
+
+
+def test_a_dead_host_behind_a_forwarded_tls_port_is_replaced_with_consent(tmp_path: Path) -> None:
+    certificates = make_certificates(tmp_path)
+    files = certificates.client_options()
+    login = {"tls": True, "ca_certs": files["ssl_ca_certs"]}
+    login |= {"client_cert_file": files["ssl_certfile"], "client_key_file": files["ssl_keyfile"]}
+    with acting(tls=certificates, quorum=3) as deployment, Distance(deployment.addresses, 0) as forwarded:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        login["address_map"] = forwarded.address_map
+        deployment.sentinels[0].kill()
+        a.kill()
+        wait_until_unheard(deployment)
+        refused = recover(deployment, **login, check_mode=True)
+        assert (refused["error"], "certificate" in refused["msg"]) == ("master_heard", False), refused
+        assert "certificate" not in status(deployment, **login)["state"]["detail"]
+        result = recover(deployment, **login, target=b.address, accept_loss=True)
+        assert result["outcome"] == "switched", result
+        assert_whole(deployment, b, keys)
+
+
+def test_without_a_quorum_the_wait_for_a_dead_master_fits_into_the_timeout() -> None:
+    with acting(quorum=3) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write(deployment, a, "key", [b, c])
+        deployment.sentinels[0].kill()
+        a.kill()
+        hurry(deployment)
+        result = recover(deployment, timeout=25)
+        assert result["outcome"] == "switched", result
+        assert_whole(deployment, deployment.master(), keys)
+
+
+def test_the_result_says_that_a_replica_was_assumed_to_be_current() -> None:
+    with acting() as deployment:
+        a, b, c = deployment.nodes()
+        write(deployment, a, "key", [b, c])
+        a.kill()
+        for sentinel in deployment.sentinels:
+            sentinel.restart()
+        wait_until_unheard(deployment)
+        planned = recover(deployment, check_mode=True)
+        assert (planned["outcome"], "only assumed" in planned["lossless_reason"]) == ("planned", True), planned
+
+
+def test_a_function_library_is_data() -> None:
+    with acting("redis-7.0") as deployment:
+        a, b, c = deployment.nodes()
+        a.command("FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('one', function() return 1 end)")
+        deployment.wait_for(lambda: all(info(it)["number_of_libraries"] for it in (b, c)), 30, "the library")
+        a.kill()
+        broken.delete_snapshot(a)
+        configure(a, add=SLOW_SYNC)
+        a.start()
+        deployment.wait_for(lambda: info(a)["connected_slaves"] == 2, 30, "the replicas to ask for a full resync")
+        assert "This is urgent" in status(deployment)["state"]["remedy"]
+        result = recover(deployment)
+        assert result["outcome"] == "switched", result
+        assert_whole(deployment, deployment.master(), set())
+        assert [info(node)["number_of_libraries"] for node in (a, b, c)] == [1, 1, 1]

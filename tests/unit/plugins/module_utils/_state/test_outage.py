@@ -1,0 +1,255 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The outage rule. Each row changes one thing in an outage, and that one thing decides the next step."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import state_result
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.turn import wait_for
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.outage import Step, assess_outage
+from unit.builders import (
+    L0,
+    L1,
+    L2,
+    OM,
+    R,
+    S,
+    master_entry,
+    master_node,
+    peer_entry,
+    replica_entry,
+    replica_node,
+    sentinel_view,
+    snapshot,
+)
+from unit.situations import GONE, unreachable
+
+SILENT_S = 20
+DOWN = frozenset({"master", "s_down", "disconnected"})
+NOT_DOWN = frozenset({"master", "disconnected"})
+TIMEOUT = ErrorKind.NO_CONTACT
+
+
+def replica(address=R, closed_s=SILENT_S, last_io_s=None, state="connect", info=(), link=(), **changes):
+    """A replica whose link has been closed for ``closed_s``, or is up and had traffic ``last_io_s`` ago."""
+    is_up = last_io_s is not None
+    own = {"link_up": is_up, "link_down_s": -1 if is_up else closed_s, **dict(link)}
+    fields = {"uptime_in_seconds": "9000", "db0": "keys=5", **dict(info)}
+    fields |= {"master_last_io_seconds_ago": str(last_io_s if is_up else -1)}
+    return replica_node(address, link=own, info=fields, role=Role("replica", 1000, OM, state), **changes)
+
+
+def outage(kind=ErrorKind.REFUSED, replicas=None, quorum=3, neighbour=ErrorKind.REFUSED, hello_s=SILENT_S, **more):
+    """The master and the Sentinel on its host last answered 20 s ago. With ``quorum`` 2, Sentinel can fail over."""
+    replicas = [replica()] if replicas is None else replicas
+    entry = {"flags": DOWN, "last_ok_ping_ms": 1000 * SILENT_S, "quorum": quorum, **more.get("entry", {})}
+    rows = more.get("rows", tuple(replica_entry(it.address) for it in replicas))
+    lost = more.get("lost", L0)
+    views = [
+        sentinel_view(
+            address,
+            master=master_entry(**{**entry, **changes}),
+            replicas=rows,
+            peers=(peer_entry(lost, last_hello_ms=int(1000 * hello_s)), peer_entry(L1 if address == L2 else L2)),
+            **more.get("view", {}),
+        )
+        for address, changes in ((L1, {}), (L2, more.get("second", {})))
+    ]
+    gone = SentinelView(lost, "no", "unreachable", neighbour)
+    return snapshot([gone, *views], [NodeView(OM, "no", more.get("code", "unreachable"), kind), *replicas])
+
+
+UNDATED = {"run_id": "", "last_ping_sent_ms": 1000 * SILENT_S}
+RESTARTED = {"closed_s": -1, "link": {"backlog_active": False}}
+PROMOTED = {"second_offset": 901, "replid2": "c" * 40}
+KEPT = {"masteruser": "redis_ha.sentinel:hold:1:100:"}
+SHORT_TIMEOUT = Profile(settings={"repl-timeout": "15"})
+START, REPAIR, WAIT, PROMOTE = Step.START_MASTER, Step.REPAIR_NETWORK, Step.WAIT_FOR_SENTINEL, Step.PROMOTE
+
+STEPS = {
+    "port closed, replica current": (outage(), PROMOTE),
+    # The master is alive.
+    "a Sentinel hears it": (outage(second={"flags": frozenset({"master"}), "last_ok_ping_ms": 500}), Step.REACH_MASTER),
+    "a replica hears it": (outage(replicas=[replica(last_io_s=0)]), Step.REACH_MASTER),
+    "it rejects our login": (outage(ErrorKind.OTHER, code="auth"), Step.REACH_MASTER),
+    "it closes the handshake": (outage(ErrorKind.HANDSHAKE_CLOSED, code="tls"), REPAIR),
+    "it closes the handshake, and is heard": (
+        outage(ErrorKind.HANDSHAKE_CLOSED, [replica(last_io_s=0)], code="tls"),
+        Step.REACH_MASTER,
+    ),
+    # The replica is current.
+    "link closed 3 s earlier": (outage(replicas=[replica(closed_s=23)]), PROMOTE),
+    "link closed 4 s earlier": (outage(replicas=[replica(closed_s=24)]), START),
+    "asked 4 s after the Sentinels": (outage(replicas=[replica(closed_s=24, answered_ms=4000)]), PROMOTE),
+    "another Sentinel heard it later": (outage(second={"last_ok_ping_ms": 10_000}), START),
+    "that Sentinel has never heard it": (outage(second={**UNDATED, "last_ok_ping_ms": 10_000}), PROMOTE),
+    "that Sentinel watches another node": (outage(second={"address": GONE, "last_ok_ping_ms": 10_000}), PROMOTE),
+    "link up, idle for one ping": (outage(replicas=[replica(last_io_s=30)]), PROMOTE),
+    "link up, idle for longer": (outage(replicas=[replica(last_io_s=31)]), START),
+    "link closed later by the host": (outage(replicas=[replica(closed_s=5)]), PROMOTE),
+    "link timed out later": (outage(replicas=[replica(closed_s=5, state="connecting")]), START),
+    "link timed out with the master": (
+        outage(replicas=[replica(closed_s=5, state="connecting", profile=SHORT_TIMEOUT)]),
+        PROMOTE,
+    ),
+    "link closed with the master, host off": (outage(replicas=[replica(state="connecting")]), PROMOTE),
+    "never linked since its demotion": (outage(replicas=[replica(closed_s=-1, info={"sync_full": "1"})]), START),
+    "link older than the process": (
+        outage(replicas=[replica(info={"uptime_in_seconds": "9", "sync_full": "1"})]),
+        START,
+    ),
+    "one of two is current": (outage(replicas=[replica(closed_s=80), replica(S)]), PROMOTE),
+    "the current one was set aside": (outage(replicas=[replica(closed_s=80), replica(S, config=KEPT)]), START),
+    "nothing dates the outage": (outage(replicas=[replica(closed_s=80)], entry=UNDATED), PROMOTE),
+    "undated, and the replica has restarted": (outage(replicas=[replica(**RESTARTED)], entry=UNDATED), START),
+    "promoted by hand": (outage(replicas=[master_node(R, link=PROMOTED)]), PROMOTE),
+    "a master that was never a replica": (outage(replicas=[master_node(R, info={"sync_full": "1"})]), START),
+    "every replica is dead": (
+        outage(replicas=[unreachable(R)], rows=(replica_entry(R, last_ok_ping_ms=9000),)),
+        START,
+    ),
+    "only we do not reach the replica": (outage(replicas=[unreachable(R)]), PROMOTE),
+    "no replica is listed": (outage(replicas=[]), PROMOTE),
+    # The master is gone.
+    "its Sentinel refuses us, and is heard": (outage(hello_s=0.6), REPAIR),
+    "its Sentinel is no longer heard": (outage(hello_s=5), PROMOTE),
+    "its Sentinel times out, and is heard": (outage(hello_s=0.6, neighbour=TIMEOUT), PROMOTE),
+    "a Sentinel elsewhere refuses us": (outage(hello_s=0.6, lost=GONE), PROMOTE),
+    "both have just stopped": (
+        outage(replicas=[replica(closed_s=1)], hello_s=0.6, entry={"last_ok_ping_ms": 1500}),
+        PROMOTE,
+    ),
+    # Sentinel acts.
+    "Sentinel will act": (outage(quorum=2), WAIT),
+    "Sentinel will act after a timeout": (outage(TIMEOUT, quorum=2, entry={"flags": NOT_DOWN}), WAIT),
+    "Sentinel will promote old data": (outage(quorum=2, replicas=[replica(closed_s=30)]), START),
+    "Sentinel is overdue": (outage(TIMEOUT, quorum=2, entry={"down_for_ms": 10_000}), PROMOTE),
+    "one Sentinel is not overdue": (
+        outage(quorum=2, entry={"down_for_ms": 10_000}, second={"down_for_ms": 9000}),
+        WAIT,
+    ),
+    "no replica that Sentinel would promote": (outage(TIMEOUT, quorum=2, rows=(replica_entry(R, priority=0),)), REPAIR),
+    "the Sentinels do not reach each other": (outage(TIMEOUT, quorum=2, view={"quorum_ok": False}), REPAIR),
+    "the Sentinels deny votes": (outage(TIMEOUT, quorum=2, view={"refused_voter": "peer"}), REPAIR),
+}
+
+
+@pytest.mark.parametrize("name", STEPS)
+def test_the_next_step(name):
+    seen, step = STEPS[name]
+    assert assess_outage(seen).step == step
+
+
+def test_there_is_no_outage_while_the_master_answers():
+    assert assess_outage(snapshot()) is None
+
+
+@pytest.mark.parametrize("kind", ErrorKind)
+def test_only_a_refused_connection_shows_that_the_master_is_gone(kind):
+    seen, is_proof = outage(kind), kind == ErrorKind.REFUSED
+    found = assess_outage(seen)
+    assert (not found.why_not_gone, found.step == PROMOTE) == (is_proof, is_proof)
+    assert state_result(seen)["detail"].startswith("No node takes writes") == is_proof
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "is_gone"),
+    [(DOWN, DOWN, True), (DOWN, NOT_DOWN, False), (DOWN | {"o_down"}, NOT_DOWN, True), (NOT_DOWN, NOT_DOWN, False)],
+)
+def test_sentinel_shows_that_the_master_is_gone_only_with_a_quorum(first, second, is_gone):
+    found = assess_outage(outage(TIMEOUT, quorum=2, entry={"flags": first}, second={"flags": second}))
+    assert (not found.why_not_gone) == is_gone
+
+
+@pytest.mark.parametrize(
+    ("seen", "missed_s", "is_assumed"),
+    [
+        (outage(), 0, False),
+        (outage(replicas=[replica(closed_s=80), replica(S, closed_s=90)]), 60, False),
+        (outage(replicas=[replica(closed_s=80), replica(S)]), 0, False),
+        (outage(entry=UNDATED), 0, True),
+        (outage(replicas=[replica(**RESTARTED)], entry=UNDATED), 0, False),
+    ],
+)
+def test_the_gap_and_the_assumption_are_reported(seen, missed_s, is_assumed):
+    found = assess_outage(seen)
+    assert (found.missed_s, found.is_assumed) == (missed_s, is_assumed)
+
+
+APPEND_ONLY = {"aof_enabled": "1"}
+HOLD = "`masteruser redis_ha.sentinel:hold:1::`"
+ADVICE = {
+    "append-only": (
+        outage(replicas=[replica(closed_s=80, info=APPEND_ONLY)]),
+        f"last 60 s of writes. Start {OM} as it is",
+    ),
+    "snapshots": (outage(replicas=[replica(closed_s=80)]), f"Start {OM} with `replicaof {R.host} {R.port}`, {HOLD}"),
+    "one replica without the file": (
+        outage(replicas=[replica(closed_s=80, info=APPEND_ONLY), replica(S, closed_s=80)]),
+        f"Start {OM} with `replicaof",
+    ),
+    "Sentinel may be faster": (
+        outage(replicas=[replica(closed_s=30, info=APPEND_ONLY)], quorum=2),
+        f"Sentinel is going to promote one. Start {OM} with {HOLD}",
+    ),
+    "it may still run": (
+        outage(TIMEOUT, [replica(closed_s=80)]),
+        "If it still runs, repair the network. Otherwise: Start",
+    ),
+    "every node is dead": (STEPS["every replica is dead"][0], f"Start {OM}, {R} safely"),
+    "a firewall": (outage(hello_s=0.6), f"still hear Sentinel {L0}. Sentinel cannot replace it"),
+    "no quorum": (outage(), "Do not start it yet"),
+    "Sentinel prefers the stale one": (
+        outage(replicas=[replica(closed_s=30, link={"priority": 1}), replica(S)], quorum=2),
+        f"Its choice is not the best: {R} has lost contact",
+    ),
+    "promoted by hand, the master may run": (outage(TIMEOUT, [master_node(R, link=PROMOTED)]), "Repair the network"),
+}
+
+
+@pytest.mark.parametrize("name", ADVICE)
+def test_the_advice_of_status(name):
+    seen, words = ADVICE[name]
+    remedy = state_result(seen)["remedy"]
+    assert words in remedy
+    assert not [option for option in ("strategy=plain", "target=", "accept_loss") if option in remedy]
+
+
+def test_a_minority_of_the_sentinels_does_not_show_that_the_master_can_return_as_it_is():
+    seen = ADVICE["append-only"][0]
+    alone = replace(seen, sentinels=(*seen.sentinels[:2], SentinelView(L2, "no", "unreachable")))
+    assert f"Start {OM} with {HOLD}" in state_result(alone)["remedy"]
+
+
+PATIENT = {"flags": NOT_DOWN, "down_after_ms": 600_000}
+NO_SUCCESSOR = {"quorum": 2, "rows": ()}
+WAITS = {
+    "no quorum": (outage(), 10, 110, 120, 20),
+    "no quorum, and the restart is overdue": (outage(), 30, 90, 120, None),
+    "no quorum, and a short timeout": (outage(), 0, 25, 25, 12.5),
+    "no quorum, and half of a short timeout is over": (outage(), 12.5, 12.5, 25, None),
+    "no quorum, and no answer": (outage(TIMEOUT), -1, 120, 120, None),
+    "no successor": (outage(**NO_SUCCESSOR), 0, 120, 120, None),
+    "no successor, and the name does not resolve": (outage(ErrorKind.OTHER, **NO_SUCCESSOR), 0, 120, 120, 30),
+    "stale": (outage(replicas=[replica(closed_s=80)]), 50, 31, 120, 1),
+    "stale, and only the reserve is left": (outage(replicas=[replica(closed_s=80)]), 50, 30, 120, None),
+    "Sentinel acts in time": (outage(quorum=2), 40, 80, 120, 80),
+    "Sentinel is slow": (outage(quorum=2, entry=PATIENT), 10, 110, 120, 20),
+    "Sentinel is slow, and the restart is overdue": (outage(quorum=2, entry=PATIENT), 30, 90, 120, None),
+    "Sentinel is slow, and stale": (outage(quorum=2, replicas=[replica(closed_s=30)], entry=PATIENT), 30, 90, 120, 90),
+}
+
+
+@pytest.mark.parametrize("name", WAITS)
+def test_how_long_recover_waits(name):
+    seen, refused_s, time_left_s, timeout_s, left_s = WAITS[name]
+    wait = wait_for(seen, assess_outage(seen), refused_s, time_left_s, timeout_s)
+    assert (wait and wait.left_s) == left_s
