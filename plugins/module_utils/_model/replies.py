@@ -99,6 +99,7 @@ class MasterEntry:
     role_reported_ms: int = 0
     """For how long this Sentinel has seen the master in ``role_reported``."""
     is_ping_refused: bool = False
+    notification_script: bool = False
 
     @property
     def has_answered(self) -> bool:
@@ -150,6 +151,7 @@ def parse_master_entry(reply: Sequence[Any]) -> MasterEntry:
         role_reported=fields.get("role-reported", ""),
         last_ok_ping_ms=_number(fields, "last-ok-ping-reply"),
         client_reconfig_script=bool(fields.get("client-reconfig-script")),
+        notification_script=bool(fields.get("notification-script")),
         last_ping_sent_ms=_number(fields, "last-ping-sent"),
         down_for_ms=_number(fields, "s-down-time"),
         role_reported_ms=_number(fields, "role-reported-time"),

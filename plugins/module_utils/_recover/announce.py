@@ -18,7 +18,7 @@ from .._model.notes import warning
 from .._model.replies import parse_info, parse_master_entry
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined, with_verb
-from .hellos import detour_address, hello_commands, hello_sender, needs_detour, next_epoch
+from .hellos import IgnoredHello, detour_address, hello_commands, hello_sender, needs_detour, next_epoch
 from .members import is_agreed_master
 
 SCRIPTS_WAIT_S = 15.0
@@ -74,12 +74,12 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
             " master's address changes, and here never as leader"
         )
         job.note(warning(f"{text}. Check that what the script moves, such as a virtual address, leads to {master}"))
-    left = {}
+    left: dict[Address, str] = {}
     for address, answer in pool.gather(views, tell).items():
         if isinstance(answer, ServerError):
             left[address] = f"Sentinel {address} could not be told ({answer.message})"
         elif not snapshot.same(answer, master) and pool.endpoint(answer) != pool.endpoint(master):
-            left[address] = f"Sentinel {address} received the announcement but still reports {answer}"
+            left[address] = IgnoredHello(f"Sentinel {address} received the announcement but still reports {answer}")
         else:
             job.say("announce", f"Sentinel {address} reports {master} since epoch {epoch}")
     return left

@@ -4,16 +4,21 @@
 """Builds the hello messages that make a Sentinel switch to the new master.
 
 A hello with a higher config epoch changes the master's address, and leaves the Sentinel's other settings as they are.
+Sentinel does not document that, so this file also has the remedy for Sentinels that ignore the message.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
+import shlex
+from collections.abc import Collection, Iterator, Mapping
+
 from .._model.address import Address
 from .._model.hello import Route
 from .._model.replies import MasterEntry, PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
+from .._model.wording import joined
 
 EPOCH_LEAD = 1000
 """The minimum by which the new config epoch exceeds the highest one seen.
@@ -24,6 +29,10 @@ INFO_PERIOD_MS = 10_000
 """How often a Sentinel asks a master for its role (``sentinel_info_period``)."""
 LATE_INFO_MS = 3_000
 """The margin for a busy Sentinel that sends its periodic ``INFO`` late."""
+
+
+class IgnoredHello(str):
+    """The message for a Sentinel that has accepted a hello without an error, but still reports another master."""
 
 
 def next_epoch(snapshot: Snapshot, wall_s: float) -> int:
@@ -98,3 +107,49 @@ def hello_commands(snapshot: Snapshot, view: SentinelView, master: Address, epoc
     spelled = view.master.address if is_monitored else row.address if row else master
     route = Route(view.address, speaker, view.master.address, view.master.config_epoch, spelled)
     return [route.new_master_hello(snapshot.master_name, epoch)]
+
+
+def steps_without_hellos(snapshot: Snapshot, ignoring: Collection[Address], master: Address) -> Iterator[str]:
+    """Yield the sentences that say how to make the Sentinels in ``ignoring`` monitor ``master`` by documented means.
+
+    All of them must forget the old master before any monitors the new one. That one begins at config epoch 0, so a
+    Sentinel that still had the old address, or returned with it, would win.
+
+    ``SENTINEL FAILOVER`` is no way out: it may promote a replica of ``master``, which goes on taking writes.
+    """
+    views = snapshot.monitoring_sentinels
+    entries = {view.address: view.master for view in views if view.master and view.address in ignoring}
+    edit = (
+        f"put {master.host} {master.port} into the `sentinel monitor` line of {snapshot.master_name},"
+        " and delete its `sentinel known-replica` lines"
+    )
+    yield f"Act now: applications do not find {master}, and Sentinel may undo its promotion."
+    if len(entries) < len(views):
+        yield f"Check that {joined(entries)} can reach {master}, and rerun. Go on only if that does not help."
+    if any(entry.client_reconfig_script or entry.notification_script for entry in entries.values()):
+        # By default SENTINEL SET refuses scripts, so they could not be put back after SENTINEL REMOVE.
+        yield f"To keep their scripts, stop all of {joined(entries)}. In each sentinel.conf, {edit}. Then start them."
+    else:
+        yield from _steps_to_monitor_anew(shlex.quote(snapshot.master_name), entries, master)
+    if absent := [view.address for view in snapshot.sentinels if not view.reachable]:
+        yield f"Before Sentinel {joined(absent)} returns, {edit}."
+    yield (
+        "The Sentinels then forget every node that is down."
+        f" Add `replicaof {master.host} {master.port}` to its configuration before it starts."
+    )
+
+
+def _steps_to_monitor_anew(name: str, entries: Mapping[Address, MasterEntry], master: Address) -> Iterator[str]:
+    """Yield the commands that replace a monitored master. No command shows a login, so the operator must copy that."""
+    yield f"From each sentinel.conf, copy any auth-user, auth-pass, rename-command and master-reboot lines of {name}."
+    yield f"Send `SENTINEL REMOVE {name}` to all of {joined(entries)}; applications find no master until the next step."
+    by_commands: dict[str, list[Address]] = {}
+    for address, entry in entries.items():
+        commands = (
+            f"`SENTINEL MONITOR {name} {master.host} {master.port} {entry.quorum}` and `SENTINEL SET {name}"
+            f" down-after-milliseconds {entry.down_after_ms} failover-timeout {entry.failover_timeout_ms}"
+            f" parallel-syncs {entry.parallel_syncs}`"
+        )
+        by_commands.setdefault(commands, []).append(address)
+    yield from (f"Then send {commands} to {joined(addresses)}." for commands, addresses in by_commands.items())
+    yield f"Restore each copied line at once, with SENTINEL SET {name} OPTION VALUE."

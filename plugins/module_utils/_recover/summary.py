@@ -9,6 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from .._model.address import Address
 from .._model.command_line import Remedy
@@ -20,6 +21,7 @@ from .._model.wording import joined
 from .._state.restarted_master import why_restart_lost_writes
 from .advice import Advice
 from .choice import Choice
+from .hellos import IgnoredHello, steps_without_hellos
 from .plan import no_sentinel
 from .settings import has_leftovers
 
@@ -96,7 +98,8 @@ def unfinished_recovery_error(
     """Return an error if problems remain after the promotion, or ``None`` if the recovery is complete.
 
     The new master may refuse writes, a server may not be reconfigured yet, or a node may have diverged unexpectedly.
-    ``choices``, the instructions for the diverged nodes in ``kept``, is appended to the remedy.
+    ``choices``, the instructions for the diverged nodes in ``kept``, is appended to the remedy. If Sentinels have
+    ignored the announcement, the steps for those take its place, and the rerun after them prints it.
 
     ``unfinished`` has a message for each server that is not reconfigured.
     """
@@ -109,6 +112,12 @@ def unfinished_recovery_error(
     if not errors:
         return None
     remedy = Remedy(*(error.remedy for error in errors), choices)
+    if ignoring := [address for address, why in unfinished.items() if isinstance(why, IgnoredHello)]:
+        # Sentinels that monitor a master anew do not find its held replicas.
+        request = replace(advice.request, nodes=tuple(dict.fromkeys((*advice.request.nodes, *kept))))
+        steps = steps_without_hellos(advice.evidence.snapshot, ignoring, choice.master.address)
+        rerun = replace(advice, request=request).rerun_command()
+        remedy = Remedy(*steps, *(error.remedy for error in errors[:-1]), "To finish, run:", rerun)
     return failure("recovery_unfinished", ". ".join(error.message for error in errors), remedy=remedy)
 
 

@@ -13,9 +13,13 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.job import Job
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.announce import SCRIPTS_WAIT_S, announce
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.hellos import needs_detour, next_epoch
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.hellos import (
+    needs_detour,
+    next_epoch,
+    steps_without_hellos,
+)
 from unit.answers import row
-from unit.builders import L0, OM, R, master_entry, sentinel_view, snapshot
+from unit.builders import L0, L1, L2, OM, R, master_entry, sentinel_view, snapshot
 from unit.scripted import ScriptedFleet
 
 
@@ -52,6 +56,26 @@ def test_the_epoch_beats_the_clock_and_every_epoch_that_is_seen() -> None:
 )
 def test_a_doubt_that_ends_by_itself_needs_no_detour(role: str, since_ms: int, expected: bool) -> None:
     assert needs_detour(master_entry(role_reported=role, role_reported_ms=since_ms)) == expected
+
+
+@pytest.mark.parametrize(
+    ("third", "ignoring", "said", "unsaid"),
+    [
+        ({}, [L0, L1, L2], f"parallel-syncs 1` to {L0}, {L1}, {L2}.", "rerun"),
+        ({"master": master_entry(quorum=3)}, [L0, L1, L2], f"SENTINEL MONITOR mymaster {R.host} {R.port} 3`", "stop"),
+        ({"master": master_entry(notification_script=True)}, [L0, L1, L2], "To keep their scripts", "REMOVE"),
+        ({"master": master_entry(client_reconfig_script=True)}, [L0, L1, L2], "To keep their scripts", "REMOVE"),
+        ({"master": master_entry(notification_script=True)}, [L0, L1], "and rerun", str(L2)),
+        ({"master": None, "error": "timed out"}, [L0, L1], f"Before Sentinel {L2} returns, put {R.host}", "rerun"),
+    ],
+)
+def test_the_steps_for_ignored_hellos_keep_each_sentinels_settings(
+    third: dict[str, Any], ignoring: list[Any], said: str, unsaid: str
+) -> None:
+    seen = snapshot([sentinel_view(L0), sentinel_view(L1), sentinel_view(L2, **third)])
+    text = " ".join(steps_without_hellos(seen, ignoring, R))
+    assert said in text
+    assert unsaid not in text
 
 
 @pytest.mark.parametrize(("script_s", "back_s", "warnings"), [(0, 0, 1), (3, 3, 2), (60, SCRIPTS_WAIT_S, 3)])

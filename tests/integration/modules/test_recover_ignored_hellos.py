@@ -1,0 +1,148 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Sentinels that accept the hello messages of a recovery but ignore them, and the remedy that finishes it."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import shutil
+from collections.abc import Sequence
+from typing import Any
+
+import pytest
+
+from lab import Deployment, Process
+from lab.broken import DOWN_AFTER_MS, NAME, configure, entry, keys_of, reported, start_as, write
+from lab.distance import Distance, Link, Tap
+from lab.modules import run_module
+from lab.outages import exhaustive, on_every_version, replace_master
+from lab.sickness import printed
+
+PASSWORD = "Secret-0f-the-nodes"
+SETTINGS = re.compile(rf"^sentinel (?!known-|\S+-epoch|monitor)\S+ {NAME} .*", re.MULTILINE)
+
+
+class Deafness(Tap):
+    """Turns each hello into one about an unknown master, which Sentinel accepts and ignores."""
+
+    def request(self, link: Link, data: bytes) -> bool:
+        link.to_server.pieces.append((0.0, data.replace(f",{NAME},".encode(), f",{NAME.upper()},".encode())))
+        return False
+
+
+def with_password(spec: str | None, *sentinel_lines: str) -> Deployment:
+    return Deployment(
+        spec,
+        down_after_ms=DOWN_AFTER_MS,
+        node_config=[f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"],
+        node_auth=(None, PASSWORD),
+        sentinel_master_config=[f"sentinel auth-pass {{name}} {PASSWORD}", *sentinel_lines],
+    )
+
+
+def settings_of(sentinel: Process) -> set[str]:
+    sentinel.command("SENTINEL", "FLUSHCONFIG")
+    return {entry(sentinel)["quorum"], *SETTINGS.findall(sentinel.config_path.read_text())}
+
+
+def named_in(deployment: Deployment, text: str) -> list[Process]:
+    return [sentinel for sentinel in deployment.sentinels if sentinel.address in text]
+
+
+def edit_files(sentinels: Sequence[Process], sentence: str) -> None:
+    (address,) = re.findall(rf"put (\S+ \d+) into the `sentinel monitor` line of {NAME}", sentence)
+    for sentinel in sentinels:
+        text = re.sub(rf"(?m)^(sentinel monitor {NAME}) \S+ \d+", rf"\1 {address}", sentinel.config_path.read_text())
+        sentinel.config_path.write_text(text)
+        configure(sentinel, re.findall(r"delete its `(.*?)` lines", sentence))
+
+
+def follow(deployment: Deployment, remedy: str) -> None:
+    """Do what each sentence says, in their order."""
+    copied: dict[Process, list[tuple[str, str]]] = {}
+    stopped: list[Process] = []
+    for sentence in remedy.partition("To finish")[0].split(". "):
+        named = named_in(deployment, sentence)
+        if "copy any" in sentence:
+            lines = rf"(?m)^sentinel ({'|'.join(re.findall(r'[a-z]+-[a-z]+', sentence))}) {NAME} (.*)"
+            copied = {it: re.findall(lines, it.config_path.read_text()) for it in deployment.sentinels if it.alive}
+        for sentinel, command in ((it, found) for it in named for found in re.findall("`(SENTINEL .*?)`", sentence)):
+            sentinel.command(*command.split())
+        for sentinel, option, value in ((it, *line) for it in copied for line in copied[it] if "Restore" in sentence):
+            sentinel.command("SENTINEL", "SET", NAME, option, *shlex.split(value))
+        for sentinel in named * ("stop all of" in sentence):
+            sentinel.stop()
+            stopped.append(sentinel)
+        if "`sentinel monitor` line" in sentence:
+            edit_files(named or stopped, sentence)
+        for sentinel in stopped * (sentence == "Then start them"):
+            sentinel.start()
+
+
+def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = ()) -> str:
+    """Recover from a dead master through a proxy that spoils the hellos, follow the remedy, and return it."""
+    (a, b, c), sentinels = deployment.nodes(), deployment.sentinels
+    keys = write(deployment, a, "before", [b, c])
+    sentinels[0].command("SENTINEL", "SET", NAME, "failover-timeout", 77_000, "parallel-syncs", 2, "quorum", 3)
+    settings = list(map(settings_of, sentinels))
+    for process in (a, *absent):
+        process.kill()
+    running = [sentinel.address for sentinel in sentinels if sentinel.alive]
+    login: dict[str, Any] = {"redis_password": PASSWORD, "connect_timeout": 10}
+    with Distance(running, 0) as proxy:
+        proxy.tap, login["address_map"] = Deafness(), proxy.address_map
+        consent = {"target": b.address, "accept_loss": True}
+        result = run_module("recover", sentinels=running, master_name=NAME, **consent, **login)
+        assert (result["outcome"], result["error"]) == ("incomplete", "recovery_unfinished"), result["msg"]
+        assert {reported(sentinel) for sentinel in sentinels if sentinel.alive} == {a.address}
+        assert PASSWORD not in json.dumps(result)
+        keys |= write(deployment, b, "meanwhile", [c])
+
+        follow(deployment, result["remedy"])
+
+        module, options = printed(result["remedy"])
+        finished = run_module(module, **{**options, **login})
+    assert (finished["outcome"], finished["new_master"]["port"]) == ("unchanged", b.port), finished["msg"]
+    assert f"Add `replicaof {b.host} {b.port}` to its configuration" in result["remedy"]
+    start_as(a, b)
+    for sentinel in absent:
+        sentinel.start()
+    deployment.ask_every_second()
+    deployment.wait_ready(90)
+    assert (deployment.master(), keys_of(b), list(map(settings_of, sentinels))) == (b, keys, settings)
+    return str(result["remedy"])
+
+
+@pytest.mark.timeout(300)
+@on_every_version
+def test_the_printed_commands_finish_the_recovery_and_keep_login_and_timers(spec: str) -> None:
+    with with_password(spec) as deployment:
+        assert "SENTINEL MONITOR" in assert_remedy_finishes(deployment)
+
+
+@pytest.mark.timeout(300)
+@pytest.mark.parametrize("option", ["notification-script", pytest.param("client-reconfig-script", marks=exhaustive)])
+def test_sentinels_with_scripts_are_repointed_in_their_files(option: str) -> None:
+    with with_password(None, f"sentinel {option} {{name}} {shutil.which('true')}") as deployment:
+        assert "SENTINEL REMOVE" not in assert_remedy_finishes(deployment)
+
+
+@exhaustive
+@pytest.mark.timeout(400)
+def test_a_sentinel_that_was_down_does_not_bring_the_old_master_back_and_the_next_failover_works() -> None:
+    with with_password(None) as deployment:
+        a = deployment.master()
+        for sentinel in deployment.sentinels:
+            sentinel.stop()
+            configure(sentinel, ["sentinel config-epoch", "sentinel current-epoch"])
+            configure(sentinel, add=[f"sentinel config-epoch {NAME} 5", "sentinel current-epoch 5"])
+            sentinel.start()
+        deployment.wait_ready()
+        assert_remedy_finishes(deployment, deployment.sentinels[2:])
+        assert deployment.master() is not a
+        keys = keys_of(deployment.master())
+        deployment.sentinels[0].command("SENTINEL", "SET", NAME, "quorum", 2)
+        assert keys_of(replace_master(deployment, deployment.master())) == keys
