@@ -16,7 +16,8 @@ from pathlib import Path
 
 from bench.campaign import add_options, in_parallel
 from bench.measure import collections_folder
-from bench.outages.oracle import KINDS, SLACK_WRITES, Verdict, beside_control
+from bench.outages.network import require_namespaces
+from bench.outages.oracle import KINDS, SLACK_WRITES, Verdict, beside_control, loses_more
 from bench.outages.plans import ARRIVAL, OPERATORS, SERVERS, Plan, plan_of
 from bench.outages.trial import try_plan
 from bench.tables import markdown, seconds
@@ -26,13 +27,17 @@ from lab import LabError, find_server
 def main(words: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="bench.outages", description=__doc__)
     add_options(parser, seeds="1-100", servers=SERVERS, jobs=24, out=Path(".cache/outages"))
-    parser.add_argument("--against", metavar="COMMIT", help="try the recover of this commit")
+    parser.add_argument("--against", metavar="COMMIT", help="try the recover and the status of this commit")
+    parser.add_argument("--in-doubt", action="store_true", help="only the seeds with lost links or a living master")
     options = parser.parse_args(words)
+    plans = [plan_of(seed, options.servers) for seed in options.seeds]
+    plans = [plan for plan in plans if plan.is_in_doubt or not options.in_doubt]
+    if not plans:
+        parser.error("none of these seeds has lost links or a living master; give more seeds, or omit --in-doubt")
     verdicts: dict[bool, dict[Plan, Verdict]] = {False: {}, True: {}}
-    trials = [(plan_of(seed, options.servers), is_control) for seed in options.seeds for is_control in verdicts]
+    trials = [(plan, is_control) for plan in plans for is_control in verdicts]
     try:
-        for server in options.servers:
-            find_server(server)
+        _require_tools(plans)
         with (
             collections_folder(options.against) if options.against else nullcontext((None, "")) as (collections, _name)
         ):
@@ -54,13 +59,46 @@ def main(words: Sequence[str]) -> int:
     rows = [[name, *(column[name] for column in columns.values())] for name in next(iter(columns.values()))]
     print("", *markdown(("the operator", *columns), rows, left=1), sep="\n")
     print(f"\n{green_losses(verdicts[False], verdicts[True])}")
+    print(extra_losses(verdicts[False], verdicts[True]))
     print(f"\nResults and logs: {options.out}")
     return int(any(verdict.findings for group in verdicts.values() for verdict in group.values()))
 
 
+def _require_tools(plans: Sequence[Plan]) -> None:
+    for server in {plan.server for plan in plans}:
+        find_server(server)
+    if any(plan.hosts for plan in plans):
+        require_namespaces()
+
+
+def _is_broken(verdict: Verdict, control: Verdict) -> bool:
+    return "broken trial" in dict([*verdict.findings, *control.findings])
+
+
+def extra_losses(verdicts: Mapping[Plan, Verdict], controls: Mapping[Plan, Verdict]) -> str:
+    """State how many runs lost more than their control, whatever their exit status. Only a loss that was named is excused."""
+    counted = sorted(
+        (plan for plan in verdicts if not _is_broken(verdicts[plan], controls[plan])), key=lambda it: it.seed
+    )
+    worse = [plan for plan in counted if loses_more(verdicts[plan], controls[plan])]
+    named = [plan for plan in worse if verdicts[plan].is_loss_named]
+    unnamed = [plan for plan in worse if plan not in named]
+
+    def listed(plans: Sequence[Plan]) -> str:
+        rows = ((plan, verdicts[plan].lost - controls[plan].lost, verdicts[plan].on_held) for plan in plans)
+        return "".join(f"\n        {plan}: {extra} more, {held} on held nodes" for plan, extra, held in rows)
+
+    in_doubt = " of ".join(str(sum(plan.is_in_doubt for plan in plans)) for plans in (unnamed, counted))
+    return (
+        f"Runs that lose more than their control: {len(unnamed)} of {len(counted)}\n"
+        f"    With lost links or a living master: {in_doubt}{listed(unnamed)}\n"
+        f"    Not counted, because a pasted command had named the loss: {len(named)}{listed(named)}"
+    )
+
+
 def green_losses(verdicts: Mapping[Plan, Verdict], controls: Mapping[Plan, Verdict]) -> str:
     """State the main figure: how many runs reported success, unasked to give anything up, and lost more than doing nothing."""
-    broken = [plan for plan in verdicts if "broken trial" in dict([*verdicts[plan].findings, *controls[plan].findings])]
+    broken = [plan for plan in verdicts if _is_broken(verdicts[plan], controls[plan])]
     extra = {
         plan.seed: it.lost - controls[plan].lost for plan, it in verdicts.items() if it.is_green and plan not in broken
     }
@@ -74,8 +112,8 @@ def green_losses(verdicts: Mapping[Plan, Verdict], controls: Mapping[Plan, Verdi
 
 
 def _compared(plan: Plan, verdict: Verdict, control: Verdict) -> str:
-    if "broken trial" not in dict([*verdict.findings, *control.findings]):
-        verdict.findings.extend(beside_control(verdict, control))
+    if not _is_broken(verdict, control):
+        verdict.findings.extend(beside_control(verdict, control, is_in_doubt=plan.is_in_doubt))
     return f"{said(plan, verdict)}\n    control: {said(plan, control).partition(': ')[2]}"
 
 
@@ -94,7 +132,7 @@ def _try(out: Path, collections: Path | None, trial: tuple[Plan, bool]) -> tuple
 def said(plan: Plan, verdict: Verdict) -> str:
     """A line on one outage. If something was found, further lines say what, and after which steps."""
     losses = f"lost {verdict.lost}, early {verdict.lost_early}, on held nodes {verdict.on_held}"
-    lines = [f"{plan}: {', '.join(verdict.answers) or 'nobody acts'}; {losses}; down {verdict.downtime_s:.0f} s"]
+    lines = [f"{plan}: {', '.join(verdict.answers) or 'no command'}; {losses}; down {verdict.downtime_s:.0f} s"]
     if verdict.findings:
         lines += [
             ", ".join(map(str, (*plan.steps, ARRIVAL, *plan.meanwhile))),

@@ -19,6 +19,7 @@ ByNode = Mapping[str, Writes]
 KINDS = (
     "worse",
     "green loss",
+    "extra loss",
     "unsaid loss",
     "unsaid cost",
     "promotable",
@@ -43,7 +44,10 @@ SLACK_WRITES = 5
 
 @dataclass(frozen=True)
 class Run:
-    """One command of the operator, with the writes of each readable node before and after it, and the nodes that it has left held."""
+    """One command of the operator, with the writes of each readable node before and after it, and the nodes that it has left held.
+
+    `is_loss_named` says that it was pasted from a message that named the loss to which it consents.
+    """
 
     options: Mapping[str, Any]
     result: Mapping[str, Any]
@@ -52,6 +56,8 @@ class Run:
     held: Sequence[str] = ()
     ended_s: float = 0.0
     promotable: Sequence[str] = ()
+    module: str = "recover"
+    is_loss_named: bool = False
 
 
 @dataclass(frozen=True)
@@ -66,6 +72,7 @@ class Record:
         serving: The master that the Sentinels report at the end, if it runs.
         periods_s: When the time without writes is counted: after the operator's arrival, and after the master's death.
         runs: The commands. The control has none.
+        is_abandoned: Whether the operator left no master, so that the control's repair was made afterwards.
     """
 
     first: ByNode
@@ -75,6 +82,7 @@ class Record:
     serving: str | None
     periods_s: Sequence[tuple[float, float]]
     runs: Sequence[Run] = ()
+    is_abandoned: bool = False
 
 
 @dataclass(frozen=True)
@@ -88,6 +96,7 @@ class Verdict:
         is_green: Whether the last command has ended without an error, and none had `target` or `accept_loss`.
         gone_by_paste: The writes that no node has after the first printed command, unless that has named a loss.
         has_named_cost: Whether the last message begins with what its holds cost.
+        is_loss_named: Whether the operator has pasted a command whose message named its loss.
     """
 
     lost: int = 0
@@ -98,6 +107,7 @@ class Verdict:
     is_green: bool = False
     gone_by_paste: int = 0
     has_named_cost: bool = False
+    is_loss_named: bool = False
     answers: Sequence[str] = ()
     findings: list[tuple[str, str]] = field(default_factory=list)
 
@@ -113,11 +123,13 @@ def judge(record: Record, plan: Plan) -> Verdict:
     free = _union(writes for run in runs[-1:] for node, writes in run.after.items() if node not in held)
     free |= _union(writes for node, writes in record.last.items() if node not in held)
     checks = (_of_suggestion, _of_claims, _of_rules)
-    findings = [finding for run in runs for check in checks for finding in check(run, record)]
+    findings = [it for run in runs if run.module == "recover" for check in checks for it in check(run, record)]
     if plan.heals and runs and runs[0].held:
         findings.append(("needless hold", f"{runs[0].held}"))
     if plan.operator == "follows" and runs and (held or runs[-1].result.get("failed")):
         findings.append(("not whole", f"after {len(runs)} commands: {runs[-1].result['msg']}"))
+    elif plan.follows_advice and record.is_abandoned:
+        findings.append(("not whole", "the advice has left no master"))
     return Verdict(
         lost=len(lost),
         lost_early=sum(record.acknowledged_s[number] <= 0 for number in lost),
@@ -127,7 +139,8 @@ def judge(record: Record, plan: Plan) -> Verdict:
         is_green=_is_green(runs),
         gone_by_paste=len(_gone_by_paste(record)),
         has_named_cost=bool(runs and COST.match(runs[-1].result["msg"])),
-        answers=[run.result.get("error") or run.result["outcome"] for run in runs],
+        is_loss_named=any(run.is_loss_named for run in runs),
+        answers=[run.result.get("error") or run.result.get("outcome", run.module) for run in runs],
         findings=findings,
     )
 
@@ -138,18 +151,27 @@ def _is_green(runs: Sequence[Run]) -> bool:
 
 
 def _gone_by_paste(record: Record) -> Writes:
-    if len(record.runs) < 2 or names_a_loss(record.runs[0].result["msg"]):
+    if len(record.runs) < 2 or names_a_loss(record.runs[0].result["msg"]) or record.runs[1].is_loss_named:
         return frozenset()
     pasted = record.runs[1]
     earlier = frozenset(number for number, at_s in record.acknowledged_s.items() if at_s < pasted.ended_s)
     return earlier - _union(pasted.after.values()) - _union(record.last.values())
 
 
-def beside_control(verdict: Verdict, control: Verdict) -> Iterator[tuple[str, str]]:
+def loses_more(verdict: Verdict, control: Verdict) -> bool:
+    return verdict.lost > control.lost + SLACK_WRITES
+
+
+def beside_control(verdict: Verdict, control: Verdict, *, is_in_doubt: bool = False) -> Iterator[tuple[str, str]]:
     """The findings that only the same outage without `recover` shows."""
+    if is_in_doubt and loses_more(verdict, control) and not verdict.is_loss_named:
+        yield (
+            "extra loss",
+            f"no message named a loss, but {verdict.lost} writes are lost, and {control.lost} in the control",
+        )
     if why := why_worse(verdict, control):
         yield "worse", why
-    if verdict.is_green and verdict.lost > control.lost + SLACK_WRITES:
+    if verdict.is_green and loses_more(verdict, control):
         yield "green loss", f"no error, but {verdict.lost} writes are lost, and {control.lost} in the control"
     if verdict.gone_by_paste > control.lost + SLACK_WRITES:
         yield (
@@ -169,7 +191,7 @@ def why_worse(verdict: Verdict, control: Verdict) -> str:
     """How a run is worse than its control, although it has kept nothing that the control lost. Empty if it is not."""
     if (verdict.on_held and control.lost) or verdict.lost_early < control.lost_early:
         return ""
-    if control.is_restored and verdict.lost > control.lost + SLACK_WRITES:
+    if control.is_restored and loses_more(verdict, control):
         return f"{verdict.lost} writes are lost, and {control.lost} in the control"
     if verdict.downtime_s > control.downtime_s + SLACK_S:
         return f"{verdict.downtime_s:.0f} s without writes, and {control.downtime_s:.0f} s in the control"

@@ -13,7 +13,8 @@ from typing import Any, NamedTuple
 SERVERS = ("redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
 PERSISTENCE = ("append-only", "snapshots", "append-only", "snapshots on replicas", "none")
 HOSTS = (0, 1, 2)
-OPERATORS = ("follows", "walks away", "declines")
+OPERATORS_OF_RECOVER = ("follows", "walks away", "declines")
+OPERATORS = (*OPERATORS_OF_RECOVER, "reads status")
 
 
 class Step(NamedTuple):
@@ -37,9 +38,13 @@ class Plan:
         loads_slowly: Whether a node needs seconds for its files. Only from Redis 7.0 on does it answer meanwhile.
         reading_s: How long the operator reads a refusal. Within 20 s Sentinel demotes a second master.
         watch_s: How long after the operator's arrival the master dies.
-        operator: Whether the printed commands are followed, the first result is ignored, or a plan is declined.
+        operator: Whether the commands that `recover` prints are followed, its first result is ignored, its plan is
+            declined, or only `status` is followed.
         heals: Whether Redis and Sentinel need no help, so that no hold may stay.
         trait: What is special about the deployment or its data: see `TRAITS`.
+        is_in_doubt: Whether replacing the master may cost writes that it still has: see `DOUBTS`.
+        repair: What the control does on arrival. So does every operator at the end, if there is still no master.
+        hosts: "addresses" or "names" if the hosts need a network of their own, and are known by these.
     """
 
     seed: int
@@ -57,6 +62,13 @@ class Plan:
     heals: bool = False
     trait: str = ""
     quorum: int = 2
+    is_in_doubt: bool = False
+    repair: tuple[Step, ...] = ()
+    hosts: str = ""
+
+    @property
+    def follows_advice(self) -> bool:
+        return self.operator in ("follows", "reads status")
 
     def __str__(self) -> str:
         traits = [
@@ -66,6 +78,7 @@ class Plan:
             *["same keys"] * self.same_keys,
             *["slow"] * self.loads_slowly,
             *filter(None, [self.trait]),
+            *[f"quorum {self.quorum}"] * bool(self.hosts),
             self.operator,
         ]
         return f"seed {self.seed} ({', '.join(traits)})"
@@ -202,24 +215,65 @@ def master_restarts_slowly(random: Random) -> list[Step]:
     return [*lag, Step("stop_node", 0), ARRIVAL, Step("wait", 42), Step("boot", 0)]
 
 
+def _links_are_lost(random: Random, gap_s: float) -> list[Step]:
+    """The master alone takes writes, and dies. They are counted, not timed, so that a run and its control have as many."""
+    alone = [Step("write", random.randint(40, 120)), *[Step("save", 0)] * (random.random() < 0.5), Step("write", 20)]
+    return [*_each("cut_link", (1, 2)), *alone, Step("idle", gap_s), Step("kill_node", 0)]
+
+
+def links_lost_long_ago(random: Random) -> list[Step]:
+    """The gap is over ten times `down-after-milliseconds`, so Sentinel promotes nobody."""
+    return [*_links_are_lost(random, 31), _between(random, 1, 5), ARRIVAL]
+
+
+def links_lost_lately(random: Random) -> list[Step]:
+    """Sentinel will promote a stale replica, unless the master is started within 30 s."""
+    return _links_are_lost(random, random.randint(16, 22))
+
+
+def links_lost_and_replaced(random: Random) -> list[Step]:
+    """Sentinel has promoted a stale replica when the operator comes."""
+    return [*_links_are_lost(random, 16), Step("write", 20)]
+
+
+def _until_mended(random: Random, *faults: Step) -> list[Step]:
+    """The fault outlasts the 30 s for which `recover` waits for a master that may be restarting."""
+    return [*faults, _between(random, 4, 8), ARRIVAL, Step("wait", 38), Step("mend_network", 0)]
+
+
+def name_stops_resolving(random: Random) -> list[Step]:
+    """The master's host is cut off with the application, as by `docker network disconnect`."""
+    return _until_mended(random, Step("drop_packets", 0), Step("forget_name", 0), Step("write_apart", 40))
+
+
+def connections_time_out(random: Random) -> list[Step]:
+    return _until_mended(random, Step("drop_packets", 0), Step("write_apart", 40))
+
+
+def connections_are_refused(random: Random) -> list[Step]:
+    """The master's firewall answers like a closed port, and its links are gone. Its Sentinel can still call the others."""
+    return _until_mended(random, Step("refuse_connections", 0), Step("write_apart", 40))
+
+
+def connections_are_prohibited(random: Random) -> list[Step]:
+    """The master's firewall rejects new connections as firewalld does. The replicas still get every write."""
+    return _until_mended(random, Step("prohibit_connections", 0))
+
+
 HEALING = (master_stalls, master_restarts, replica_restarts, old_master_returns, master_is_cut_off)
 RESTARTING = (host_reboots, master_restarts_soon, master_boots_last, cache_restarts, one_of_two_restarts)
 """The master returns before Sentinels with the default `down-after-milliseconds` replace it."""
-KINDS: tuple[Callable[[Random], list[Step]], ...] = (
+Kind = Callable[[Random], list[Step]]
+KINDS: tuple[Kind | None, ...] = (
     *(master_is_killed, two_hosts_die, staggered_reboot, power_cut, files_are_reset, promotion_by_hand),
     *RESTARTING,
-    two_hosts_die,
+    None,
     *HEALING,
-    *(
-        master_restarts,
-        failover_is_forced,
-        power_cut,
-        cut_off_without_quorum,
-        master_restarts_slowly,
-        one_of_two_restarts,
-    ),
+    *(None, failover_is_forced, None, cut_off_without_quorum, master_restarts_slowly, None),
 )
-"""Their number has no factor in common with those of servers, operators and kinds of persistence."""
+"""Their number has no factor in common with those of servers, operators and kinds of persistence. `None` is one of `DOUBTS`."""
+ROUNDS = 4
+"""After so many rounds of `KINDS`, the rest of each hundred seeds goes to `DOUBTS`, too."""
 TRAITS = ("one replica", "min-replicas", "job queue", "many keys")
 SETTINGS_BY_KIND: dict[str, dict[str, Any]] = {
     "cut_off_without_quorum": {"quorum": 3, "down_after_ms": 5000, "watch_s": 70.0},
@@ -228,8 +282,44 @@ SETTINGS_BY_KIND: dict[str, dict[str, Any]] = {
 """The fields of `Plan` that some kinds need, whatever the seed."""
 
 
+_LOST_LINKS = {"repair": (Step("boot", 0),), "watch_s": 20.0}
+_LONG_AGO, _LATELY = {**_LOST_LINKS, "down_after_ms": 3000}, {**_LOST_LINKS, "down_after_ms": 30_000}
+_APPEND_ONLY, _SNAPSHOTS = {"persistence": "append-only"}, {"persistence": "snapshots"}
+_QUORUM, _NO_QUORUM = {"hosts": "addresses"}, {"hosts": "addresses", "quorum": 3}
+DOUBTS: tuple[tuple[Kind, dict[str, Any]], ...] = tuple(
+    (kind, {"down_after_ms": 5000, "reading_s": 2, "is_in_doubt": True, "operator": operator, **settings})
+    for kind, settings, operators in (
+        (links_lost_long_ago, _LONG_AGO | _APPEND_ONLY, ("reads status", "follows", "walks away")),
+        (links_lost_long_ago, _LONG_AGO | _SNAPSHOTS, ("reads status", "follows", "declines")),
+        (links_lost_lately, _LATELY | _APPEND_ONLY, ("reads status", "follows")),
+        (links_lost_lately, _LATELY | _SNAPSHOTS, ("reads status",)),
+        (links_lost_and_replaced, _LOST_LINKS, ("reads status",)),
+        (name_stops_resolving, _NO_QUORUM | {"hosts": "names"}, ("reads status", "follows", "walks away")),
+        (name_stops_resolving, _QUORUM | {"hosts": "names"}, ("follows",)),
+        (connections_are_refused, _NO_QUORUM, ("reads status", "follows", "declines")),
+        (connections_are_refused, _QUORUM, ("walks away",)),
+        (connections_are_prohibited, _NO_QUORUM, ("reads status", "follows")),
+        (connections_are_prohibited, _QUORUM, ("walks away",)),
+        (connections_time_out, _NO_QUORUM, ("reads status", "follows")),
+        (connections_time_out, _QUORUM, ("reads status",)),
+    )
+    for operator in operators
+)
+"""The outages in which the unreachable master has writes that its replicas lack, or still lives. Each has its fields of `Plan`."""
+
+
+def _usual_kind(seed: int) -> Kind | None:
+    return KINDS[seed % len(KINDS)] if (seed - 1) % 100 < ROUNDS * len(KINDS) else None
+
+
+def _kind_and_settings(seed: int) -> tuple[Kind, dict[str, Any]]:
+    if kind := _usual_kind(seed):
+        return kind, SETTINGS_BY_KIND.get(kind.__name__, {})
+    return DOUBTS[sum(_usual_kind(earlier) is None for earlier in range(1, seed)) % len(DOUBTS)]
+
+
 def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
-    random, kind = Random(seed), KINDS[seed % len(KINDS)]
+    random, (kind, settings) = Random(seed), _kind_and_settings(seed)
     history = [step for host in random.sample(HOSTS, 3) for step in (Step("write", 40), Step("save", host))]
     persistence, trait = PERSISTENCE[seed % len(PERSISTENCE)], ""
     if kind in HEALING:
@@ -255,8 +345,8 @@ def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
         loads_slowly=random.random() < 0.4 and trait != "many keys",
         down_after_ms=30_000 if is_patient and kind not in (files_are_reset, old_master_returns) else 5000,
         reading_s=random.choice((2, 20)),
-        operator=OPERATORS[seed % len(OPERATORS)],
+        operator=OPERATORS_OF_RECOVER[seed % len(OPERATORS_OF_RECOVER)],
         heals=kind in HEALING,
         trait=trait,
     )
-    return replace(plan, **SETTINGS_BY_KIND.get(plan.kind, {}))
+    return replace(plan, **settings)

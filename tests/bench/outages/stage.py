@@ -19,6 +19,7 @@ from pathlib import Path
 
 import redis
 
+from bench.outages.network import ADDRESSES, NAMES, resolve, set_firewall
 from bench.outages.plans import Plan, Step
 from lab import Deployment, Process, find_server
 from lab.broken import NAME, configure, reported
@@ -63,6 +64,10 @@ class Application:
         self._numbers, self._lock = itertools.count(), threading.Lock()
         self._client: redis.Redis | None = None
         self.acknowledged_s: dict[int, float] = {}
+        self.cut_off: Process | None = None
+        """The node to which the network allows no new connection."""
+        # The Sentinel of host 0 is cut off with that node, and learns of a failover late.
+        self._sentinels = deployment.sentinels[1:] if plan.hosts else deployment.sentinels
 
     def connect(self, node: Process | None) -> None:
         with self._lock:
@@ -71,11 +76,21 @@ class Application:
     def _connect(self, node: Process | None) -> None:
         if self._client:
             self._client.close()
-        self._client = node.client(timeout_s=20) if node else None
+        self._client = node.client(timeout_s=20) if node and node is not self.cut_off else None
 
     def connection_id(self) -> int | None:
         with self._lock:
             return self._client.client_id() if self._client else None
+
+    def port(self) -> str:
+        """The application's end of its connection."""
+        with self._lock:
+            assert self._client
+            return str(self._client.client_info()["addr"]).rpartition(":")[2]
+
+    def idle(self, seconds: float) -> None:
+        with self._lock:
+            time.sleep(seconds)
 
     def write(self) -> bool:
         with self._lock:
@@ -94,7 +109,7 @@ class Application:
             return False
 
     def master(self) -> Process | None:
-        running = [sentinel for sentinel in self._deployment.sentinels if sentinel.alive]
+        running = [sentinel for sentinel in self._sentinels if sentinel.alive]
         return self._deployment.process(reported(running[0])) if running else None
 
     @contextmanager
@@ -122,13 +137,23 @@ def deployment_of(plan: Plan) -> Deployment:
     def lines(place: Place) -> list[str]:
         found = ["repl-backlog-size 1mb", *["repl-diskless-sync yes", "repl-diskless-sync-delay 5"] * is_since_7]
         found += ["min-replicas-to-write 1"] * (plan.trait == "min-replicas")
+        found += [f"replica-announce-ip {place.host}"] * (plan.hosts == "names")
         if plan.persistence == "append-only":
             return [*found, "appendonly yes"]
         return [*found, "save 3600 1"] if _saves(plan, place.index) else found
 
-    replicas = 1 if plan.trait == "one replica" else 2
+    def sentinel_lines(place: Place) -> list[str]:
+        by_name = ("resolve-hostnames yes", "announce-hostnames yes", f"announce-ip {place.host}")
+        return [f"sentinel {line}" for line in by_name if plan.hosts == "names"]
+
     return Deployment(
-        plan.server, replicas=replicas, quorum=plan.quorum, down_after_ms=plan.down_after_ms, node_config=lines
+        plan.server,
+        replicas=1 if plan.trait == "one replica" else 2,
+        quorum=plan.quorum,
+        down_after_ms=plan.down_after_ms,
+        node_config=lines,
+        sentinel_config=sentinel_lines,
+        host={"names": NAMES, "addresses": ADDRESSES}.get(plan.hosts, "127.0.0.1"),
     )
 
 
@@ -168,6 +193,13 @@ class Stage:
         """Play steps in the background."""
         return self._background.submit(self.play, steps)
 
+    def within_reach(self) -> list[Process]:
+        return [node for node in self.nodes if node.alive and not node.paused and node is not self.application.cut_off]
+
+    def readable(self) -> dict[str, frozenset[int]]:
+        """The writes of each node that can be asked now."""
+        return {node.address: writes for node in self.within_reach() if (writes := writes_of(node)) is not None}
+
     def writes_at_boot(self, node: Process) -> frozenset[int]:
         """What was in the files of a node when it last started. Another server loads a copy of them."""
         lines = [f"dir {self._folder(node)}.boot", *["appendonly yes"] * (self._plan.persistence == "append-only")]
@@ -179,6 +211,10 @@ class Stage:
 
     def wait(self, seconds: float) -> None:
         time.sleep(seconds)
+
+    def idle(self, seconds: float) -> None:
+        """Wait, without writes."""
+        self.application.idle(seconds)
 
     def write(self, count: int) -> None:
         for _number in range(count):
@@ -243,6 +279,55 @@ class Stage:
         # Until then a Sentinel counts as hearing it.
         time.sleep(4)
 
+    def drop_packets(self, host: int) -> None:
+        """Nothing reaches a host or leaves it, apart from the application's connection."""
+        port = self.application.port()
+        passing = (f"-p tcp --{end} {port} -j ACCEPT" for end in ("sport", "dport"))
+        self._shield(host, *passing, f"-d {ADDRESSES[host]} -j DROP", f"-s {ADDRESSES[host]} -j DROP")
+
+    def forget_name(self, host: int) -> None:
+        resolve(name for name in NAMES if name != NAMES[host])
+
+    def refuse_connections(self, host: int) -> None:
+        self._reject(host, "tcp-reset", ("normal", "pubsub", "replica"))
+
+    def prohibit_connections(self, host: int) -> None:
+        """Sentinels that cannot replace the master also lose their links to it."""
+        self._reject(host, "icmp-admin-prohibited", () if self._can_fail_over else ("normal", "pubsub"))
+
+    def _reject(self, host: int, answer: str, closed_types: Iterable[str]) -> None:
+        """Reject new connections from other hosts, and close those of some types. The application keeps its own."""
+        with self.nodes[host].client(20) as client:
+            staying = {client.client_id(), self.application.connection_id()}
+            self._shield(host, f"-d {ADDRESSES[host]} -p tcp --syn -j REJECT --reject-with {answer}")
+            for row in (row for kind in closed_types for row in client.client_list(kind)):
+                if int(row["id"]) not in staying:
+                    client.client_kill_filter(_id=row["id"])
+
+    def _shield(self, host: int, *rules: str) -> None:
+        self.application.cut_off = self.nodes[host]
+        set_firewall(f"-s {ADDRESSES[host]} -d {ADDRESSES[host]} -j ACCEPT", *rules)
+
+    @property
+    def _can_fail_over(self) -> bool:
+        return self._plan.quorum < len(self._sentinels)
+
+    def write_apart(self, count: int) -> None:
+        """Write to the master that is cut off. If Sentinel will replace it, stop then, so that the loss does not depend on timing."""
+        self.write(count)
+        if self._can_fail_over:
+            self.application.connect(None)
+
+    def mend_network(self, _host: int) -> None:
+        """The application and the replicas connect anew. Otherwise TCP's back-off would decide when they notice."""
+        set_firewall()
+        resolve(NAMES)
+        self.application.cut_off = None
+        self.application.connect(None)
+        for node in self.nodes:
+            with suppress(redis.ConnectionError):
+                node.command("CLIENT", "KILL", "TYPE", "master")
+
     def force_failover(self, host: int) -> None:
         self._sentinels[host].command("SENTINEL", "FAILOVER", NAME)
         self.deployment.wait_for(lambda: self.application.master() is not self.nodes[0], 60, "the promotion")
@@ -284,6 +369,10 @@ class Stage:
         self._configure_master(host, self.application.master())
         self.boot(host)
         self.deployment.wait_for(lambda: self.nodes[host].command("ROLE")[3] == "connected", 60, "the link")
+
+    def boot_with(self, host: int, lines: Iterable[str]) -> None:
+        configure(self.nodes[host], add=list(lines))
+        self.boot(host)
 
     def boot(self, host: int) -> None:
         """Start what does not run on a host. The node may still be loading afterwards."""

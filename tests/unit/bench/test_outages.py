@@ -10,9 +10,13 @@ from typing import Any
 
 import pytest
 
-from bench.outages.__main__ import green_losses
+from bench.outages.__main__ import extra_losses, green_losses, main
+from bench.outages.network import resolve, set_firewall
 from bench.outages.oracle import Record, Run, Verdict, beside_control, judge, why_worse
-from bench.outages.plans import HEALING, KINDS, OPERATORS, RESTARTING, TRAITS, plan_of
+from bench.outages.plans import DOUBTS, HEALING, KINDS, OPERATORS, OPERATORS_OF_RECOVER, RESTARTING, TRAITS, plan_of
+from bench.outages.reading import Orders, orders_in, remedies_of
+from bench.outages.stage import Stage
+from lab import LabError
 
 A, B = "a:1", "b:1"
 OLD, NEW = frozenset({1}), frozenset({1, 2})
@@ -27,6 +31,8 @@ RESULT = {
 }
 GIVE_UP = "ansible localhost -m redis_ha.sentinel.recover -a 'accept_loss=true'"
 PLAN = replace(plan_of(1), operator="walks away", heals=False)
+CAMPAIGN = [plan_of(seed) for seed in range(1, 101)]
+IN_DOUBT = [plan for plan in CAMPAIGN if plan.is_in_doubt]
 
 
 def record(held: tuple[str, ...] = (), promotable: tuple[str, ...] = (), **result: Any) -> Record:
@@ -105,14 +111,14 @@ def test_a_write_that_is_gone_after_the_first_command_counts_unless_that_said_so
 
 
 def test_in_the_campaign_the_master_returns_while_the_operator_is_at_work() -> None:
-    plans = [plan for plan in map(plan_of, range(1, 101)) if plan.kind in [kind.__name__ for kind in RESTARTING]]
+    plans = [plan for plan in CAMPAIGN if plan.kind in [kind.__name__ for kind in RESTARTING]]
     assert {plan.down_after_ms for plan in plans} == {30_000}
     assert {plan.kind for plan in plans if not plan.meanwhile} == {"cache_restarts"}
 
 
 def test_the_campaign_has_each_outage_with_each_operator_and_each_ordinary_one_with_each_trait() -> None:
-    plans = [plan_of(seed) for seed in range(1, 101)]
-    assert len({(plan.kind, plan.operator) for plan in plans}) == len(set(KINDS)) * len(OPERATORS)
+    plans = [plan for plan in CAMPAIGN if not plan.is_in_doubt]
+    assert len({(plan.kind, plan.operator) for plan in plans}) == len(set(KINDS) - {None}) * len(OPERATORS_OF_RECOVER)
     assert len({(plan.kind, plan.trait) for plan in plans if plan.heals}) == len(HEALING) * len(TRAITS)
 
 
@@ -130,3 +136,104 @@ def test_the_main_figure_counts_green_runs_and_shows_every_extra_loss() -> None:
     text = green_losses(verdicts, dict.fromkeys(verdicts, Verdict(lost=10)))
     assert "than their control: 1 of 3\n" in text
     assert "seed 2: 2, seed 3: 30\n" in text
+
+
+def test_the_campaign_has_each_doubt_once_and_every_operator_among_them() -> None:
+    assert [(plan.kind, plan.operator) for plan in IN_DOUBT] == [(kind.__name__, it["operator"]) for kind, it in DOUBTS]
+    assert len(IN_DOUBT) >= 20
+    assert {plan.operator for plan in IN_DOUBT} == set(OPERATORS)
+    assert all(hasattr(Stage, step.action) for it in CAMPAIGN for step in (*it.steps, *it.meanwhile, *it.repair))
+
+
+def test_links_are_lost_on_both_sides_of_sentinels_limit_with_and_without_an_append_only_file() -> None:
+    found = {
+        (1000 * step.value > 10 * plan.down_after_ms, plan.persistence == "append-only")
+        for plan in IN_DOUBT
+        for step in plan.steps
+        if step.action == "idle" and plan.repair
+    }
+    assert len(found) == 4
+
+
+def test_each_fault_of_the_network_is_mended_and_comes_with_and_without_a_quorum() -> None:
+    plans = [plan for plan in IN_DOUBT if not plan.repair]
+    assert {plan.meanwhile[-1].action for plan in plans} == {"mend_network"}
+    assert len({(plan.kind, plan.quorum) for plan in plans}) == 2 * len({plan.kind for plan in plans}) == 8
+
+
+def test_firewall_and_names_cannot_be_changed_outside_a_trials_own_network(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("subprocess.run", lambda *words, **_options: pytest.fail(f"ran {words}"))
+    for change in (set_firewall, lambda: resolve([])):
+        with pytest.raises(LabError, match="needs in_own_network"):
+            change()
+
+
+def test_a_choice_of_seeds_without_a_doubt_is_refused(capsys: pytest.CaptureFixture[str]) -> None:
+    with pytest.raises(SystemExit, match="2"):
+        main(["--seeds", "1-5", "--in-doubt"])
+    assert "give more seeds" in capsys.readouterr().err
+
+
+RECOVER = "ansible localhost -m redis_ha.sentinel.recover -a 'master_name=m'"
+PLAIN, CONSENT = ("recover", {"master_name": "m"}), ("recover", {"accept_loss": "true"})
+HELD = "Start a:1 with `masteruser hold` and, without masterauth or primaryauth, `masterauth x` in the configuration"
+
+
+@pytest.mark.parametrize(
+    ("text", "orders"),
+    [
+        ("Wait until it has loaded its data.", Orders()),
+        ("Start it. If it is gone for good, let the Sentinels forget it.", Orders(())),
+        (f"Start a:1 as it is. To give up its writes: {GIVE_UP}", Orders(())),
+        (f"{HELD}, and run: {RECOVER}", Orders(("masteruser hold", "masterauth x"), command=PLAIN)),
+        ("Do not start it yet. Add `replicaof b 1` to its configuration.", Orders(("replicaof b 1",))),
+        ("Do not start it yet. Later: Start a:1 as it is.", Orders()),
+        (f"Do not start it yet, nor its host. To promote a node, run: {RECOVER}", Orders(command=PLAIN)),
+        (f"Run: {RECOVER} Start a:1 as it is. Or: {GIVE_UP}", Orders(command=PLAIN)),
+        (f"Repair the network. Only if it is down, and its writes may be lost: {GIVE_UP}", Orders(None, True)),
+        (f"To give up its writes: {GIVE_UP}", Orders(command=CONSENT, is_loss_named=True)),
+        (f"Only if it stays down, run this. Its writes are lost: {GIVE_UP}", Orders(None, False, CONSENT, True)),
+        (f"Only if it stays down: {GIVE_UP}", Orders(command=CONSENT)),
+        (f"To see what you would give up: {RECOVER}", Orders(command=PLAIN)),
+    ],
+)
+def test_the_operator_does_what_a_text_asks_for_first(text: str, orders: Orders) -> None:
+    assert orders_in(text) == orders
+
+
+@pytest.mark.parametrize(("cause", "remedies"), [("Wait.", ["Wait."]), ("", ["Start it."])])
+def test_the_remedy_of_the_root_cause_replaces_those_of_the_findings(cause: str, remedies: list[str]) -> None:
+    assert remedies_of({"state": {"remedy": cause}, "findings": [{"remedy": ""}, {"remedy": "Start it."}]}) == remedies
+
+
+@pytest.mark.parametrize(("operator", "kinds"), [("reads status", ["not whole"]), ("walks away", [])])
+def test_advice_that_is_followed_must_leave_a_master(operator: str, kinds: list[str]) -> None:
+    verdict = judge(replace(record(), is_abandoned=True), replace(PLAN, operator=operator))
+    assert [kind for kind, _text in verdict.findings] == kinds
+
+
+@pytest.mark.parametrize(("is_named", "kinds"), [(False, ["extra loss"]), (True, [])])
+def test_with_a_master_in_doubt_only_a_named_loss_is_excused(is_named: bool, kinds: list[str]) -> None:
+    run = replace(record().runs[0], options={"target": A}, is_loss_named=is_named)
+    verdict = replace(judge(replace(record(), runs=[run]), PLAN), lost=30, downtime_s=0)
+    assert [kind for kind, _text in beside_control(verdict, Verdict(lost=10), is_in_doubt=True)] == kinds
+
+
+def test_the_figure_of_extra_losses_counts_every_run_but_broken_trials_and_named_losses() -> None:
+    verdicts = {
+        plan_of(1): Verdict(lost=40, on_held=7),
+        plan_of(2): Verdict(lost=12),
+        plan_of(3): Verdict(lost=99, findings=[("broken trial", "")]),
+        IN_DOUBT[0]: Verdict(lost=50),
+        IN_DOUBT[1]: Verdict(lost=60, is_loss_named=True),
+    }
+    assert [
+        line.strip() for line in extra_losses(verdicts, dict.fromkeys(verdicts, Verdict(lost=10))).splitlines()
+    ] == [
+        "Runs that lose more than their control: 2 of 4",
+        "With lost links or a living master: 1 of 2",
+        f"{plan_of(1)}: 30 more, 7 on held nodes",
+        f"{IN_DOUBT[0]}: 40 more, 0 on held nodes",
+        "Not counted, because a pasted command had named the loss: 1",
+        f"{IN_DOUBT[1]}: 50 more, 0 on held nodes",
+    ]
