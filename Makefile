@@ -27,6 +27,8 @@ VERSION ?=
 LINTERS := sanity lint docs types style floor changelog licences artifact
 SUITES := unit contract timed integration molecule
 BY_PIP_ALONE := style types unit
+# With UNIT=coverage, make test runs the same unit tests with the newest Python, and measures their coverage.
+UNIT := unit
 
 .PHONY: help
 help:  ## Show this list
@@ -49,11 +51,15 @@ quick: setup-quick  ## Run ruff, shellcheck, mypy and the quick unit tests; need
 	@python tests/tools/check.py style types quick-unit -- $(ARGS)
 
 .PHONY: test
-test: setup  ## Run all linters, the main tests of each suite, and the coverage of the unit tests
-	@python tests/tools/check.py linters $(patsubst unit,coverage,$(SUITES))
+test: setup-test  ## Run ruff, mypy, the unit and contract tests, and the smoke tests on real servers; needs no root
+	@python tests/tools/check.py smoke linters $(patsubst unit,$(UNIT),$(SUITES))
+
+.PHONY: test-rest
+test-rest: setup  ## Run what else a pull request must pass: the other linters, and the main tests of each suite
+	@python tests/tools/check.py rest linters $(filter-out unit,$(SUITES))
 
 .PHONY: test-all
-test-all: setup  ## The same, with the other server versions, the series and all scenarios
+test-all: setup  ## Run both, with coverage, the other server versions, the series and all scenarios
 	@python tests/tools/check.py exhaustive linters $(patsubst unit,coverage,$(SUITES))
 
 .PHONY: linters
@@ -142,14 +148,14 @@ setup:  ## Make the private Python environment, or bring it up to date
 	@tests/tools/setup.sh dev
 
 .PHONY: pins
-pins:  ## Install the newest tools that requirements/ allows, and pin them in constraints.txt; then run make test
+pins:  ## Install the newest tools that requirements/ allows, and pin them in constraints.txt; then run .ci/run
 	@sed -i '/==/d' requirements/constraints.txt
 	@rm -f .cache/venv/.made-at
 	@tests/tools/setup.sh dev
 	@python -m pip freeze --exclude ansible-core --exclude redis --exclude resolvelib --exclude setuptools >>requirements/constraints.txt
 
-.PHONY: setup-run setup-quick setup-matrix
-setup-run setup-quick setup-matrix:
+.PHONY: setup-run setup-quick setup-matrix setup-test
+setup-run setup-quick setup-matrix setup-test:
 	@tests/tools/setup.sh $(@:setup-%=%)
 
 .PHONY: clean

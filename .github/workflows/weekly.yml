@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Runs what is not part of `make test`. The container is privileged because the tests start a Docker engine in namespaces of its own.
+# Runs what is not part of `.ci/run`. The container is privileged because the tests start a Docker engine in namespaces of its own.
 ---
 name: Weekly
 on:

@@ -27,6 +27,8 @@ from tools.artifact import (
 
 from lab.modules import CHECKOUT
 
+pytestmark = pytest.mark.tooling
+
 GALAXY = {
     "namespace": "some",
     "name": "thing",

@@ -7,8 +7,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from tools.docs_site import check_links, for_the_site, menu
 from tools.manual_menu import parse_index
+
+pytestmark = pytest.mark.tooling
 
 
 def test_dead_links_are_found_and_others_are_not(tmp_path: Path) -> None:

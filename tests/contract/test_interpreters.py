@@ -16,6 +16,8 @@ import pytest
 from lab import interpreters, servers
 from lab.errors import NotAvailableError
 
+pytestmark = pytest.mark.tooling
+
 
 def test_tools_that_two_want_at_once_are_made_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     made: list[Path] = []

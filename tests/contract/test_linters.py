@@ -19,6 +19,8 @@ from tools.sanity import Core, ends
 from lab.errors import NotAvailableError
 from lab.interpreters import FLOOR
 
+pytestmark = pytest.mark.tooling
+
 ROOT = Path(__file__).resolve().parents[2]
 MISSING = NotAvailableError("there is no such Python")
 

@@ -28,6 +28,8 @@ from lab.make import checkout_for_make, environment_of_make, recorded, recording
 from lab.modules import CHECKOUT
 from lab.pages import PAGES, blocks
 
+pytestmark = pytest.mark.tooling
+
 IN_BLOCKS = [command for block in blocks() for command in block.commands if command.startswith("make ")]
 IN_SENTENCES = [
     command for page in PAGES for command in re.findall(r"`(make [a-z][^`]*)`", (CHECKOUT / page).read_text())
@@ -116,7 +118,7 @@ def test_it_reaches_a_program_that_understands_it(command: str, typed: Mapping[s
         return
     setup, *calls = typed[command]
     assert setup[0] == "setup.sh", "set-up comes first"
-    assert setup[1:] in (["run"], ["quick"], ["matrix"], ["dev"])
+    assert setup[1:] in (["run"], ["quick"], ["matrix"], ["test"], ["dev"])
     if command == "make setup":
         assert calls == []
         return
@@ -146,6 +148,35 @@ def test_the_demonstration_needs_no_more_than_what_runs_it(typed: Mapping[str, l
 def test_the_quick_targets_are_set_up_by_pip_alone(typed: Mapping[str, list[list[str]]]) -> None:
     for command in ("make quick", "make style", "make types", "make unit"):
         assert typed[command][:-1] == [["setup.sh", "quick"]]
+
+
+def test_make_test_takes_the_set_up_without_system_packages(typed: Mapping[str, list[list[str]]]) -> None:
+    assert typed["make test"][:-1] == [["setup.sh", "test"]]
+
+
+def run_ci(folder: Path, then: str = "") -> tuple[int, list[list[str]]]:
+    """Run `.ci/run` with stand-ins, which end with the shell command `then`. Return its exit code and the calls."""
+    programs = dict(recording(folder / "calls", "python"))
+    programs[".cache/venv/bin/python"] += f"\n{then}"
+    checkout = checkout_for_make(folder, {**programs, ".ci/run": ""})
+    (checkout / ".ci/run").write_text((CHECKOUT / ".ci/run").read_text())
+    ran = subprocess.run([checkout / ".ci/run"], env=environment_of_make(), check=False, capture_output=True)
+    return ran.returncode, recorded(folder / "calls")
+
+
+def test_ci_installs_everything_and_runs_both_halves_of_every_suite(tmp_path: Path) -> None:
+    code, calls = run_ci(tmp_path)
+    halves = [call[2:] for call in calls if call[0] == "python"]
+    split = ["contract", "timed", "integration", "molecule"]
+    assert (code, calls[0]) == (0, ["setup.sh", "dev"])
+    assert halves == [["smoke", "linters", "coverage", *split], ["rest", "linters", *split]]
+    assert sorted(check.linters_of("smoke") + check.linters_of("rest")) == sorted(check.LINTERS)
+
+
+@pytest.mark.parametrize("failing", ["smoke", "rest"])
+def test_ci_fails_if_one_half_fails_and_still_runs_the_other(failing: str, tmp_path: Path) -> None:
+    code, calls = run_ci(tmp_path, f'[ "$2" != {failing} ]')
+    assert (code, [call[2] for call in calls if call[0] == "python"]) == (1, ["smoke", "rest"])
 
 
 def test_what_the_quick_tests_leave_out_is_there() -> None:

@@ -12,6 +12,8 @@ import pytest
 
 from lab.servers import MIRROR_VARIABLE, debian_mirrors, mirror_with, mirrors_in
 
+pytestmark = pytest.mark.tooling
+
 
 def uris(*suites: str) -> str:
     return "\n".join(f"'http://example.org/{suite}/InRelease' file 0" for suite in suites)

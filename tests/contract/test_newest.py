@@ -16,6 +16,8 @@ from tools.matrix import CASES, Case
 
 from lab.errors import SKIPPED_FILE, NotAvailableError
 
+pytestmark = pytest.mark.tooling
+
 MISSING = NotAvailableError("there is no such Python")
 
 

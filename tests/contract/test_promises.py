@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Each promise of docs/internals/testing.md has its proofs, and `make test` runs those that the page says it does."""
+"""Each promise of docs/internals/testing.md has its proofs, and `.ci/run` runs those that the page says it does."""
 
 from __future__ import annotations
 
@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 from tools import check, scenarios
+
+pytestmark = pytest.mark.tooling
 
 ROOT = Path(__file__).resolve().parents[2]
 TABLE = (ROOT / "docs/internals/testing.md").read_text().split("## Which promise is proved where")[1]
@@ -27,10 +29,11 @@ def paths(cell: str) -> list[str]:
 
 @pytest.fixture(scope="module")
 def selected() -> set[str]:
-    """The files of the table that have a test in `make test`."""
+    """The files of the table that have a test in `.ci/run`."""
     named = {path for _promise, proofs, _further in ROWS for path in paths(proofs)}
     tests = sorted(path for path in named - LINTED_BY if path.startswith("tests/") and (ROOT / path).exists())
-    markers = " or ".join(f"({check.selection(suite, exhaustive=False)[1]})" for suite in ("timed", "integration"))
+    halves = [check.markers_of(suite, scope) for suite in ("timed", "integration") for scope in ("smoke", "rest")]
+    markers = " or ".join(f"({half})" for half in halves)
     command = [sys.executable, "-m", "pytest", "--collect-only", "-qq", "--assert=plain", "-m", markers, *tests]
     collected = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert collected.returncode == 0, collected.stdout[-4000:]
@@ -43,9 +46,11 @@ def test_every_proof_exists() -> None:
     assert [path for path in named if not (ROOT / path).exists()] == []
 
 
-def test_make_test_proves_every_promise(selected: set[str]) -> None:
+def test_ci_proves_every_promise(selected: set[str]) -> None:
     folders = {str(Path(file).parent) for file in selected}
-    run = selected | folders | LINTED_BY | {f"molecule/{name}" for name in scenarios.MAIN}
+    names = [name for scope in ("smoke", "rest") for name in scenarios.scenarios_of(check.selection("molecule", scope))]
+    assert sorted(names) == sorted(scenarios.MAIN)
+    run = selected | folders | LINTED_BY | {f"molecule/{name}" for name in names}
     assert [promise for promise, proofs, _further in ROWS if not paths(proofs)] == []
     assert [path for _promise, proofs, _further in ROWS for path in paths(proofs) if path not in run] == []
 
@@ -54,4 +59,4 @@ def test_make_test_proves_every_promise(selected: set[str]) -> None:
     ("suite", "markers"), [("unit", "not timed"), ("integration", "not timed"), ("timed", "timed")]
 )
 def test_make_test_all_passes_over_no_test(suite: str, markers: str) -> None:
-    assert check.command_of(suite, [], exhaustive=True)[-2:] == ("-m", markers)
+    assert check.command_of(suite, [], "exhaustive")[-2:] == ("-m", markers)

@@ -30,6 +30,8 @@ from tools.release import (
 from lab.modules import CHECKOUT
 from lab.tracked import copy_tracked, git, tracked_files
 
+pytestmark = pytest.mark.tooling
+
 VERSION = "99.0.0"
 REPOSITORY = "https://example.org/team/redis_ha.sentinel"
 THERE = Addresses(REPOSITORY)

@@ -1,19 +1,25 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Molecule's scenarios run in parallel, so no two of them may share the name or the address of a host."""
+"""The wrapper runs the scenarios that it is asked for. They run in parallel, so no two may share the name or the address of a host."""
 
 from __future__ import annotations
 
+import os
 import re
 from collections import Counter
 from pathlib import Path
+from unittest.mock import Mock
 
 import jinja2
+import pytest
 import yaml
+from tools import scenarios
 from tools.scenarios import SCENARIO_NUMBERS
 
 from lab.machine import HOST_TOO_SLOW
+
+pytestmark = pytest.mark.tooling
 
 INVENTORIES = sorted(Path(__file__).resolve().parents[2].glob("molecule/*/inventory/hosts.yml"))
 
@@ -44,3 +50,29 @@ def test_each_scenario_has_an_inner_network_of_its_own() -> None:
 def test_the_scenario_failover_knows_a_slow_machine_by_the_same_words_as_other_tests() -> None:
     (inventory,) = (file for file in INVENTORIES if file.parts[-3] == "failover")
     assert yaml.safe_load(inventory.read_text())["all"]["vars"]["host_too_slow"] == f"^{HOST_TOO_SLOW.pattern}"
+
+
+@pytest.mark.parametrize(
+    ("words", "images", "run", "markers"),
+    [
+        (["test"], ["redis-7.0"], [[]], ""),
+        (["rest"], [], [["site", "partition", "on_sentinel_host"]], "not exhaustive"),
+        ([], [], [[], ["site", "partition", "on_sentinel_host"]], "not exhaustive"),
+        (["test", "-s", "site"], [], [["site"]], ""),
+    ],
+)
+def test_the_words_choose_images_scenarios_and_markers(
+    words: list[str], images: list[str], run: list[list[str]], markers: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """No names of images mean all of them, and no names of scenarios mean the default one."""
+    build, molecule = Mock(return_value=0), Mock(return_value=0)
+    monkeypatch.setattr(os, "environ", {})
+    monkeypatch.setattr(scenarios, "listen", Mock())
+    monkeypatch.setattr(scenarios, "traces", Mock(return_value=set()))
+    monkeypatch.setattr(scenarios, "answers", Mock(return_value=True))
+    monkeypatch.setattr(scenarios, "_build", build)
+    monkeypatch.setattr(scenarios, "_beside", molecule)
+    scenarios.main(words)
+    assert list(build.call_args.args[3]) == images
+    assert [re.findall(r" -s (\w+)", " ".join(call.args[0])) for call in molecule.call_args_list] == run
+    assert os.environ["LAB_MARKERS"] == markers

@@ -17,6 +17,8 @@ import yaml
 from lab.modules import CHECKOUT
 from lab.tracked import copy_tracked, tracked_files
 
+pytestmark = pytest.mark.tooling
+
 
 @pytest.fixture
 def clone(tmp_path: Path) -> Path:

@@ -17,6 +17,8 @@ from tools.matrix import CASES, ENDS, NEWEST, Case, Outcome, counted, run_units
 from lab.interpreters import SUITES
 from lab.modules import CHECKOUT
 
+pytestmark = pytest.mark.tooling
+
 FIRST = CASES[0]
 
 

@@ -63,7 +63,7 @@ NOT_RUN = {
     ),
     "make molecule": f"needs containers; {_TYPED}, and the suite molecule runs the same scenario",
     "make quick": f"is a part of the tests, of which this is one; {_TYPED}",
-    "make test": f"is all tests, of which this is one; {_TYPED}",
+    "make test": f"is the first step of .ci/run; {_TYPED}",
     "make unit": f"is a suite of its own; {_TYPED}",
 }
 

@@ -5,7 +5,9 @@
 
     check.py sanity lint              the linters that are named
     check.py linters unit             all linters and one suite
-    check.py exhaustive integration   a suite with the tests that only `make test-all` runs
+    check.py smoke integration        only the tests of a suite that `make test` runs
+    check.py rest integration         only those that `make test-rest` runs
+    check.py exhaustive integration   all its tests, also those marked exhaustive
     check.py unit -- -k plan -x       words after -- go to pytest, or to Molecule
 
 A linter prints its output only if it fails. A suite shows pytest's own output. All of them run, even after one has failed. The timed tests come first,
@@ -24,6 +26,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
@@ -106,7 +109,12 @@ SUITES: dict[str, Command] = {
     "servers-timed": ("env", *_IN_MEMORY, _FURTHER_SERVERS, *_ON_FURTHER_SERVERS),
     "servers": ("env", _FURTHER_SERVERS, *_ON_FURTHER_SERVERS, "--numprocesses=6"),
 }
-NAMES = (*LINTERS, *SUITES, "linters", "exhaustive")
+SCOPES = ("smoke", "rest", "exhaustive")
+"""The words that choose among the tests of each suite. Without one, a suite runs those of both `smoke` and `rest`."""
+SMOKE = {"timed": "smoke", "integration": "smoke", "contract": "not tooling"}
+"""The markers by which `make test` chooses from a suite. `make test-rest` runs the other tests."""
+SMOKE_LINTERS = ("types", "style")
+NAMES = (*LINTERS, *SUITES, "linters", *SCOPES)
 """The words that may stand before --."""
 ALONE = ("timed", "servers-timed")
 """Nothing runs beside these suites: the module promotes a replica itself only if it is not held up for a twentieth of a second."""
@@ -199,25 +207,43 @@ def elsewhere(name: str) -> str:
     return f"then run `make {name}`, or run it on another machine"
 
 
-def selection(name: str, *, exhaustive: bool) -> Command:
+def markers_of(name: str, scope: str) -> str:
+    """The expression by which pytest chooses the tests of a suite."""
+    markers = ["timed" if name in ALONE else "not timed"]
+    if scope != "exhaustive":
+        markers.append("not exhaustive")
+    if name in SMOKE and scope in ("smoke", "rest"):
+        markers.append(SMOKE[name] if scope == "smoke" else f"not ({SMOKE[name]})")
+    return " and ".join(markers)
+
+
+def selection(name: str, scope: str) -> Command:
     """The words that choose which tests or scenarios of a suite run."""
     if name == "molecule":
-        return ("all",) if exhaustive else ()
-    timed = "timed" if name in ALONE else "not timed"
-    return ("-m", timed if exhaustive else f"{timed} and not exhaustive")
+        return {"smoke": ("test",), "rest": ("rest",), "exhaustive": ("all",)}.get(scope, ())
+    # Each process has to collect all tests first, and that does not pay for a few.
+    fewer = ("--numprocesses=3",) if (name, scope) == ("integration", "smoke") else ()
+    return (*fewer, "--durations=20", "-m", markers_of(name, scope))
 
 
-def command_of(name: str, more_words: Sequence[str], *, exhaustive: bool = False) -> Command:
+def linters_of(scope: str) -> list[str]:
+    """The linters that the word `linters` stands for."""
+    if scope in ("smoke", "rest"):
+        return [name for name in LINTERS if (name in SMOKE_LINTERS) == (scope == "smoke")]
+    return list(LINTERS)
+
+
+def command_of(name: str, more_words: Sequence[str], scope: str = "") -> Command:
     """The command of a suite with more words. If the words name tests, these run in place of the suite, whatever their markers."""
     paths = [word for word in SUITES[name] if word.startswith("tests/")]
     folder = "/".join(paths[0].split("/")[:2])
     if not any(word.startswith(f"{folder}/") for word in more_words):
-        return (*SUITES[name], *selection(name, exhaustive=exhaustive), *more_words)
+        return (*SUITES[name], *selection(name, scope), *more_words)
     # A few tests end sooner in two processes, because each further one has to load the tests, too. The last of these options counts.
     return (*(word for word in SUITES[name] if word not in paths), "--numprocesses=2", *more_words)
 
 
-def run_suite(name: str, more_words: list[str], *, kept: bool = False, exhaustive: bool = False) -> Result:
+def run_suite(name: str, more_words: list[str], *, kept: bool = False, scope: str = "") -> Result:
     """Run one suite, or skip it if this machine lacks what the suite needs. It runs in full view, unless its output is `kept` until its end."""
     heading = f"---- {name} ----"
     if not kept:
@@ -231,7 +257,7 @@ def run_suite(name: str, more_words: list[str], *, kept: bool = False, exhaustiv
     started = time.monotonic()
     with tempfile.NamedTemporaryFile("r", prefix="skipped-") as lines:
         environment = {**os.environ, SKIPPED_FILE: lines.name}
-        code, output = run_command(command_of(name, more_words, exhaustive=exhaustive), environment, kept=kept)
+        code, output = run_command(command_of(name, more_words, scope), environment, kept=kept)
         skipped = Counter(lines.read().splitlines())
     if kept:
         print(f"\n{heading}\n{output.rstrip()}\n---- end of {name} ----", flush=True)
@@ -239,17 +265,28 @@ def run_suite(name: str, more_words: list[str], *, kept: bool = False, exhaustiv
     return Result(name, code == 0, time.monotonic() - started, skipped=told_of)
 
 
-def run_all(wanted: Sequence[str], more_words: list[str]) -> list[Result]:
+def run_all(wanted: Sequence[str], more_words: list[str], scope: str = "") -> list[Result]:
     """Run the timed tests alone, and then the suites that wait for servers one after the other. All else uses the processor meanwhile."""
-    run = partial(run_suite, more_words=more_words, exhaustive="exhaustive" in wanted)
+    run = partial(run_suite, more_words=more_words, scope=scope)
     alone = [run(name) for name in ALONE if name in wanted]
     suites = [name for name in SUITES if name in wanted and name not in ALONE]
     waiting = [name for name in suites if name not in WITHOUT_SERVERS]
     linters = deque(name for name in LINTERS if name in wanted)
     cores = os.cpu_count() or 1
+    units_ended = threading.Event()
 
     def run_the_rest() -> list[Result]:
-        return [run(name, kept=bool(waiting)) for name in suites if name not in waiting] + run_linters(linters)
+        try:
+            units = [run(name, kept=bool(waiting)) for name in suites if name not in waiting]
+        finally:
+            units_ended.set()
+        return units + run_linters(linters)
+
+    def run_waiting(name: str) -> Result:
+        if name == "molecule":
+            # It would take the temporary folders of other tests for leftovers of its scenarios.
+            units_ended.wait()
+        return run(name)
 
     with ThreadPoolExecutor(max_workers=cores) as pool:
         # Only one linter at a time competes with the suites, because tests with real servers depend on time.
@@ -257,7 +294,7 @@ def run_all(wanted: Sequence[str], more_words: list[str]) -> list[Result]:
             pool.submit(run_the_rest),
             *(pool.submit(run_linters, linters, yields=True) for _turn in range(cores - 1)),
         ]
-        waited = [run(name) for name in waiting]
+        waited = [run_waiting(name) for name in waiting]
         rest = [result for thread in threads for result in thread.result()]
     return sorted(rest, key=lambda result: NAMES.index(result.name)) + alone + waited
 
@@ -267,14 +304,15 @@ def main(words: list[str]) -> int:
     names, more_words = words, []
     if "--" in words:
         names, more_words = words[: words.index("--")], words[words.index("--") + 1 :]
-    wanted = [known for name in names for known in (LINTERS if name == "linters" else (name,))]
+    scope = next((name for name in names if name in SCOPES), "")
+    wanted = [known for name in names for known in (linters_of(scope) if name == "linters" else (name,))]
     if not names or not set(names) <= set(NAMES):
         print(f"usage: check.py {'|'.join(NAMES)} ... [-- pytest's words]", file=sys.stderr)
         return 2
 
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, ask_to_end)
-    results = run_all(wanted, more_words)
+    results = run_all(wanted, more_words, scope)
     if len(results) > 1 or any(result.skipped for result in results):
         print("\n" + "\n".join(str(result) for result in results))
     if _asked_to_end:

@@ -5,7 +5,7 @@
 
 make matrix                   all cases
 make matrix ARGS="-t 2.16"    the cases with this version of ansible-core, or of Python
-make matrix ARGS="-t ends"    the oldest and the newest case, with the tests that `make test` chooses
+make matrix ARGS="-t ends"    the oldest and the newest case, without the tests marked exhaustive
 make matrix ARGS=--list       the names of all cases
 """
 

@@ -3,7 +3,9 @@
 
 """Run Molecule's scenarios in containers, and check that nothing of them is left.
 
-    scenarios.py                         the scenarios of `make test`, some in parallel, because they mostly wait
+    scenarios.py                         the main scenarios, some in parallel, because they mostly wait
+    scenarios.py test                    the default scenario, as `make test` runs it
+    scenarios.py rest                    the other main scenarios, as `make test-rest` runs them
     scenarios.py all                     every scenario
     scenarios.py test -s tls             one scenario; the words go to Molecule
     scenarios.py images                  only make the images, so that a later run finds them
@@ -56,7 +58,7 @@ from lab.leftovers import (
 ROOT = Path(__file__).resolve().parents[2]
 IN_PARALLEL = ("--workers=3", "--continue-on-failure")
 MAIN = ("default", "partition", "on_sentinel_host", "site")
-"""The scenarios of `make test`: the core use case, and what cannot be tested on loopback."""
+"""The scenarios of `.ci/run`: the core use case, and what cannot be tested on loopback."""
 LONGEST = ("examples", "site", "rolling_maintenance", "partition", "failover", "passwords", "precheck_refuses")
 """These scenarios start first because they take longest. They mostly wait, so the others run beside them."""
 _END_S = 20
@@ -70,6 +72,8 @@ SCENARIO_NUMBERS = 2 ** (24 - _PREFIX_BITS)
 """How many lab scenarios there can be. Each has one /24 of the run's network."""
 _BLOCKS = [(second, third) for second in (18, 19) for third in range(0, 256, SCENARIO_NUMBERS)]
 _PLAIN_TEST = ("test",)
+_DEFAULT_IMAGES = ("redis-7.0",)
+"""All that molecule/default/create.yml needs. It cannot build an image itself on an engine without a network."""
 # Ansible, Molecule and the image builder write their temporary files to a folder of this run, not to the home folder of the user.
 _FOLDER_VARIABLES = (
     *("ANSIBLE_ASYNC_DIR", "ANSIBLE_LOCAL_TEMP", "ANSIBLE_REMOTE_TMP"),
@@ -137,11 +141,11 @@ def main(words: Sequence[str]) -> int:
     listen()
     before = traces(used=True)
     run = Run()
-    wanted = _wanted(words)
+    wanted = scenarios_of(words)
     # The scenario `site` selects its tests by this.
-    os.environ.setdefault("LAB_MARKERS", "" if words else "not exhaustive")
+    os.environ.setdefault("LAB_MARKERS", "not exhaustive" if list(words) in ([], ["rest"]) else "")
     try:
-        code = _do([_PLAIN_TEST, _words_for(wanted - {"default"})] if wanted else [words], run)
+        code = _do(_commands_for(wanted) or [words], run)
     except (EngineTroubleError, EngineUnusableError, TroubleError) as trouble:
         print(f"scenarios: {trouble}", file=sys.stderr)
         code = 1
@@ -168,11 +172,17 @@ def main(words: Sequence[str]) -> int:
     return code or int(bool(run.left or missing))
 
 
-def _wanted(words: Sequence[str]) -> set[str]:
+def scenarios_of(words: Sequence[str]) -> set[str]:
     """The scenarios that must run. There are none if the words are a command of their own."""
     if list(words) == ["all"]:
         return {path.parent.name for path in (ROOT / "molecule").glob("*/molecule.yml")}
-    return set() if words else set(MAIN)
+    return {(): set(MAIN), _PLAIN_TEST: {"default"}, ("rest",): set(MAIN) - {"default"}}.get(tuple(words), set())
+
+
+def _commands_for(scenarios: set[str]) -> list[Sequence[str]]:
+    """The words for each call of Molecule: one for the default scenario, and one for the lab scenarios."""
+    in_lab = scenarios - {"default"}
+    return [*([_PLAIN_TEST] if "default" in scenarios else []), *([_words_for(in_lab)] if in_lab else [])]
 
 
 def _words_for(scenarios: set[str]) -> list[str]:
@@ -184,7 +194,8 @@ def _do(commands: Sequence[Sequence[str]], run: Run) -> int:
     """Build the images, and run all commands on one engine. Return the exit code of the first one that failed, or 0."""
     docker_host = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")
     theirs = answers(docker_host)
-    code = _make_images(docker_host if theirs else None, run)
+    images = _DEFAULT_IMAGES if list(commands) == [_PLAIN_TEST] else ()
+    code = _make_images(docker_host if theirs else None, run, images)
     if code or commands[0][0] == "images":
         return code
     with contextlib.ExitStack() as stack:
@@ -242,21 +253,21 @@ def _run_in_lab(words: Sequence[str], run: Run, environment: Mapping[str, str], 
     return code
 
 
-def _make_images(docker_host: str | None, run: Run) -> int:
-    """Make the images on the engine that answers. If none does, start one that can reach the same network as this machine."""
+def _make_images(docker_host: str | None, run: Run, names: Sequence[str]) -> int:
+    """Make these images, or all, on the engine that answers. If none does, start one that can reach the same network as this machine."""
     if docker_host is None:
         with own_engine(isolated=False) as (own_host, inside):
             _clear(own_host)
-            return _build(own_host, inside, run, ours=True)
-    return _build(docker_host, (), run, ours=False)
+            return _build(own_host, inside, run, names, ours=True)
+    return _build(docker_host, (), run, names, ours=False)
 
 
-def _build(docker_host: str, inside: Sequence[str], run: Run, *, ours: bool) -> int:
+def _build(docker_host: str, inside: Sequence[str], run: Run, names: Sequence[str], *, ours: bool) -> int:
     with _environment(run, docker_host) as environment:
         code = 1
         ended = False
         try:
-            code = _watch([*_together(inside), sys.executable, "-m", "lab.images"], environment, None)
+            code = _watch([*_together(inside), sys.executable, "-m", "lab.images", *names], environment, None)
             ended = True
         finally:
             # A rebuilt image leaves the previous one without a name, so something is removed even after a success.

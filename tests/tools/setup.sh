@@ -2,16 +2,18 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# setup.sh run|quick|matrix|dev: makes the private environment of this checkout under .cache/, or brings it up to date.
+# setup.sh run|quick|matrix|test|dev: makes the private environment of this checkout under .cache/, or brings it up to date.
 #
 #   .cache/venv                                              Python environment: the file of that name in requirements/
 #   .cache/collections/ansible_collections/redis_ha/sentinel symlink to the checkout, so that Ansible finds the collection
 #
-# quick uses pip alone. As root, the others install the Debian package of venv if it is missing, and dev also the tools of the tests.
+# quick and test use pip alone. As root, the others install the Debian package of venv if it is missing, and dev also the tools of the tests.
+# Apart from that, test is the same as dev.
 # It prints nothing if everything is in place. PYTHON=/path/to/python chooses the interpreter of a new environment.
 set -euo pipefail
 
-requirement_set=${1:?usage: setup.sh run|quick|matrix|dev}
+purpose=${1:?usage: setup.sh run|quick|matrix|test|dev}
+requirement_set=${purpose/#test/dev}
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../.." && pwd -P)
 cache=$root/.cache
 venv=$cache/venv
@@ -37,7 +39,7 @@ usable_python() {
 }
 
 can_install() {
-  [ "$requirement_set" != quick ] && [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null
+  [ "$purpose" != quick ] && [ "$purpose" != test ] && [ "$(id -u)" -eq 0 ] && command -v apt-get >/dev/null
 }
 
 has_venv_module() {
@@ -203,6 +205,11 @@ if ! is_up_to_date; then
 fi
 if [ "$requirement_set" != dev ]; then
   ensure_requirements
+  exit 0
+fi
+if [ "$purpose" = test ]; then
+  ensure_requirements
+  ensure_collections "$venv/bin/python"
   exit 0
 fi
 # apt and pip keep one core busy each, so they run in parallel. Neither outlives this script, even if the other fails.

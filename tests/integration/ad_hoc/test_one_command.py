@@ -16,6 +16,7 @@ from lab.modules import RunningModule
 from lab.servers import known_specs
 
 
+@pytest.mark.smoke
 def test_the_hosts_of_two_deployments_move_each_master_once(workspace):
     with Deployment(down_after_ms=10_000) as one, Deployment(down_after_ms=10_000) as other:
         old = [one.master(), other.master()]

@@ -54,6 +54,7 @@ def row_of(output: str, name: str) -> list[str]:
     return re.split("  +", line)
 
 
+@pytest.mark.smoke
 def test_healthy_masters_get_a_row_each_and_no_more(deployment: Deployment) -> None:
     code, output = playbook(deployment, "status", "fail_on=warning")
     assert code == 0, output

@@ -49,6 +49,7 @@ def listing(workspace: Workspace, folder: Path, options: dict[str, Any], **envir
     return found
 
 
+@pytest.mark.smoke
 def test_hosts_groups_and_variables(shared: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     found = listing(workspace, tmp_path, {"sentinels": shared.sentinel_addresses[:1]})
     assert found.variables.keys() == set(HOSTS)

@@ -66,6 +66,7 @@ def look_up(workspace: Workspace, deployment: Deployment, words: str, **environm
     return yaml.safe_load(value) if isinstance(value, str) else value
 
 
+@pytest.mark.smoke
 def test_the_address_of_each_master_in_its_place(shared: Deployment, workspace: Workspace) -> None:
     beta, alpha = shared.master("beta"), shared.master("alpha")
     assert look_up(workspace, shared, "'beta', 'alpha'") == [beta.address, alpha.address]

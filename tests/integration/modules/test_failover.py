@@ -31,6 +31,7 @@ def move(deployment: Deployment) -> dict[str, Any]:
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 @pytest.mark.timed
+@pytest.mark.smoke
 def test_no_acknowledged_write_is_lost(server: str) -> None:
     with Deployment(server, replicas=2, sentinels=3) as deployment:
         nodes = [node.address for node in deployment.nodes()]
@@ -60,6 +61,7 @@ def test_no_acknowledged_write_is_lost(server: str) -> None:
             assert "1000000" not in node.config_path.read_text()
 
 
+@pytest.mark.smoke
 def test_sentinel_promotes_where_that_is_asked_for_and_nothing_is_lost() -> None:
     with Deployment(replicas=2, sentinels=3) as deployment:
         nodes = [node.address for node in deployment.nodes()]
@@ -121,6 +123,7 @@ class ScriptWriter(Background):
 
 
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0"))
+@pytest.mark.smoke
 def test_what_a_script_has_written_is_not_lost_either(server: str) -> None:
     """Redis 6.0 has no pause of writes. It is fenced by settings, which do not stop a script.
 

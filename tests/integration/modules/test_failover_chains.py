@@ -90,6 +90,7 @@ def test_a_failback_right_after_a_switchover_is_not_refused(deployment: Deployme
         assert (result["outcome"], result["lossless"]) == ("switched", True), str(result)
 
 
+@pytest.mark.smoke
 def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
     master, replicas = copying.master(), copying.replicas()
     result = run_with(
@@ -203,6 +204,7 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
         assert "\nreplicaof " in master.config_path.read_text()
 
 
+@pytest.mark.smoke
 def test_a_new_master_that_comes_back_empty_does_not_overwrite_the_old_master() -> None:
     with Deployment(replicas=1, down_after_ms=20_000) as deployment:
         old, (new,) = deployment.master(), deployment.replicas()

@@ -120,6 +120,7 @@ def assert_nothing_left(deployment: Deployment) -> None:
 
 # One step for each state in which the servers can be left. `make chaos CHAOS_ARGS=--kills` kills the module at every message that changes something.
 @pytest.mark.parametrize("step", ["lock", "fence", "demote"])
+@pytest.mark.smoke
 def test_killed_before_the_demotion_nothing_is_lost_and_the_next_run_cleans_up(
     deployment: Deployment, step: str
 ) -> None:
@@ -156,6 +157,7 @@ def test_killed_with_a_raised_priority_the_next_run_puts_it_back(deployment: Dep
 
 
 @pytest.mark.parametrize("step", ["demoted", "announce", "announced", "promoted", "follow", "disconnect"])
+@pytest.mark.smoke
 def test_killed_after_the_demotion_the_next_run_finishes_and_does_not_move_back(
     deployment: Deployment, step: str
 ) -> None:
@@ -274,6 +276,7 @@ def test_killed_between_demotion_and_trigger_sentinel_heals_without_us(deploymen
 
 @pytest.mark.parametrize("deployment", ["redis-6.0"], indirect=True)
 @pytest.mark.parametrize("step", ["catch_up", "demote"])
+@pytest.mark.smoke
 def test_killed_behind_a_fence_of_settings_the_next_run_lifts_it_and_moves(deployment: Deployment, step: str) -> None:
     old_master = deployment.master()
     with writers(deployment) as recorder:
@@ -309,6 +312,7 @@ def _is_stopped(pid: int) -> bool:
         return file.read().rpartition(")")[2].split()[0] == "T"
 
 
+@pytest.mark.smoke
 def test_of_two_runs_at_once_the_one_that_came_first_goes_on(deployment: Deployment) -> None:
     with disturbed_run(deployment, {"step": "recheck", "signal": "STOP"}) as process:
         deployment.wait_for(lambda: _is_stopped(process.pid), 60, "the run to suspend itself")
@@ -386,6 +390,7 @@ def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment
 
 
 @pytest.mark.parametrize("name", ["KILL", "STOP"])
+@pytest.mark.smoke
 def test_the_leading_sentinel_is_lost_once_it_has_heard(deployment: Deployment, name: str) -> None:
     """The module tells the other Sentinels itself, so nothing waits for the leader."""
     leader = deployment.sentinels[0]

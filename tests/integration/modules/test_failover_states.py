@@ -64,6 +64,7 @@ def test_a_sentinel_is_down_and_the_caller_may_accept_that(deployment: Deploymen
     assert deployment.sentinels[2].address in " ".join(result["notes"])
 
 
+@pytest.mark.smoke
 def test_no_quorum(deployment: Deployment) -> None:
     for sentinel in deployment.sentinels[1:]:
         sentinel.stop()
@@ -128,6 +129,7 @@ def test_the_target_follows_another_replica(deployment: Deployment) -> None:
     assert (result["outcome"], result["error"]) == ("refused", "target_chained"), str(result)
 
 
+@pytest.mark.smoke
 def test_a_replica_too_far_behind() -> None:
     """The replica has a link to the master and answers INFO, but it is paused and does not read what the master sends."""
     # The pause also holds up Sentinel's hellos, and all that it sends after them. After down-after-milliseconds the replica would count as down.
@@ -318,6 +320,7 @@ def test_a_host_that_is_far_away_leaves_the_promotion_to_sentinel(deployment: De
     assert not any("made a second move" in note for note in result["notes"])
 
 
+@pytest.mark.smoke
 def test_a_target_and_the_second_run_changes_nothing(deployment: Deployment) -> None:
     old_master = deployment.master().address
     target = deployment.replicas()[1].address

@@ -139,6 +139,7 @@ def break_and_recover(deployment: Deployment, name: str) -> Broken:
 
 
 @pytest.mark.parametrize("name", MAIN_STATES)
+@pytest.mark.smoke
 def test_the_newest_node_becomes_the_master(name: str) -> None:
     with patient_deployment() as deployment:
         break_and_recover(deployment, name)
@@ -200,6 +201,7 @@ def test_a_working_deployment_and_its_neighbour_are_left_alone() -> None:
 
 
 @pytest.mark.parametrize("spec", ["redis-7.0", pytest.param("redis-6.0", marks=pytest.mark.exhaustive)])
+@pytest.mark.smoke
 def test_a_write_before_the_fence_stops_the_recovery(spec: str) -> None:
     """The first decision needs no accept_loss: the second master is empty. On Redis 6.0 a script writes even after the fence."""
     with patient_deployment(spec) as deployment:

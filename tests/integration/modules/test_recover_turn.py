@@ -99,6 +99,7 @@ def test_neither_status_nor_failover_promotes_a_replica_that_was_cut_off() -> No
 
 
 @on_every_version
+@pytest.mark.smoke
 def test_a_dead_master_is_left_to_sentinel(spec: str) -> None:
     with acting(spec, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()

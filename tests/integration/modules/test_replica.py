@@ -187,6 +187,7 @@ def test_a_removal_is_finished_although_it_was_killed_and_sentinel_attaches_the_
         assert old.command("ROLE")[2] == old.port
 
 
+@pytest.mark.smoke
 def test_the_documented_permissions_are_enough_over_tls(tmp_path):
     page, certificates = (CHECKOUT / "docs/reference/permissions.md").read_text(), make_certificates(tmp_path)
     on_nodes, on_sentinels = re.findall(r"^user failover .+$", page, re.MULTILINE)[-2:]

@@ -64,6 +64,7 @@ def command_line(workspace: Workspace, variables: dict[str, Any]) -> list[str]:
     return [program, "redis_ha.sentinel.failover", "-e", " ".join(f"{key}={value}" for key, value in variables.items())]
 
 
+@pytest.mark.smoke
 def test_the_playbook_moves_the_master_and_shows_as_little_as_it_can(deployment: Deployment) -> None:
     with Workspace(pipelining=False) as workspace:
         move_and_show(deployment, workspace)
@@ -415,6 +416,7 @@ def test_a_tasks_file_that_ansible_cannot_read_ends_the_run_before_the_move(
     assert deployment.master() is old
 
 
+@pytest.mark.smoke
 def test_a_failed_precheck_ends_it_and_is_reported(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", answers(deployment, precheck_min_fit_replicas=3, precheck_patience=0))

@@ -30,6 +30,7 @@ def deployment() -> Iterator[Deployment]:
         yield running
 
 
+@pytest.mark.smoke
 def test_every_master_that_needs_it_is_recovered(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     dead, replica = deployment.nodes()
     inventory = "localhost ansible_connection=local\n[redis]\n" + "".join(

@@ -166,6 +166,7 @@ def test_a_run_whose_hosts_are_limited_does_not_say_that_all_are_done(
     assert limited.message.startswith("Done: none. Left: redis-4. They are not among the hosts of --limit.")
 
 
+@pytest.mark.smoke
 def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

@@ -60,6 +60,7 @@ def inventory(workspace):
     )
 
 
+@pytest.mark.smoke
 def test_a_drain_under_load_ends_with_its_verdict_and_its_way_back_can_be_pasted(workspace, tmp_path):
     with Deployment("redis-7.0", masters=NAMES, replicas=1, host=(A, B)) as deployment:
         deployment.ask_every_second()
