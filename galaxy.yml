@@ -22,7 +22,10 @@ tags:
 dependencies: {}
 # What serves development stays in the repository. Tools keep their caches in hidden folders.
 build_ignore:
-  - ".*"
+  # These three match them, but not .ansible-lint. Galaxy lints the archive, and needs its mocks of awx.awx.
+  - ".[!a]*"
+  - ".a[!n]*"
+  - .ansible
   - "*/.*"
   - "*/__pycache__"
   - Makefile

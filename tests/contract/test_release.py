@@ -39,7 +39,7 @@ THERE = Addresses(REPOSITORY)
 
 @pytest.fixture
 def checkout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A repository with a copy of all files that git tracks here or would track, a fragment for the release notes, and a link in README.md, all committed."""
+    """A repository with a copy of all files that git tracks here or would track, a fragment for the release notes, and links in two READMEs, all committed."""
     made = tmp_path / "checkout"
     copy_tracked(made)
     # From here on git ignores the settings of the user who runs the tests.
@@ -48,8 +48,10 @@ def checkout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     git(made, "config", "user.email", "somebody@example.org")
     (made / "changelogs/fragments").mkdir(exist_ok=True)
     (made / "changelogs/fragments/news.yml").write_text("---\nbugfixes:\n  - failover - something is mended.\n")
-    with (made / "README.md").open("a") as readme:
-        readme.write("[News](docs/news.md)\n")
+    # On the tag of a release, all other links of the READMEs are absolute already.
+    for page, link in (("README.md", "docs/news.md"), ("roles/drain/README.md", "../../docs/news.md")):
+        with (made / page).open("a") as readme:
+            readme.write(f"[News]({link})\n")
     git(made, "add", "--all")
     git(made, "commit", "--quiet", "--message", "News")
     return made
@@ -110,7 +112,7 @@ def test_a_release_is_committed_tagged_built_and_told(checkout: Path) -> None:
         assert f"({REPOSITORY}/blob/{VERSION}/docs/news.md)" in published.read().decode()
         of_a_role = content.extractfile("roles/drain/README.md")
         assert of_a_role
-        assert f"({REPOSITORY}/blob/{VERSION}/docs/guides/drain.md)" in of_a_role.read().decode()
+        assert f"({REPOSITORY}/blob/{VERSION}/docs/news.md)" in of_a_role.read().decode()
     assert (told["version"], told["repository"]) == (VERSION, REPOSITORY)
     assert told["issues"] == f"{REPOSITORY}/issues"
     assert told["documentation"] == f"{REPOSITORY}/blob/{VERSION}/README.md"

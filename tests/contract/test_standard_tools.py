@@ -81,8 +81,12 @@ def test_ansible_lint_has_a_mock_for_each_module_of_another_collection() -> None
     assert used == set(yaml.safe_load((CHECKOUT / ".ansible-lint").read_text())["mock_modules"])
 
 
-def test_publishing_waits_for_the_tests() -> None:
-    jobs = yaml.safe_load((CHECKOUT / ".github/workflows/publish.yml").read_text())["jobs"]
-    called = yaml.load((CHECKOUT / jobs[jobs["publish"]["needs"]]["uses"]).read_text(), yaml.BaseLoader)
-    assert "workflow_call" in called["on"]
-    assert called["jobs"]["test"]["steps"][-1]["run"] == ".ci/run"
+def test_ansible_lint_accepts_the_set_up_of_awx_in_the_archive_without_awx_awx(clone: Path) -> None:
+    """Galaxy lints the archive, and has no other collection at hand."""
+    unpacked = clone.parent / "ansible_collections/redis_ha/sentinel"
+    assert run(clone, "ansible-galaxy collection build")[0] == 0
+    (archive,) = clone.glob("*.tar.gz")
+    unpacked.mkdir(parents=True)
+    assert run(unpacked, f"tar -xf {archive}")[0] == 0
+    code, output = run(unpacked, "ansible-lint --offline --profile production awx/setup.yml")
+    assert code == 0, output

@@ -44,6 +44,8 @@ PAGES = (
 )
 FOR_ANSIBLE_TEST = ("tests", "tests/config.yml")
 """ansible-test reads from this file which versions of Python the modules run on, for everybody who judges the archive with it."""
+FOR_ANSIBLE_LINT = ".ansible-lint"
+"""Without the mocks in this file, awx/setup.yml fails the lint of everybody who lacks the collection awx.awx."""
 PARTS_OF_GALAXY = ("FILES.json", "MANIFEST.json")
 PLACEHOLDER = "https://example.org/redis_ha.sentinel"
 """Galaxy takes no archive without the address of its repository. A release writes the real address into galaxy.yml (release.py)."""
@@ -109,12 +111,13 @@ def judge_content(archive: Path) -> None:
         names = content.getnames()
     top = {name.partition("/")[0] for name in names}
     found = {name for name in names if name.partition("/")[0] == "tests" or "/" not in name} | top
-    wanted = {*PARTS, *PAGES, *PARTS_OF_GALAXY, *FOR_ANSIBLE_TEST}
+    wanted = {*PARTS, *PAGES, *PARTS_OF_GALAXY, *FOR_ANSIBLE_TEST, FOR_ANSIBLE_LINT}
     if found != wanted:
         raise ArtifactError(
             f"the archive holds files that do not belong there: {sorted(found - wanted)}; it lacks: {sorted(wanted - found)}"
         )
-    made = [name for name in names if "__pycache__" in name or any(part.startswith(".") for part in Path(name).parts)]
+    hidden = [name for name in names if any(part.startswith(".") for part in Path(name).parts)]
+    made = [name for name in names if "__pycache__" in name or (name in hidden and name != FOR_ANSIBLE_LINT)]
     if made:
         raise ArtifactError(f"the archive holds files that tools made: {made[:5]}")
 
