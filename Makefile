@@ -20,6 +20,7 @@ CLIENTS_ARGS ?=
 DOCUMENTATION ?=
 ISSUES ?=
 KILLED_ARGS ?=
+PART ?=
 REPOSITORY ?=
 ROLLING_ARGS ?=
 VERSION ?=
@@ -61,6 +62,14 @@ test-rest: setup  ## Run what else a pull request must pass: the other linters, 
 .PHONY: test-all
 test-all: setup  ## Run both, with coverage, the other server versions, the series and all scenarios
 	@python tests/tools/check.py exhaustive linters $(patsubst unit,coverage,$(SUITES))
+
+.PHONY: part
+part: setup  ## Run one part of all tests, as CI does each night; PART=roles, or without PART list them
+	@python tests/tools/parts.py $(PART)
+
+.PHONY: mutants
+mutants: setup-quick  ## List the conditions of the safety rules that no unit test needs; ARGS=plugins/... for one file
+	@python tests/tools/mutants.py $(ARGS)
 
 .PHONY: linters
 linters: setup  ## Run all linters in parallel

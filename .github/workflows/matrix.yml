@@ -1,15 +1,13 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-# Tests every supported ansible-core, with each change and every week, because new versions appear without a commit here.
+# Tests every supported ansible-core, with each change. nightly.yml runs the whole matrix.
 ---
 name: Versions
 on:
   push:
     branches: [main, "stable-*"]
   pull_request:
-  schedule:
-    - cron: "17 3 * * 1"
   workflow_dispatch:
 permissions:
   contents: read
@@ -18,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Python and ansible-core. Debian, which has the interpreters, has no Python 3.12. weekly.yml tests with that.
+        # Python and ansible-core. Debian, which has the interpreters, has no Python 3.12. nightly.yml tests with that.
         versions:
           - 3.11-2.16
           - 3.11-2.17

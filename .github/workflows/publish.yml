@@ -12,8 +12,10 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/test.yml
+  parts:
+    uses: ./.github/workflows/nightly.yml
   publish:
-    needs: test
+    needs: [test, parts]
     runs-on: ubuntu-latest
     environment: galaxy
     container:

@@ -41,6 +41,8 @@ jobs:
       - name: Install what it takes to check out
         run: apt-get -qq update && apt-get -qq install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # Some tests run the last release.
       - name: Let root work in what the runner checked out
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Lint and test

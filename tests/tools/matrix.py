@@ -76,6 +76,7 @@ OF_ROLES = (
 TESTS_OF_TOOLS = (
     "test_artifact.py",
     "test_docs_site.py",
+    "test_parts.py",
     "test_promises.py",
     "test_reference_pages.py",
     "test_release.py",

@@ -182,10 +182,10 @@ def scenarios_of(words: Sequence[str]) -> set[str]:
 def _commands_for(scenarios: set[str]) -> list[Sequence[str]]:
     """The words for each call of Molecule: one for the default scenario, and one for the lab scenarios."""
     in_lab = scenarios - {"default"}
-    return [*([_PLAIN_TEST] if "default" in scenarios else []), *([_words_for(in_lab)] if in_lab else [])]
+    return [*([_PLAIN_TEST] if "default" in scenarios else []), *([words_for(in_lab)] if in_lab else [])]
 
 
-def _words_for(scenarios: set[str]) -> list[str]:
+def words_for(scenarios: set[str]) -> list[str]:
     names = [*(name for name in LONGEST if name in scenarios), *sorted(scenarios - set(LONGEST))]
     return ["test", *IN_PARALLEL, *(word for name in names for word in ("-s", name))]
 
