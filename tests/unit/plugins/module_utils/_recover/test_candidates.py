@@ -1,0 +1,181 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Each condition that decides who may become the master, and what the options allow, with a case in which it alone decides."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover import choice
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import Choice, RecoverRequest
+from unit.plugins.module_utils._recover.scenes import GONE, addresses, scene, without_uptime
+from unit.plugins.module_utils._recover.test_choice import (
+    EMPTY,
+    KEPT,
+    LINKED,
+    LOADING,
+    MARKED,
+    UNRELATED,
+    A,
+    B,
+    C,
+    node,
+)
+
+OVERWRITES = {"target": A, "accept_loss": True}
+ALLOWED = {
+    "a target and accept_loss": (OVERWRITES, True, True),
+    "no option": ({}, False, False),
+    "only a target": ({"target": A}, True, False),
+    "only accept_loss": ({"accept_loss": True}, True, False),
+    "keep_diverged": ({**OVERWRITES, "keep_diverged": True}, True, False),
+    "the approved plan overwrites it": ({**OVERWRITES, "approved": (str(A), str(B))}, True, True),
+    "the approved plan overwrites another": ({**OVERWRITES, "approved": (str(A), str(C))}, True, False),
+}
+
+
+@pytest.mark.parametrize(("options", "has_consent", "may_overwrite"), ALLOWED.values(), ids=ALLOWED)
+def test_what_the_options_allow(options, has_consent, may_overwrite):
+    request = RecoverRequest("mymaster", **options)
+    assert (request.has_consent, request.may_overwrite(B)) == (has_consent, may_overwrite)
+
+
+@pytest.mark.parametrize(
+    ("entry", "expected"), [(f"{B}=4", True), (f"{B}=5", False), (f"{C}=4", False), (f"{B}", False)]
+)
+def test_a_node_with_five_writes_has_outgrown_the_plan(entry, expected):
+    written = replace(node(B), profile=Profile(write_count=5))
+    assert RecoverRequest("mymaster", approved=(str(A), entry)).has_outgrown_plan(written) is expected
+
+
+@pytest.mark.parametrize(
+    ("lacking", "unproved", "expected"), [({}, (), "proved"), ({}, (C,), "unknown"), ({B: "differs"}, (C,), "likely")]
+)
+def test_reported_certainty(lacking, unproved, expected):
+    nodes = (node(A), node(B), node(C))
+    assert Choice(nodes[0], nodes, lacking, frozenset(), "it has more keys", unproved).reported_certainty == expected
+
+
+@pytest.mark.parametrize(("config", "expected"), [({}, [B]), (KEPT, [])])
+def test_a_node_that_was_set_aside_contests_nothing(config, expected):
+    known = scene(node(A), node(B, config=config, **UNRELATED))
+    assert addresses(choice.evaluate_candidate(known, known.nodes[0], ()).contested) == expected
+
+
+@pytest.mark.parametrize(
+    ("master", "link_down_s", "expected"),
+    [(LOADING, 60, {A}), (LOADING, 61, set()), (without_uptime(LOADING), 11, set())],
+)
+def test_a_loading_master_is_given_up_only_for_a_replica_that_was_linked(master, link_down_s, expected):
+    replica = node(B, A, master_link_down_since_seconds=link_down_s)
+    assert choice.given_up(scene(master, replica, node(C, A, keys=0))) == expected
+
+
+UNFIT = {
+    "linked": (node(A), node(B, A, **LINKED), True),
+    "it loads a full sync": (node(A), node(B, A, async_loading=1), True),
+    "not linked": (node(A), node(B, A), False),
+    "its master loads": (LOADING, node(B, A, **LINKED), False),
+    "its master is gone": (node(A), node(B, GONE, **LINKED), False),
+}
+
+
+@pytest.mark.parametrize(("first", "replica", "expected"), UNFIT.values(), ids=UNFIT)
+def test_why_unfit(first, replica, expected):
+    assert bool(choice.why_unfit(scene(first, replica), replica)) is expected
+
+
+@pytest.mark.parametrize(
+    ("replica", "expected"), [(node(B, GONE), [A, B]), (node(B, A, **LINKED), [A]), (node(B, A), [A])]
+)
+def test_a_replica_that_is_linked_or_resyncs_is_no_candidate(replica, expected):
+    assert addresses(choice.candidates(scene(node(A), replica))) == expected
+
+
+def priority(number):
+    return {"replica-priority": str(number)}
+
+
+CHOSEN = {
+    "the target": (scene(node(A), node(B, A)), {"target": B}, B),
+    "a target that is unfit": (scene(node(A), node(B, A, **LINKED)), {"target": B}, None),
+    "the lower priority": (scene(node(B, A), node(C, A, config=priority(10))), {}, C),
+    "an unknown priority counts as the lowest": (scene(node(B, A), replace(node(C, A), config={})), {}, C),
+    "keys before none": (scene(node(B, keys=0), node(C, A)), {}, C),
+    "the approved one": (scene(node(B, A), node(C, A)), {"approved": (str(C),)}, C),
+    "the reported master before it": (scene(node(A), node(C, GONE)), {"approved": (str(C),)}, A),
+    "but no other master": (scene(node(B), node(C, A)), {"approved": (str(C),)}, C),
+    "and no reported replica": (scene(node(A, GONE), node(C, GONE)), {"approved": (str(C),)}, C),
+}
+
+
+@pytest.mark.parametrize(("known", "options", "expected"), CHOSEN.values(), ids=CHOSEN)
+def test_choose(known, options, expected):
+    chosen = choice.choose(known, RecoverRequest("mymaster", **options), ())
+    assert (chosen and chosen.master.address) == expected
+
+
+JUDGED = node(A, A, config=MARKED, **UNRELATED)
+
+
+@pytest.mark.parametrize(
+    ("first", "ignored", "expected"), [(LOADING, [A], {A}), (LOADING, [], set()), (JUDGED, [A], set())]
+)
+def test_keep_diverged_gives_up_only_a_loading_master(first, ignored, expected):
+    request = RecoverRequest("mymaster", target=B, keep_diverged=True)
+    assert choice.choose(scene(first, node(B, A)), request, ignored).given_up == expected
+
+
+FURTHER = node(A, A, offset=200, config=MARKED)
+GIVEN_UP = {
+    "its history is unrelated": (scene(node(B, B), JUDGED), [], [A]),
+    "its history is longer": (scene(node(B, B), FURTHER), [A], []),
+    "but its keys are the same": (scene(node(B, B), FURTHER, keys=[{"same": 5}]), [], []),
+    "it loads": (scene(node(B, B), node(A, offset=200, loading=1)), [], []),
+}
+
+
+@pytest.mark.parametrize(("known", "lacking", "unproved"), GIVEN_UP.values(), ids=GIVEN_UP)
+def test_what_is_said_of_a_node_that_was_given_up(known, lacking, unproved):
+    found = choice.evaluate_candidate(known, known.nodes[0], [A])
+    assert (list(found.lacking), list(found.unproved)) == (lacking, unproved)
+
+
+BARRED = {
+    "an ordinary replica": (node(B, A), False),
+    "priority 0": (node(B, A, config=priority(0)), True),
+    "set aside": (node(B, A, config=KEPT), True),
+    "the reported master": (node(A, config=priority(0)), False),
+    "another master": (node(B, config=priority(0)), True),
+    "a reported replica": (node(A, B, config=priority(0)), True),
+}
+
+
+@pytest.mark.parametrize(("view", "expected"), BARRED.values(), ids=BARRED)
+def test_is_barred_from_promotion(view, expected):
+    assert choice.is_barred_from_promotion(scene(view).snapshot, view) is expected
+
+
+def with_silent_node(known):
+    snapshot = replace(known.snapshot, nodes=(*known.nodes, NodeView(GONE, error="refused")))
+    return replace(known, snapshot=snapshot)
+
+
+ENDANGERED = {
+    "the reported master": (scene(node(A)), []),
+    "and a node is silent": (with_silent_node(scene(node(A))), []),
+    "no Sentinel answers": (scene(node(A), reports=None), []),
+    "and a silent node may be the master": (with_silent_node(scene(node(A), reports=None)), [A]),
+    "a master that is not reported": (scene(node(B)), [B]),
+    "not linked to its empty master": (scene(node(A, **EMPTY), node(B, A)), [B]),
+    "an unknown priority comes last": (scene(replace(node(B, A), config={}), node(C, A)), [C]),
+}
+
+
+@pytest.mark.parametrize(("known", "expected"), ENDANGERED.values(), ids=ENDANGERED)
+def test_endangered(known, expected):
+    assert addresses(choice.endangered(known)) == expected
