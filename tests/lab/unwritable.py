@@ -7,16 +7,17 @@ from __future__ import annotations
 
 import contextlib
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from lab.deployment import Deployment
+from lab.process import Process
 
 
 @contextlib.contextmanager
-def unwritable_files(deployment: Deployment) -> Iterator[None]:
-    """Put a folder in the place of each node's file. Unlike permissions, that stops root, too."""
-    files: dict[Path, str] = {node.config_path: node.config_path.read_text() for node in deployment.nodes()}
+def unwritable_files(deployment: Deployment, only: Sequence[Process] = ()) -> Iterator[None]:
+    """Put a folder in the place of the file of each node, or of `only`. Unlike permissions, that stops root, too."""
+    files: dict[Path, str] = {node.config_path: node.config_path.read_text() for node in only or deployment.nodes()}
     for path in files:
         path.unlink()
         path.mkdir()

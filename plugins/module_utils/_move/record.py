@@ -318,6 +318,11 @@ class Record:
         self.maybe_unsaved.add(address)
 
     @property
+    def can_rewrite_no_file(self) -> bool:
+        """Return whether nodes have refused ``CONFIG REWRITE``, and none has carried it out."""
+        return bool(self.unwritable) and not self.has_rewritten
+
+    @property
     def unsettled(self) -> list[str]:
         """Return the messages about unfinished work, except those about unwritable configuration files."""
         of_files = {self._left_by_task["save", address] for address in self.unwritable}

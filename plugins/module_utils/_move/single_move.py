@@ -148,6 +148,8 @@ def target_is_avoided(run: Run) -> bool:
 def _end(run: Run, may_fail_back: bool = True) -> list[dict[str, Any]]:
     record, ended_at = run.record, run.timeline.utc_at(run.clock.now_s())
     record.end(ended_at, failback_of(run, record.new_master) if record.moved and may_fail_back else None)
+    if record.failback and record.can_rewrite_no_file:
+        run.note("the failback has rewrite_config=false; remove that if you change the files or make them writable")
     return run.timeline.as_result()
 
 
@@ -156,14 +158,19 @@ def failback_of(run: Run, new_master: Address | None) -> str | None:
 
     Return ``None`` if the master did not change, if either master is unknown, or if the old one runs an older version,
     so that a failback could lose writes.
+
+    If no node could rewrite its file, the failback does not try to: the files still have the roles that it restores.
+    If one could, that file has to be rewritten again.
     """
     old_master = run.record.old_master
     if old_master is None or new_master is None or run.same_now(old_master, new_master):
         return None
     if runs_older_version(run.snapshot, old_master, new_master):
         return None
-    options = run.pool.options
-    return failback(run.request, old_master, new_master, {"sentinels": options.sentinels, **options.as_options()})
+    request, options = run.request, run.pool.options
+    if run.record.can_rewrite_no_file:
+        request = replace(request, rewrite_config=False)
+    return failback(request, old_master, new_master, {"sentinels": options.sentinels, **options.as_options()})
 
 
 def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:

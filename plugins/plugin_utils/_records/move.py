@@ -9,6 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from typing import Any
@@ -83,6 +84,11 @@ class Move:
         if not self._is_unjudged:
             return bool(self.way_back)
         return not (self.is_one_way or is_known_as_older(self.server_versions, self.old_master, self.new_master))
+
+    @property
+    def fails_back_without_rewrite(self) -> bool:
+        """Whether the failback in ``way_back`` leaves the nodes' configuration files alone."""
+        return bool(re.search(r"rewrite_config\W+false", self.way_back))
 
     @property
     def _is_unjudged(self) -> bool:

@@ -8,6 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from ...module_utils._model.notes import UNWRITABLE_REMEDY
 from ...module_utils._model.outcome import Outcome
 from .lanes import Trace
 from .parse import NOT_RUN, ParsedRun
@@ -179,9 +180,14 @@ def _aborted(run: ParsedRun) -> tuple[str, str]:
 
 
 def _incomplete(run: ParsedRun) -> tuple[str, str]:
-    if run.moved:
-        return BAD, f"{_subject(run)} was moved{_from_to(run)}, and something is left to do."
-    return BAD, f"{_subject(run)} was not moved, and something is left to do."
+    moved = f"{_subject(run)} was moved{_from_to(run)}" if run.moved else f"{_subject(run)} was not moved"
+    if not run.seen.unwritable:
+        return BAD, f"{moved}, and something is left to do."
+    more = "" if run.remedy == UNWRITABLE_REMEDY else " More is left to do."
+    return BAD, (
+        f"{moved}, but {count(len(run.seen.unwritable), 'node')} cannot rewrite redis.conf, so a restart may bring"
+        f" back the old roles. Make it writable, or use rewrite_config=false if it is read-only on purpose.{more}"
+    )
 
 
 def _unknown(run: ParsedRun) -> tuple[str, str]:

@@ -217,6 +217,8 @@ def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> st
     # Nobody could run a command in which Ansible has masked a part.
     if not places or is_masked(json.dumps(places)):
         return ""
+    if all(move.fails_back_without_rewrite for move in moves if move.moved):
+        run = replace(run, inherited={**run.inherited, "rewrite_config": False})
     if not has_one_master:
         return _render_playbook_command(
             "move_back", {"targets": {name: was for name, (was, _now) in places.items()}}, run

@@ -5,9 +5,12 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from lab import Deployment
+from lab.modules import run_module
 from lab.playbooks import Workspace
 from lab.unwritable import unwritable_files
 
@@ -26,3 +29,29 @@ def test_the_playbook_fails_unless_no_file_is_to_be_rewritten(deployment: Deploy
     assert "found it done" not in failed.stdout
     assert green.succeeded, green.stdout
     assert "rewrite_config is false" in green.stdout
+
+
+def test_the_headline_has_the_cause_and_the_printed_failback_works(
+    deployment: Deployment, workspace: Workspace
+) -> None:
+    deployment.wait_ready()
+    old = deployment.master()
+    with unwritable_files(deployment):
+        status, output = workspace.type(
+            f"ansible-playbook redis_ha.sentinel.failover -e sentinels={deployment.sentinel_addresses[0]}"
+            " -e master_name=mymaster"
+        )
+        (headline,) = re.findall(r"^mymaster was moved .*", output, re.MULTILINE)
+        assert (status, "outcome   incomplete" in output) == (2, True), output
+        assert all(words in headline for words in ("cannot rewrite", "rewrite_config=false")), headline
+        deployment.wait_ready()
+        status, output = workspace.type(re.findall(r"^failback +(.*)", output, re.MULTILINE)[0])
+    assert (status, deployment.master()) == (0, old), output
+
+
+def test_the_failback_keeps_rewriting_if_a_file_has_the_new_roles(deployment: Deployment) -> None:
+    deployment.wait_ready()
+    with unwritable_files(deployment, deployment.replicas()[:1]):
+        result = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
+    assert result["outcome"] == "incomplete"
+    assert "rewrite_config" not in result["way_back"]

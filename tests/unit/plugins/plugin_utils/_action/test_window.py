@@ -84,6 +84,13 @@ def test_one_record_gives_verdict_report_history_and_artifacts():
     assert (history(), pending(), ended["failure"]) == ([("a|b", "switched", B, True)], [], "")
 
 
+@pytest.mark.parametrize("of_other", ["rewrite_config=false", "timeout=5"])
+def test_the_failback_of_a_drain_rewrites_no_file_only_if_none_was_rewritten(of_other):
+    unwritable = moved(outcome="incomplete", way_back="ansible -a 'rewrite_config=false'")
+    ended = drain(unwritable, moved("other", way_back=f"ansible -a '{of_other}'"))
+    assert ("rewrite_config=false" in " ".join(words(ended)).lower()) == (of_other == "rewrite_config=false")
+
+
 def test_the_report_as_an_artifact_is_bounded_and_no_template():
     ended = drain(*(moved(f"{{{{ master-{number}") for number in range(600)), options={"history_file": ""})
     page = ended["ansible_stats"]["data"]["redis_ha_report"]["markdown"]
