@@ -202,14 +202,15 @@ def _address_to_keep(snapshot: Snapshot, addresses: Sequence[Address]) -> Addres
     """Return the address to keep for a server that Sentinel lists under several ``addresses``.
 
     In order of preference: the address that Sentinel reports as the master, the server's ``replica-announce-ip``, a
-    host name, and the address in the master's ``INFO replication``.
+    host name, and an address that is not in the master's ``INFO replication``. Sentinel knew that one first: it is
+    where an old master was monitored, and so what its failback names.
     """
     node, master = snapshot.node(addresses[0]), snapshot.node(snapshot.master_address)
     configured = node.setting("replica-announce-ip") if node else ""
     in_use = {line.address for line in master.replication.attached} if master and master.replication else set()
     return max(
         sorted(addresses),
-        key=lambda it: (it == snapshot.master_address, it.host == configured, is_name(it), it in in_use),
+        key=lambda it: (it == snapshot.master_address, it.host == configured, is_name(it), it not in in_use),
     )
 
 

@@ -70,9 +70,9 @@ def _announced_host(pair: Pair) -> Iterator[Difference]:
     if _ip(host) and _ip(monitored.host):
         if _ip(host) != _ip(monitored.host):
             yield _listed_twice(pair, "replica-announce-ip", monitored.host, f"would be listed at {shown(host)}")
-    elif replicas and not own and replicas not in (clients.replica_hosts if clients else ()):
+    elif _ip(replicas) and not own and replicas not in (clients.replica_hosts if clients else ()):
         # No setting shows its source address. Where a replica connects from another address than it announces, the
-        # master usually does, too.
+        # master usually does, too. A host name shows nothing of the kind: it may stand for that very address.
         yield _listed_twice(pair, "replica-announce-ip", monitored.host, "may be listed at its outgoing address")
 
 

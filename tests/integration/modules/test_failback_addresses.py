@@ -1,0 +1,85 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The printed failback works where Sentinel knows the old master by another address than it connects from."""
+
+from __future__ import annotations
+
+import shlex
+from pathlib import Path
+from typing import Any
+
+from lab import Deployment
+from lab.modules import run_module
+from lab.names import looking_up_in
+from lab.remedies import follow
+from lab.servers import find_server
+
+NAME = "redis-master.invalid"
+
+
+def options_in(text: str, module: str) -> dict[str, Any]:
+    """The options of the first ad-hoc command for a module in a text."""
+    printed = shlex.split(text.partition(f"redis_ha.sentinel.{module} -a ")[2])[0]
+    return dict(word.split("=", 1) for word in printed.split())
+
+
+def replicas_listed(deployment: Deployment) -> set[int]:
+    """How many entries of replicas each Sentinel has reached."""
+    tables = [it.command("SENTINEL", "REPLICAS", "mymaster") for it in deployment.sentinels]
+    rows = [[dict(zip(row[::2], row[1::2], strict=True)) for row in table] for table in tables]
+    return {sum(bool(it["runid"]) and it["flags"] == "slave" for it in table) for table in rows}
+
+
+def test_the_remedy_for_a_second_listing_keeps_the_address_that_the_failback_names() -> None:
+    # The master is monitored at 127.0.0.2, and its connections come from 127.0.0.1.
+    two_addresses = ["bind 127.0.0.2 127.0.0.1", 'bind-source-addr ""']
+    hosts = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+    with Deployment("redis-7.0", host=hosts, node_config=lambda it: () if it.index else two_addresses) as deployment:
+        deployment.ask_every_second()
+        old = deployment.master()
+        moved = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
+        failback = options_in(moved["way_back"], "failover")
+        deployment.wait_for(lambda: replicas_listed(deployment) == {3}, 40, "both entries")
+        refused = run_module("failover", **failback)
+        assert refused["error"] == "one_address"
+        assert f"replica-announce-ip {old.host}," in refused["remedy"]
+
+        follow(refused["remedy"], old)
+        old.command("CLIENT", "KILL", "TYPE", "master")
+        new = deployment.master()
+        deployment.wait_for(lambda: old.host in [row[0] for row in new.command("ROLE")[2]], 30, "the new address")
+        assert not run_module("forget", **options_in(refused["remedy"], "forget")).get("failed")
+        deployment.wait_ready()
+        assert run_module("failover", **failback)["outcome"] == "switched"
+        assert deployment.master() is old
+
+
+def test_a_failback_to_a_node_that_announces_its_name_has_no_warning(tmp_path: Path) -> None:
+    # As between real hosts, no setting shows the source address of a connection to ::1.
+    hosts = tmp_path / "hosts"
+    hosts.write_text(f"::1 {NAME}\n")
+    with Deployment(
+        looking_up_in(find_server("redis-7.0"), hosts),
+        host="::1",
+        node_config=['bind-source-addr ""'],
+        sentinel_config=["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"],
+    ) as deployment:
+        old = deployment.master()
+        old.command("CONFIG", "SET", "replica-announce-ip", NAME)
+        for sentinel in deployment.sentinels:
+            sentinel.stop()
+            text = sentinel.config_path.read_text()
+            sentinel.config_path.write_text(text.replace("monitor mymaster ::1", f"monitor mymaster {NAME}"))
+            sentinel.start()
+        deployment.ask_every_second()
+        deployment.wait_ready()
+        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "address_map": {NAME: "::1"}}
+        assert run_module("failover", **asked)["outcome"] == "switched"
+        deployment.wait_ready()
+        checks = run_module("health_check", **asked)["checks"]
+        back = run_module("failover", **asked, target=f"{NAME}:{old.port}")
+        assert (back["outcome"], deployment.master()) == ("switched", old)
+        assert "replica-announce-ip" not in str([back["notes"], checks])
+        deployment.wait_ready()
+        assert replicas_listed(deployment) == {2}
