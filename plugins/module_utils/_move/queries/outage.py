@@ -32,13 +32,19 @@ def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
             f"The new master {master} refuses every write:"
             f" {answer.good_replicas} of the {wanted} replicas that its min-replicas-to-write demands"
             " are in sync",
-            "Writes resume when enough replicas follow: their logs say why they do not."
+            f"Writes resume when enough replicas follow{_why_none_follow(master, answer)}."
             " To take writes without them, send CONFIG SET"
             f" min-replicas-to-write {answer.good_replicas} to {master}, and set it back afterwards.",
         )
         record.writes_refused(outage)
     else:
         record.writes_accepted(run.clock.now_s())
+
+
+def _why_none_follow(master: Address, answer: Replication) -> str:
+    if answer.attached:
+        return ": their logs say why they do not"
+    return f". None is connected: check that no firewall keeps them from its port {master.port}, and read their logs"
 
 
 def ask_if_writable(run: Run, master: Address) -> None:

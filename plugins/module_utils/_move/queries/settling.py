@@ -52,6 +52,8 @@ class NodeStates:
         heard_of: Whether a Sentinel has reached the new master since ``silent_since_s``.
         masters: Nodes that say that they are masters.
         left_to_sentinel: Unasked nodes that nobody has told to follow. They are not waited for.
+        locked_out_since_s: Since when the new master refuses writes and has no replica, although one tries to connect,
+            in monotonic seconds. ``None`` if that is not so.
     """
 
     wanted: tuple[Address, ...]
@@ -67,6 +69,7 @@ class NodeStates:
     heard_of: bool = False
     masters: set[Address] = field(default_factory=set)
     left_to_sentinel: tuple[Address, ...] = ()
+    locked_out_since_s: float | None = None
 
     @property
     def excused(self) -> tuple[Address, ...]:
@@ -102,6 +105,20 @@ def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
             _deny_lossless_if_old_master(run, address)
         elif not run.same_now(answer.master, master):
             waiting.behind.add(address)
+    tries = any(
+        isinstance(it, Replication) and not it.sync_in_progress and run.same_now(it.master, master)
+        for it in answers.values()
+    )
+    _notice_lockout(run, waiting, tries and of_master is not None and not of_master.attached)
+
+
+def _notice_lockout(run: Run, waiting: NodeStates, cannot_connect: bool) -> None:
+    """Record in ``waiting`` since when the new master refuses writes because its replicas ``cannot_connect``."""
+    # A node that this host cannot query may be about to connect.
+    if not cannot_connect or run.record.refusal is None or set(waiting.unasked) - waiting.dead:
+        waiting.locked_out_since_s = None
+    elif waiting.locked_out_since_s is None:
+        waiting.locked_out_since_s = run.clock.now_s()
 
 
 def _notice_new_master(run: Run, master: Address, waiting: NodeStates, new: Replication | ServerError | None) -> None:

@@ -63,6 +63,12 @@ POLL_PART_OF_WAIT = 0.05
 A full resync may take minutes, and each poll asks every server.
 """
 
+REPORT_LOCKOUT_AFTER_S, LOCKOUT_WAIT_S = 2.5, 8.0
+"""When to report that no replica connects to a new master that needs one for writes, and when to stop waiting.
+
+A replica tries once a second. Clients cannot write meanwhile, and only the operator can change that.
+"""
+
 MAX_REPLICAOF_ATTEMPTS = 3
 """The maximum number of times that ``REPLICAOF`` is sent to one node here, since a command may be lost."""
 
@@ -79,6 +85,7 @@ class _Settling(NodeStates):
         split_since_s: Since when there is a split, in monotonic seconds.
         resolve_at_s: When to try next to make the Sentinels agree, in monotonic seconds.
         gave_up: Whether the wait has ended with something left to do.
+        has_reported_lockout: Whether the user was told that no replica connects to the new master.
         resolution: The result of the last attempt to make the Sentinels agree.
     """
 
@@ -88,6 +95,7 @@ class _Settling(NodeStates):
     split_since_s: float = 0.0
     resolve_at_s: float = 0.0
     gave_up: bool = False
+    has_reported_lockout: bool = False
     resolution: Resolution = field(
         default_factory=lambda: Resolution(None, "the Sentinels were not corrected: timed out")
     )
@@ -227,12 +235,23 @@ def _wait_settled(
         if math.isinf(limit_s) and run.record.refusal is not None:
             # A replica counts for the master a little later than it calls its link up.
             counted_from_s = now_s
-        if now_s >= min(deadline_s, counted_from_s + limit_s):
+        if now_s >= min(deadline_s, counted_from_s + limit_s, _report_lockout(run, waiting)):
             break
         wait.pending = _describe_unsettled(nodes, sentinels)
     waiting.gave_up = True
     _leave(run, master, nodes, sentinels)
     return None if waiting.split is None else split_error(run, waiting.split, waiting.resolution)
+
+
+def _report_lockout(run: Run, waiting: _Settling) -> float:
+    """Tell the user once if writes fail because no replica connects. Return when to give up, in monotonic seconds."""
+    since_s, outage = waiting.locked_out_since_s, run.record.refusal
+    if since_s is None or outage is None:
+        return math.inf
+    if not waiting.has_reported_lockout and run.clock.now_s() >= since_s + REPORT_LOCKOUT_AFTER_S:
+        waiting.has_reported_lockout = True
+        run.timeline.add(EntryKind.WAITING, detail=f"{outage.message}. {outage.remedy}")
+    return since_s + LOCKOUT_WAIT_S
 
 
 def _poll_interval_s(waited_s: float) -> float:
