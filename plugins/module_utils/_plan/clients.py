@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from .._model.abridged import abridged
-from .._model.libraries import ACTIVE_S, Closed, Library, library_name, library_of, parse_library_rules
+from .._model.libraries import ACTIVE_S, PROXY_DELAY, Closed, Library, library_name, library_of, parse_library_rules
 from .._model.notes import warning
 from .._model.refusals import may_write
 from .._model.release import Release
@@ -70,28 +70,31 @@ def rows_of(master: NodeView | None) -> tuple[ClientRow, ...]:
     return clients.rows if clients is not None else ()
 
 
+def may_have_proxy(master: NodeView | None) -> bool:
+    """Return whether a master has run ``QUIT``, with which the health checks of proxies end. Shown from Redis 7.0 on."""
+    return master is not None and master.profile is not None and "quit" in master.profile.commands
+
+
 def group_key(row: ClientRow) -> tuple[str, str, str]:
     """Return the host, user and library of a ``CLIENT LIST`` row, by which connections are grouped for the user."""
     return row.host, row.user[:LONGEST_NAME], f"{library_name(row)} {row.library_version}".strip()[:LONGEST_NAME]
 
 
 def client_groups(
-    rows: Iterable[ClientRow], release: Release | None, fence_refuses: bool = False
+    rows: Iterable[ClientRow], release: Release | None, fence_refuses: bool = False, has_proxy: bool = False
 ) -> tuple[ClientGroup, ...]:
     """Group connections by host, user and library, largest first, and predict the errors that each group will see.
 
     ``release`` says when and how clients are disconnected. It is ``None`` if the module does not stop writes, and then
     nothing is predicted. ``fence_refuses`` says that ``min-replicas-to-write`` rejects writes instead of pausing them,
-    so every write can fail, whatever the library.
+    so every write can fail, whatever the library. ``has_proxy`` says that clients may come through a proxy.
     """
     grouped: dict[tuple[str, str, str], list[ClientRow]] = {}
     for row in rows:
         grouped.setdefault(group_key(row), []).append(row)
     ranked = sorted(grouped.items(), key=lambda item: (-len(item[1]), item[0]))
     groups = [
-        _client_group(
-            *key, members, _describe_expected_client_errors(members, release, fence_refuses) if release else ""
-        )
+        _client_group(*key, members, _expected_errors(members, release, fence_refuses, has_proxy) if release else "")
         for key, members in ranked[:MAX_GROUPS]
     ]
     if rest := [row for _key, members in ranked[MAX_GROUPS:] for row in members]:
@@ -104,7 +107,7 @@ def _client_group(host: str, user: str, library: str, rows: Sequence[ClientRow],
     return ClientGroup(host, user, library, len(rows), blocked, subscribed, effect)
 
 
-def _describe_expected_client_errors(rows: Sequence[ClientRow], release: Release, fence_refuses: bool) -> str:
+def _expected_errors(rows: Sequence[ClientRow], release: Release, fence_refuses: bool, has_proxy: bool) -> str:
     library = library_of(rows[0]) if rows[0].library else _UNKNOWN_LIBRARY_BEHAVIOR
     if fence_refuses:
         library = replace(library, sees=_WRITES_REFUSED_MESSAGE)
@@ -118,6 +121,7 @@ def _describe_expected_client_errors(rows: Sequence[ClientRow], release: Release
     effects = (
         (sees if in_use else f"idle; if it writes during the move: {library.sees}", others),
         (library.stays_if, library.stays_if and others),
+        (PROXY_DELAY, has_proxy and others),
         (blocked, any(row.is_blocked for row in rows)),
         ("subscribers are closed and may miss messages", any(row.is_subscriber for row in rows)),
     )

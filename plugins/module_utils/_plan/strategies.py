@@ -45,7 +45,14 @@ from .._state.next_commands import recover_command
 from .._state.node_state import DEAD_AFTER_MS, silence_ms
 from .._state.saving import how_to_save
 from .candidate import Move
-from .clients import client_groups, duplicate_write_warnings, framework_notes, rows_of, unmatched_entry_warnings
+from .clients import (
+    client_groups,
+    duplicate_write_warnings,
+    framework_notes,
+    may_have_proxy,
+    rows_of,
+    unmatched_entry_warnings,
+)
 from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
 from .plan import Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
 from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause_ms
@@ -107,7 +114,7 @@ def _with_clients(move: Move, plan: Plan) -> Plan:
     return replace(
         plan,
         release=release,
-        clients=client_groups(rows, release, fence_refuses=plan.fence == FenceKind.MIN_REPLICAS),
+        clients=client_groups(rows, release, plan.fence == FenceKind.MIN_REPLICAS, may_have_proxy(master)),
         write_pause_ms=plan.write_pause_ms + clients_pause_ms(rows, release),
         notes=(*plan.notes, *release_warnings(release), *unclosed, *framework_notes(master, rows)),
     )

@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ...module_utils._model.libraries import PROXY_DELAY
 from .._common.text import clean, inert
 from .table import NO_VALUE, table
 
@@ -48,20 +49,28 @@ def client_table(clients: Iterable[Mapping[str, Any]], max_rows: int = MAX_ROWS)
 def client_lines(clients: Iterable[Mapping[str, Any]]) -> list[str]:
     """Format the table of connected clients that the terminal shows before a switchover; empty without clients."""
     header, *rows = client_table(clients, MAX_LINES) or [()]
-    return table([title.upper() for title in header], rows, indent="") if rows else []
+    lines = table([title.upper() for title in header], rows, indent="") if rows else []
+    # Not every proxy leaves a sign on the master.
+    effects = {row[HEADER.index("Expected effect")] for row in rows} - {NO_VALUE}
+    is_unsaid = effects and not any(PROXY_DELAY in effect for effect in effects)
+    return [*lines, f"{PROXY_DELAY.capitalize()}."] if is_unsaid else lines
 
 
 def arrival_line(clients: Sequence[Mapping[str, Any]]) -> str:
-    """Report how many client hosts have fully reconnected to the new master, and name those that have not.
+    """Report how many client hosts have fully reconnected to the new master, and name the others.
 
-    Return an empty string if this is unknown for every host.
+    A host that still writes to the old master is "not yet" there. One that was seen on neither may be idle, or wait for
+    a proxy. Return an empty string if there were no clients.
     """
     hosts: dict[str, list[object]] = {}
     for row in clients:
         hosts.setdefault(clean(row.get("host"), 60), []).append(row.get("reached_new_master"))
     arrived = sum(all(reached is True for reached in groups) for groups in hosts.values())
     missing = [host for host, groups in hosts.items() if False in groups]
-    named = f"; not yet: {', '.join(missing[:5])}{', ...' * (len(missing) > 5)}" if missing else ""
-    unknown = len(hosts) - arrived - len(missing)
-    rest = f"; not known of {unknown}" if unknown else ""
-    return f"{arrived} of {len(hosts)} hosts have reached the new master{named}{rest}" if arrived or missing else ""
+    unseen = [host for host, groups in hosts.items() if host not in missing and not all(groups)]
+    named = "".join(
+        f"; {label}: {', '.join(found[:5])}{', ...' * (len(found) > 5)}"
+        for label, found in (("not yet", missing), ("not seen there yet", unseen))
+        if found
+    )
+    return f"{arrived} of {len(hosts)} hosts have reached the new master{named}" if hosts else ""

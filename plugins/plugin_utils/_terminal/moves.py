@@ -63,7 +63,13 @@ def _timestamps_text(result: Switchover) -> str:
 
 
 def _client_lines(result: Switchover) -> list[str]:
-    return client_lines(result.clients) if result.outcome == "planned" else [arrival_line(result.clients)]
+    if result.outcome == "planned":
+        return client_lines(result.clients)
+    # Only a fenced switchover looks for the clients afterwards.
+    has_looked = (result.moved and result.strategy == "fenced") or any(
+        row.get("reached_new_master") is not None for row in result.clients
+    )
+    return [arrival_line(result.clients)] if has_looked else []
 
 
 def _plan_lines(result: Switchover) -> Sequence[str]:

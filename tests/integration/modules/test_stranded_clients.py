@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import contextlib
+import socket
 import time
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.filter.main import result_lines
 
 from lab import Deployment
 from lab.disturbed_run import run_with
@@ -140,3 +142,23 @@ def test_a_drain_sends_the_clients_of_all_masters_away_at_the_same_time() -> Non
         assert any("still refused writes" in note for note in master["notes"])
     last_move_s = max(client.succeeded_s[-1] for client in clients)
     assert all(client.closed_at_s > last_move_s for client in clients), "one master had to wait for the other"
+
+
+def test_the_forecast_names_the_delay_of_a_proxy_and_the_summary_its_clients() -> None:
+    with Deployment("redis-7.0") as deployment:
+        old = deployment.master()
+        with StayingClient(old.host, old.port) as writer:
+            wait_for_success(deployment, writer)
+            assert "proxy" not in str(ask(deployment, check_mode=True)["clients"])
+        with Haproxy(deployment) as proxy:
+            with StayingClient(proxy.host, proxy.port) as writer:
+                wait_for_success(deployment, writer)
+                (group,) = ask(deployment, check_mode=True)["clients"]
+            assert "a proxy adds its own delay" in group["effect"]
+            # This client has not connected again when the run ends.
+            with socket.create_connection((proxy.host, proxy.port)) as connection:
+                connection.sendall(b"GET key\r\n")
+                assert connection.recv(100)
+                result = ask(deployment)
+    (line,) = (line for line in result_lines(result, "failover", "mymaster") if line.startswith("clients"))
+    assert line.endswith("not seen there yet: 127.0.0.1")

@@ -28,6 +28,7 @@ def group(host: str = "10.7.0.1", **fields: Any) -> dict[str, Any]:
 LINES = [
     "HOST      USER  LIBRARY  CONNECTIONS  BLOCKED  SUBSCRIBED  EXPECTED EFFECT",
     "10.7.0.1  app   jedis 7  2            1        0           one error",
+    "A proxy adds its own delay: errors go on until its health check finds the new master.",
 ]
 
 
@@ -45,15 +46,28 @@ def test_after_a_move_one_line_says_who_has_arrived() -> None:
     lines = failover_lines(parse(Switchover, {"outcome": "switched", "clients": clients}), "m")
     assert lines[1:] == ["clients   1 of 2 hosts have reached the new master; not yet: 10.7.0.2"]
     assert [row[-1] for row in client_table(clients)] == ["On the new master", "yes", "not yet"]
-    assert arrival_line([group()]) == ""
+    assert arrival_line([]) == ""
+    for outcome, count in (("switched", 1), ("refused", 0)):
+        unseen = {
+            "outcome": outcome,
+            "strategy": "fenced",
+            "old_master": "a:1",
+            "new_master": "b:1",
+            "clients": [group()],
+        }
+        lines = failover_lines(parse(Switchover, unseen), "m")
+        assert lines[1:] == ["clients   0 of 1 hosts have reached the new master; not seen there yet: 10.7.0.1"] * count
     mixed = [group(reached_new_master=False), group(reached_new_master=True), group("10.7.0.2")]
-    assert arrival_line(mixed) == "0 of 2 hosts have reached the new master; not yet: 10.7.0.1; not known of 1"
+    assert (
+        arrival_line(mixed)
+        == "0 of 2 hosts have reached the new master; not yet: 10.7.0.1; not seen there yet: 10.7.0.2"
+    )
 
 
 def test_equal_rows_are_added_up_and_a_long_table_is_cut() -> None:
     lines = client_lines([*(group(f"10.7.1.{number}") for number in range(14)), group(), group()])
     assert lines[1].split()[:5] == ["10.7.0.1", "app", "jedis", "7", "4"]
-    assert (len(lines), lines[-1].split()[:5]) == (12, ["5", "more", "-", "-", "10"])
+    assert (len(lines), lines[-2].split()[:5]) == (13, ["5", "more", "-", "-", "10"])
 
 
 def test_the_name_of_a_library_stays_text() -> None:
