@@ -54,7 +54,10 @@
     check_tls: >-
       Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces,
       or the one that address_map leads to (docs/guides/connecting.md).
-    check_way: Start it, or make it reachable; behind NAT or a container network set address_map.
+    use_tls: >-
+      For TLS, set tls=true and ca_certs. Servers also require a client certificate by default, so set client_cert_file
+      and client_key_file too (docs/guides/connecting.md). If it does not use TLS, look for a proxy or a forwarded port
+      with no server behind it.
     check_option: Correct this option; ansible-doc shows its format and range.
     failed: "the TLS handshake failed:"
     unknown_authority: its certificate is not signed by a trusted CA (self-signed certificate in certificate chain)
@@ -155,7 +158,7 @@
           access: {}
           error: sentinel_unreachable
           each: "{{ closed }}"
-          remedy: "{{ check_way }}"
+          remedy: "{{ use_tls }}"
         - name: A key behind a passphrase
           access: "{{ access | combine({'client_key_file': certificates ~ '/client-locked.key'}) }}"
           error: option_invalid

@@ -15,6 +15,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ..module_utils._input.secrets import printable
+from ..module_utils._model.notes import warnings_of
+from ..module_utils._model.wording import counted
 from ..plugin_utils._action.report import artifact_of, name_with_host, save
 from ..plugin_utils._action.window import WindowAction
 from ..plugin_utils._common.text import inert, listed
@@ -274,6 +276,8 @@ class ActionModule(WindowAction):
         if self._has_one_master:
             name = str(self.options["master_name"])
             notes = [note for note in result["notes"] if note not in self.description.get("shown_notes", ())]
+            if above := len(warnings_of(result)) - len(warnings_of({"notes": notes})):
+                notes.append(f"see {counted(above, 'warning')} above")
             switchover = parse(Switchover, {**result, "notes": notes})
             return [*self.description.get("checks", ()), *failover_lines(switchover, name, headline)]
         return verdict_lines(verdict, with_masters=not self.description.get("has_shown_masters"))

@@ -38,7 +38,7 @@ _REMEDIES_BY_KIND = {
     ),
     ErrorKind.OTHER_SERVICE: "Another service seems to answer there: check the host, the port and address_map.",
     ErrorKind.PROTECTED_MODE: (
-        "It is in protected mode, and so serves only its own host. Give it a password (requirepass), and set "
+        "Without a password it serves only its own host. Give it one (requirepass), and set "
         "{password}. Or, if its network is trusted, set protected-mode no on it. Or run the module on that host."
     ),
     ErrorKind.CERTIFICATE_NONCONFORMING: (
@@ -71,6 +71,14 @@ _REMEDIES_BY_CODE = {
     "to each node.",
     "unreachable": "Start it, or make it reachable; behind NAT or a container network set address_map.",
 }
+
+MAY_NEED_TLS = "if it accepts only TLS"
+"""Part of the error of a server that closes a plain-text connection without an answer."""
+_USE_TLS = (
+    "For TLS, set tls=true and ca_certs. Servers also require a client certificate by default, so set client_cert_file "
+    "and client_key_file too (docs/guides/connecting.md). If it does not use TLS, look for a proxy or a forwarded port "
+    "with no server behind it."
+)
 
 STALLED_SENTINEL = (
     "A Sentinel that accepts connections and does not answer is stalled, not down. With resolve-hostnames it waits "
@@ -121,12 +129,19 @@ def access_check(server: NodeView | SentinelView) -> Check:
     remedy = _REMEDIES_BY_KIND.get(server.error_kind, _REMEDIES_BY_CODE[code])
     if server.error_kind == ErrorKind.NO_REPLY:
         remedy = STALLED_SENTINEL if isinstance(server, SentinelView) else _STALLED_NODE
+    elif may_need_tls(server):
+        remedy = _USE_TLS
     return Check(
         f"{noun.lower()}_{code}",
         CRITICAL,
         f"{noun} {server.address}: {server.error}",
         remedy.format(user=f"{prefix}_username", password=f"{prefix}_password", connections=CONNECTIONS_TO_A_NODE),
     ).about(server.address)
+
+
+def may_need_tls(server: NodeView | SentinelView) -> bool:
+    """Return whether a server has closed a plain-text connection, as one that accepts only TLS does."""
+    return MAY_NEED_TLS in (server.error or "")
 
 
 def may_be_master(snapshot: Snapshot, address: Address) -> bool:
@@ -143,7 +158,8 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
     check = access_check(node)
     if check.name == "node_auth" and len(snapshot.master_hosts) > 1:
         return replace(check, remedy=f"{check.remedy} {_ONE_LOGIN}")
-    if check.name != "node_unreachable" or node.error_kind == ErrorKind.PROTECTED_MODE:
+    is_running_with_tls = may_need_tls(node) and heard_by(snapshot, node.address)
+    if check.name != "node_unreachable" or node.error_kind == ErrorKind.PROTECTED_MODE or is_running_with_tls:
         return check
     if may_be_master(snapshot, node.address):
         return replace(
@@ -178,6 +194,8 @@ def is_outside_network(snapshot: Snapshot) -> bool:
     """
     master = snapshot.node(snapshot.master_address)
     if master is None or master.error_code != "unreachable" or not heard_by(snapshot, master.address):
+        return False
+    if may_need_tls(master):
         return False
     if is_name(snapshot.identity(master.address)):
         return True

@@ -14,6 +14,7 @@ from typing import Any, Callable
 
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._model.abridged import abridged
+from ...module_utils._state.access import MAY_NEED_TLS
 
 _OPTION_NAME_BY_ERROR_CODE = {
     "sentinel_unreachable": "sentinels",
@@ -21,6 +22,8 @@ _OPTION_NAME_BY_ERROR_CODE = {
     "node_auth": "redis_password",
 }
 """Error code -> the option whose absence causes it."""
+_CAUSES_ON_THE_SERVER = ("it is in protected mode", MAY_NEED_TLS)
+"""Errors of a server that was reached and has asked for no password, so that none of the hints applies."""
 
 
 @dataclass(frozen=True)
@@ -47,6 +50,8 @@ class ModuleContext:
 
 def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
     """Return hints on why a module could not reach the servers or log in; an empty list if there are none."""
+    if any(cause in str(result.get("msg")) for cause in _CAUSES_ON_THE_SERVER):
+        return []
     codes = _error_codes(result)
     missing = [
         option for code, option in _OPTION_NAME_BY_ERROR_CODE.items() if code in codes and option not in context.given

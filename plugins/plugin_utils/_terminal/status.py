@@ -9,6 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 from .._records.parser import parse
@@ -59,6 +60,9 @@ def _topology_and_check_lines(name: str, details: Mapping[str, Any], is_verbose:
         refusal, candidates = details["refusal_cause"], details["candidates"] if plan.action == "move" else ()
     else:
         refusal, candidates = details["refusal"], details["candidates"]
+    # The plan repeats the warnings of some checks.
+    found = [check["detail"] for check in checks if check["status"] != "ok"]
+    plan = replace(plan, notes=tuple(note for note in plan.notes if not any(detail in note for detail in found)))
     description = [*candidate_lines(plan, refusal or "", candidates), *check_lines(checks, is_brief=not is_verbose)]
     return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in description)]
 

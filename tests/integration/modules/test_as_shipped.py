@@ -6,11 +6,8 @@
 from __future__ import annotations
 
 import re
-import select
 import shlex
-import socket
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -18,8 +15,8 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.background import Background
 from lab.deployment import Place
+from lab.elsewhere import FromElsewhere
 from lab.modules import CHECKOUT, run_module
 from lab.recorder import Access, Recorder
 from lab.remedies import unexpected
@@ -200,36 +197,6 @@ def test_itential() -> None:
             sentinel_username="admin",
             sentinel_password=PASSWORD,
         )
-
-
-class FromElsewhere(Background):
-    """Passes connections on to a server from 127.0.0.2, which Redis 7.0 takes for another host."""
-
-    def __init__(self, server: Process) -> None:
-        super().__init__()
-        self._server = (server.host, server.port)
-        self._listener = socket.create_server(("127.0.0.1", 0))
-        self.address = f"127.0.0.1:{self._listener.getsockname()[1]}"
-
-    def work(self) -> None:
-        with self._listener:
-            while not self.over.is_set():
-                if select.select([self._listener], [], [], 0.05)[0]:
-                    near = self._listener.accept()[0]
-                    with near, socket.create_connection(self._server, source_address=("127.0.0.2", 0)) as far:
-                        self._pass_on(far, near)
-
-    @staticmethod
-    def _pass_on(far: socket.socket, near: socket.socket) -> None:
-        """The server speaks first, and closes."""
-        far.settimeout(10)
-        near.settimeout(10)
-        with suppress(OSError):
-            while data := far.recv(4096):
-                near.sendall(data)
-            near.shutdown(socket.SHUT_WR)
-            while near.recv(4096):
-                pass
 
 
 def test_davidwittman() -> None:

@@ -8,11 +8,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from lab import Deployment, find_server
+from lab.certificates import make_certificates
+from lab.elsewhere import FromElsewhere
 from lab.modules import run_module
 from lab.playbooks import Workspace
 from lab.remedies import follow
@@ -118,3 +121,40 @@ def test_checks_that_passed_are_named_only_with_v(deployment: Deployment, worksp
     )
     assert (" checks passed" in brief, "no_tilt" in brief) == (True, False), brief
     assert re.search(r"ok +\d+ checks: ", verbose), verbose
+
+
+def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, workspace: Workspace) -> None:
+    deployment.wait_ready()
+    with unwritable_files(deployment, deployment.sentinels):
+        run = workspace.run("failover.yml", options(deployment))
+    screen = " ".join(run.stdout.split())
+    assert run.succeeded, run.stdout
+    assert [screen.count(f"Sentinel {it} cannot save") for it in deployment.sentinel_addresses] == [1, 1, 1], run.stdout
+    assert screen.count("SENTINEL FLUSHCONFIG") == screen.count("see 1 warning above") == 1, run.stdout
+
+
+def test_protected_mode_is_named_once_without_advice_on_variables(workspace: Workspace) -> None:
+    protected = Deployment("redis-7.0", replicas=0, sentinels=1, sentinel_config=["protected-mode yes"])
+    with protected, FromElsewhere(protected.sentinels[0]) as elsewhere:
+        message = workspace.run("redis_ha.sentinel.status", {"sentinels": elsewhere.address}).message
+    assert message.count("protected mode") == 1, message
+    assert ("requirepass" in message, "group_vars" in message) == (True, False), message
+
+
+def test_the_first_refusal_of_tls_servers_names_all_that_is_needed(workspace: Workspace, tmp_path: Path) -> None:
+    made = make_certificates(tmp_path)
+    needed = {
+        "tls": True,
+        "ca_certs": made.ca,
+        "client_cert_file": made.client.cert,
+        "client_key_file": made.client.key,
+    }
+    with Deployment("redis-7.0", tls=made) as deployment:
+        message = workspace.run("redis_ha.sentinel.status", options(deployment)).message
+        assert not re.search("Start it|address_map|delegate_to", message), message
+        given = {name: str(value) for name, value in needed.items() if name in message}
+        assert run_module("failover", check_mode=True, **options(deployment, **given))["outcome"] == "planned"
+        of_nodes = run_module(
+            "failover", check_mode=True, **options(deployment, **{**given, "tls": False}, sentinel_tls=True)
+        )
+    assert of_nodes["remedy"].startswith(message[message.index("For TLS") :]), of_nodes["msg"]

@@ -68,7 +68,10 @@ def notice_unsaved_sentinels(run: Run) -> None:
     answers = run.pool.gather(
         asked, lambda address: run.pool.sentinel(address).query("SENTINEL", "FLUSHCONFIG", timeout_s=SENTINEL_ANSWER_S)
     )
-    for address, answer in answers.items():
-        if isinstance(answer, ReplyError) and "Failed to save" in answer.message:
-            check = sentinel_cannot_save(address, answer.message.rstrip("."))
-            run.note(warning(f"{check.detail}.", check.remedy))
+    failed = [
+        sentinel_cannot_save(address, answer.message.rstrip("."))
+        for address, answer in answers.items()
+        if isinstance(answer, ReplyError) and "Failed to save" in answer.message
+    ]
+    if failed:
+        run.note(warning(" ".join(f"{check.detail}." for check in failed), failed[0].remedy))

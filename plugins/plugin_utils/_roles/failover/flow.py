@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from ....module_utils._model.no_log import is_masked
+from ....module_utils._model.notes import warning, warnings_of
 from ..._common.results import Result, waive
 from ..._records.health import WARNING, Check
 from ..._records.parser import parse
@@ -66,10 +67,15 @@ def flow(registered: Result) -> dict[str, Any]:
             "before": waived_for_a_move(results.before, results.precheck_waivers),
             "after": waive((results.postcheck or results.look_after).raw, results.postcheck_waivers),
             "checks": checked["lines"],
-            "shown_notes": [check.detail for check in _precheck_warnings(results)],
+            "shown_notes": [*(check.detail for check in _precheck_warnings(results)), *_module_warnings(results)],
             "failure": concluded.failure.get("msg", ""),
         },
     }
+
+
+def _module_warnings(results: TaskResults) -> list[str]:
+    """Return the notes of the switchover that Ansible has shown as warnings."""
+    return [warning(text) for text in warnings_of(results.move.raw)]
 
 
 def _rebuild_deferred_error(results: TaskResults) -> Failure:
