@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import argparse
 import functools
+import os
 import re
 import subprocess
 import sys
@@ -158,9 +159,10 @@ def run_ci(folder: Path, then: str = "") -> tuple[int, list[list[str]]]:
     """Run `.ci/run` with stand-ins, which end with the shell command `then`. Return its exit code and the calls."""
     programs = dict(recording(folder / "calls", "python"))
     programs[".cache/venv/bin/python"] += f"\n{then}"
-    checkout = checkout_for_make(folder, {**programs, ".ci/run": ""})
+    checkout = checkout_for_make(folder, {**programs, ".ci/run": "", "bin/apt-get": "true"})
     (checkout / ".ci/run").write_text((CHECKOUT / ".ci/run").read_text())
-    ran = subprocess.run([checkout / ".ci/run"], env=environment_of_make(), check=False, capture_output=True)
+    environment = environment_of_make(PATH=f"{checkout / 'bin'}:{os.environ['PATH']}")
+    ran = subprocess.run([checkout / ".ci/run"], env=environment, check=False, capture_output=True)
     return ran.returncode, recorded(folder / "calls")
 
 
