@@ -21,8 +21,9 @@ description:
     counts as a change, even if the module then refuses to go on. Run the module again to release a hold.
   - If it cannot prove that one node has all the writes of the others, it refuses. You then choose a O(target), and
     either keep the other nodes' data with O(keep_diverged) or discard it with O(accept_loss).
-  - If the master times out and the Sentinels cannot elect a leader, the master may be alive behind a network partition.
-    The module then refuses, unless you confirm the promotion with O(target), O(accept_loss) or O(min_sentinels).
+  - It replaces an unreachable master only if a replica is shown to be current, and the master is shown to be gone.
+    Otherwise it refuses, and prints the command with which you give up that master. O(target) or O(accept_loss) is that
+    consent.
   - It also refuses if it cannot reach the master but a replica or a Sentinel still can. For the exact rules and waiting
     times, see docs/internals/recovery.md.
 author:
@@ -63,6 +64,7 @@ options:
     description:
       - The node to make the master, as C(host:port), or a host that has one node. By default it is the node with the
         newest data.
+      - If the master is unreachable, naming a target gives up the writes that only that master has.
     type: str
   keep_diverged:
     description:
@@ -74,7 +76,8 @@ options:
     default: false
   accept_loss:
     description:
-      - Whether to overwrite nodes that may have writes that O(target) lacks. B(Those writes are lost.)
+      - Whether to overwrite nodes that may have writes that O(target) lacks. B(Those writes are lost.) It also gives up
+        the writes that only an unreachable master has.
       - You also need it in two cases where newer data may exist out of the module's sight. One is that fewer than a
         majority of the Sentinels are reachable. The other is that a node is unreachable, and the chosen node is empty
         or has not connected to a master since it started.
@@ -84,7 +87,8 @@ options:
     description:
       - Number of Sentinels that must respond. From 1 to 1000. By default a majority.
       - Fewer than a majority also need O(accept_loss), because the others may have a master.
-      - Setting it also allows replacing a master that times out while the Sentinels cannot elect a leader.
+      - Setting it also confirms that an unreachable master is gone. It does not allow promoting a replica that has
+        missed writes.
     type: int
   rewrite_config:
     description:

@@ -112,11 +112,16 @@ def _brief_drain(result: Result) -> dict[str, Any]:
 def _brief_recovery(result: Result) -> dict[str, Any]:
     """Shorten the result of the module ``recover`` for the option ``brief``.
 
-    The table of nodes is kept if the operator still needs it to decide how to recover.
+    The table of nodes is kept if the operator still needs it to decide how to recover. Ansible prints the keys in
+    alphabetical order, so the long ``nodes`` pushes ``msg`` off the screen. A failure's cause is therefore repeated in
+    ``notes``, which is printed with the command and the table on the last screen.
     """
     table = ["nodes", "table", "certainty"] if result["outcome"] in ("planned", "refused", "aborted") else []
     found = [key for key in ("held", "kept", "endangered", "suggested_target") if result.get(key)]
-    return _brief_move(result, "discarded", "silent", *table, *found)
+    brief = _brief_move(result, "discarded", "silent", *table, *found)
+    if not (result["error"] and brief.get("nodes")):
+        return brief
+    return {**brief, "notes": [*brief["notes"], result["msg"].removesuffix(result["remedy"]).strip()]}
 
 
 def _health(result: Result, params: Result) -> str:

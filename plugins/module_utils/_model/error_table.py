@@ -705,7 +705,7 @@ SECTIONS = (
                 "Name another. `failover` moves a working master.",
             ),
             "master_heard": Row(
-                "The silent master may be alive, or only restarting.",
+                "The unreachable master may be alive, or only restarting: nothing shows that it is gone.",
                 "Fix the network, run elsewhere, or wait for Sentinel.",
             ),
             "no_node": Row("No node is reachable and has finished loading its data.", "Start one, or set `nodes`."),

@@ -177,7 +177,8 @@ class Advice:
             text = f"the master {outage.master.address} may still take writes: {outage.why_not_gone}{alone}"
             yield FailoverError("master_heard", text, "" if outage.why_stale else REPAIR_NETWORK)
         if outage.why_stale and not [*self._unreachable_node_errors(choice)]:
-            yield FailoverError("loss_not_accepted", outage.why_stale, self._first_start(choice))
+            hurry = "" if outage.why_not_replaced else ". Hurry, Sentinel is going to promote a replica"
+            yield FailoverError("loss_not_accepted", outage.why_stale + hurry, self._first_start(choice))
 
     def _why_candidate_may_be_stale(self, master: NodeView) -> str:
         """Explain why an unreachable node may have much newer data than ``master``, the proposed new master.

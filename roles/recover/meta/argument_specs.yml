@@ -31,6 +31,7 @@ argument_specs:
       recover_target:
         description:
           - The node to make the master. By default it is the node with the newest data.
+          - If the master is unreachable, naming a target gives up the writes that only that master has.
         type: str
       recover_keep_diverged:
         description:

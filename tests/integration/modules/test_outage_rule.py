@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
@@ -18,6 +19,7 @@ from lab.distance import Distance
 from lab.modules import RunningModule
 from lab.outages import (
     APPEND_ONLY,
+    NOT_YET,
     SLOW_SYNC,
     acting,
     arguments,
@@ -30,6 +32,7 @@ from lab.outages import (
     printed,
     recover,
     replace_master,
+    split_brain,
     status,
     until_it_waits,
 )
@@ -120,6 +123,7 @@ def test_a_stale_replica_is_left_to_sentinel_and_the_run_says_so() -> None:
         assert "Sentinel is going to promote one" in status(deployment)["state"]["remedy"]
         refused = recover(deployment, timeout=5)
         assert (refused["error"], refused["changed"]) == ("loss_not_accepted", False), refused
+        assert "Hurry, Sentinel is going to promote" in refused["msg"]
         (said, *_later) = (line for line in refused["progress"] if "going to promote old data" in line)
         with RunningModule("recover", **arguments(deployment)) as running:
             until_it_waits(deployment, running)
@@ -221,3 +225,18 @@ def test_a_function_library_is_data() -> None:
         assert result["outcome"] == "switched", result
         assert_whole(deployment, deployment.master(), set())
         assert [info(node)["number_of_libraries"] for node in (a, b, c)] == [1, 1, 1]
+
+
+def test_the_last_screen_of_a_brief_refusal_has_the_cause_the_table_and_the_command() -> None:
+    with acting(sentinel_master_config=NOT_YET) as deployment:
+        split_brain(deployment)
+        refused = recover(deployment, brief=True)
+        # This is how Ansible prints the result of an ad-hoc command.
+        screen = "\n".join(json.dumps(refused, indent=4, sort_keys=True).splitlines()[-40:])
+        cause = refused["msg"].removesuffix(refused["remedy"]).strip()
+        assert [text for text in (cause, refused["remedy"], *refused["table"]) if text not in screen] == []
+        for node in deployment.nodes():
+            node.command("ACL", "SETUSER", "operator", "on", ">secret", "+@all", "-role")
+        denied = recover(deployment, redis_username="operator", redis_password="secret")
+        assert (denied["error"], denied["msg"].count("NOPERM")) == ("node_not_permitted", 1), denied
+        assert all(address in denied["msg"] for address in deployment.addresses)

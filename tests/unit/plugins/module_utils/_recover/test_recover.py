@@ -12,6 +12,7 @@ import re
 from collections import Counter
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.answers import OF_RECOVER
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ReplyError
 from unit.faults import Killed
@@ -1165,3 +1166,22 @@ def test_a_fence_that_stays_on_an_unreachable_master_is_reported():
     result = model.recover()
     assert model.node(0).settings["min-replicas-to-write"] == "2000000000"
     assert any(f"{A} may still refuse writes" in note for note in result["notes"])
+
+
+@pytest.mark.parametrize("command", ["ROLE", "REPLICAOF"])
+def test_a_permission_that_every_node_denies_is_named_once(command):
+    model = dead_master()
+    model.refused.add(command)
+    message = model.recover()["msg"]
+    assert (message.count("NOPERM"), B in message, f"(likewise {C})" in message) == (1, True, True)
+
+
+def test_a_target_that_lacks_writes_is_offered_after_the_node_that_has_them_all():
+    refused = dead_master().recover(target=B)
+    assert re.findall(r"target=(\S+)", refused["remedy"]) == [C, B]
+
+
+def test_a_brief_refusal_repeats_its_cause_in_the_notes():
+    refused = split_brain().recover()
+    *notes, cause = OF_RECOVER.shortened(refused)["notes"]
+    assert (notes, f"{cause} {refused['remedy']}") == (refused["notes"], refused["msg"])
