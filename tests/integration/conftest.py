@@ -25,6 +25,8 @@ FOR_ANY_PROCESS = tuple(
         "modules/test_causes.py",
         "modules/test_failover.py",
         "modules/test_recover.py::test_no_write_is_discarded",
+        "modules/test_outage_rule.py",
+        "modules/test_master_behind_firewall.py",
         "modules/test_recover_outages.py",
         "modules/test_recover_restarts.py",
         "modules/test_recover_turn.py",

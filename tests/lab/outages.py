@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
@@ -98,6 +98,15 @@ def until_it_waits(deployment: Deployment, running: RunningModule, polls: int = 
 
     enough = count() + polls
     deployment.wait_for(lambda: running.process.poll() is not None or count() >= enough, 90, "the run to wait")
+
+
+def wait_until_unheard(deployment: Deployment, sentinels: Sequence[Process] = ()) -> None:
+    """Wait until these Sentinels, or all that run, no longer count as reaching the master."""
+
+    def is_unheard(sentinel: Process) -> bool:
+        return not sentinel.alive or int(broken.entry(sentinel)["last-ok-ping-reply"]) > 3500
+
+    deployment.wait_for(lambda: all(map(is_unheard, sentinels or deployment.sentinels)), 60, "the master to be unheard")
 
 
 def cut_link(deployment: Deployment, replica: Process, seconds: int) -> None:

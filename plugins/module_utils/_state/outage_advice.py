@@ -16,8 +16,10 @@ from .._model.hold import hold_config_lines
 from .._model.identity import own_nodes
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
+from .eligibility import assess_replicas
 from .next_commands import recover_command
 from .node_history import has_append_only_file
+from .node_state import DEFAULT_MAX_LAG_BYTES
 from .outage import Outage, Step
 
 DO_NOT_START = (
@@ -62,12 +64,25 @@ def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     """
     nodes = own_nodes(snapshot)
     answering = [node for node in nodes if node.reachable]
-    may_be_replaced = outage.successors or 2 * len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels)
-    if _have_append_only_files(answering) and not (may_be_replaced or any(node.is_master for node in answering)):
+    if _have_append_only_files(answering) and not _may_be_replaced(snapshot, outage):
         start = f"Start {outage.master.address} as it is, provided that it has an append-only file like its replicas"
     else:
         start = how_to_start_safely([node.address for node in nodes if not node.reachable], answering)
     return f"If it still runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start
+
+
+def _may_be_replaced(snapshot: Snapshot, outage: Outage) -> bool:
+    """Return whether another master may exist by the time that this one has started.
+
+    A replica that Sentinel passes over for the moment, such as one that has just restarted, may be promoted soon.
+    """
+    has_majority = 2 * len(snapshot.monitoring_sentinels) > len(snapshot.present_sentinels)
+    may_be_promoted = any(
+        not {"target_link_down", "target_never_promoted"} & dict(replica.reasons).keys()
+        for replica in assess_replicas(snapshot, DEFAULT_MAX_LAG_BYTES)
+    )
+    has_master = any(node.is_master for node in own_nodes(snapshot))
+    return has_master or not has_majority or (outage.can_elect and may_be_promoted)
 
 
 def how_to_start_safely(stopped: Sequence[Address], answering: Sequence[NodeView]) -> str:

@@ -35,15 +35,9 @@ from lab.outages import (
     split_brain,
     status,
     until_it_waits,
+    wait_until_unheard,
 )
 from lab.sickness import words_besides_commands
-
-
-def wait_until_unheard(deployment: Deployment) -> None:
-    def is_unheard(sentinel: Process) -> bool:
-        return not sentinel.alive or int(broken.entry(sentinel)["last-ok-ping-reply"]) > 3500
-
-    deployment.wait_for(lambda: all(map(is_unheard, deployment.sentinels)), 60, "the master to be unheard")
 
 
 def kill_master_after_its_links(deployment: Deployment) -> tuple[set[str], set[str]]:
@@ -239,4 +233,4 @@ def test_the_last_screen_of_a_brief_refusal_has_the_cause_the_table_and_the_comm
             node.command("ACL", "SETUSER", "operator", "on", ">secret", "+@all", "-role")
         denied = recover(deployment, redis_username="operator", redis_password="secret")
         assert (denied["error"], denied["msg"].count("NOPERM")) == ("node_not_permitted", 1), denied
-        assert all(address in denied["msg"] for address in deployment.addresses)
+        assert all(node.address in denied["msg"] for node in deployment.nodes())

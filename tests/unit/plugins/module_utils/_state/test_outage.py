@@ -200,6 +200,24 @@ ADVICE = {
         outage(replicas=[replica(closed_s=30, info=APPEND_ONLY)], quorum=2),
         f"Sentinel is going to promote one. Start {OM} with {HOLD}",
     ),
+    "Sentinel has only just lost sight of the replica": (
+        outage(
+            replicas=[replica(closed_s=30, info=APPEND_ONLY)],
+            quorum=2,
+            rows=(replica_entry(R, flags=frozenset({"disconnected"})),),
+        ),
+        f"Start {OM} with {HOLD}",
+    ),
+    "the link is too old for Sentinel": (
+        outage(
+            replicas=[replica(closed_s=80, info=APPEND_ONLY)], quorum=2, rows=(replica_entry(R, link_down_ms=80_000),)
+        ),
+        f"Start {OM} as it is",
+    ),
+    "another node is a master": (
+        outage(replicas=[master_node(R, info={"sync_full": "1", **APPEND_ONLY})]),
+        f"Start {OM} with `replicaof {R.host} {R.port}`, {HOLD}",
+    ),
     "it may still run": (
         outage(TIMEOUT, [replica(closed_s=80)]),
         "If it still runs, repair the network. Otherwise: Start",
