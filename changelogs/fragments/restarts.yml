@@ -7,3 +7,11 @@ minor_changes:
     The check ``module_arguments`` warns if a node gets ``--loadmodule`` on its command line, as in the official Redis 8
     image. Such a node cannot start again once a switchover or a failover has rewritten its file. The warning does not
     trigger ``fail_on``.
+  - topology_info - ``aof_rewriting`` says whether a node is writing its append-only file anew.
+bugfixes:
+  - >-
+    rolling - waits until a node has written its append-only file before it restarts or promotes that node, and stops
+    before the host after ``rolling_timeout``. After a full resync, such a node ignores the signal to stop.
+  - >-
+    A switchover prefers a replica that is not rewriting its append-only file, and warns if it promotes one that is. A
+    crash of that replica could lose earlier writes.

@@ -43,7 +43,7 @@ EXAMPLES = r"""
   redis_ha.sentinel.rolling_steps:
     window: "{{ window }}"
     batch: "{{ batch }}"
-    steps: [copy_to_finish, finish, put_back, check, copy_to_drain, drain, put_back_with_role]
+    steps: [copy_to_finish, finish, put_back, check, copy_to_drain, drain, put_back_with_role, wait_for_aof]
 """
 
 RETURN = r"""

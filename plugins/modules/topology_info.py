@@ -282,6 +282,10 @@ masters:
         config_file:
           description: Its configuration file. Null if it was started without one.
           type: str
+        aof_rewriting:
+          description: Whether it is writing its append-only file anew, as after a full resync, or is about to.
+          type: bool
+          version_added: 1.4.0
         paused_actions:
           description: What is paused. Valkey reports it from 8.1 on.
           type: str

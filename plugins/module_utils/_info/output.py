@@ -142,6 +142,7 @@ def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
         "role": node.role.role if node.role else None,
         "link": (node.role.link or None) if node.role else None,
         "loading": is_loading(node) if node.reachable else None,
+        "aof_rewriting": node.is_rewriting_aof if node.reachable else None,
         "used_memory_bytes": _info_number(node, "used_memory"),
         "maxmemory_bytes": node.number("maxmemory"),
         "config_file": node.info.get("config_file") or None,

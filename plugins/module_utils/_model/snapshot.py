@@ -173,6 +173,16 @@ class NodeView:
         return self.info.get("availability_zone", "")
 
     @property
+    def is_rewriting_aof(self) -> bool:
+        """Return whether the node is writing its append-only file anew, or is about to.
+
+        It does so after every full resync. Until that ends, it ignores SIGTERM, and a crash takes it back to its old
+        files. ``INFO`` does not tell this from a routine rewrite, which is harmless.
+        """
+        states = (self.info.get("aof_rewrite_in_progress"), self.info.get("aof_rewrite_scheduled"))
+        return self.info.get("aof_enabled") == "1" and "1" in states
+
+    @property
     def sync_counters(self) -> tuple[int, int]:
         """Return how many full and partial resyncs the node has served since it started."""
         return int(self.info.get("sync_full", 0)), int(self.info.get("sync_partial_ok", 0))

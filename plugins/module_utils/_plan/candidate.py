@@ -33,7 +33,7 @@ from .leader import eligible_leaders
 from .plan import PriorityOverride
 from .preference import preference_notes
 from .promoter import find_promoter
-from .ranking import best_suited, obstacles
+from .ranking import best_suited, is_rewriting_aof, obstacles
 
 HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
 """Reason codes for replicas that can be promoted, but would then evict keys or reject writes."""
@@ -140,6 +140,8 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
         raise refuse(permitted)
     leaders = [view for view in leaders if not view.failover_refused]
     short = _short_of_replicas(snapshot, old_master, target, eligibility)
+    by_aof, aof_warnings = _aof_notes(snapshot, request, target, eligibility)
+    preference += by_aof
     move = Move(
         snapshot,
         request,
@@ -153,6 +155,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
         notes=(
             *preference_notes(snapshot, request, target.address, eligibility, compared),
             *preference,
+            *aof_warnings,
             *_risks_to_data(snapshot, old_master, compared[target.address]),
             *_notes_on(compared[target.address]),
         ),
@@ -184,6 +187,33 @@ def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) 
         yield warning(target.early_expiry)
     if skipped := skipped_writes(replica):
         yield f"{target.address} may lack writes: {skipped}"
+
+
+def _aof_notes(
+    snapshot: Snapshot, request: Request, target: Eligibility, eligibility: list[Eligibility]
+) -> tuple[tuple[str, ...], list[str]]:
+    """Return notes on the replicas that were passed over for an unfinished append-only file, and warnings.
+
+    A warning is for such a replica that will or may be promoted all the same.
+    """
+    if is_rewriting_aof(snapshot, target.address):
+        return (), [_aof_warning(target.address)]
+    rivals = [it for it in eligibility if it.electable and it is not target and it.priority <= target.priority]
+    writing = [it.address for it in rivals if is_rewriting_aof(snapshot, it.address)]
+    if request.target is not None:
+        return (), []
+    # A priority that cannot be raised must not become a reason to refuse the switchover.
+    if not all(not it.hidden and may(snapshot.node(it.address), SETTING_COMMANDS) for it in rivals):
+        return (), list(map(_aof_warning, writing))
+    return tuple(f"{target.address} is preferred to {it}, which is writing its append-only file" for it in writing), []
+
+
+def _aof_warning(replica: Address) -> str:
+    return warning(
+        f"{replica} is still writing its append-only file. If that is its first since a full resync, and it crashes as"
+        " the master before it has finished, it restarts with old data, and its replicas copy that.",
+        "To avoid this risk, switch over when its INFO shows aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0.",
+    )
 
 
 def _notes_on(target: Comparison) -> list[str]:

@@ -3,8 +3,8 @@
 
 """Ranks the eligible replicas to find the best one to promote.
 
-The criteria are, in order: harmful differences from the master, preferred hosts, priority, version, minor differences,
-and the availability zone.
+The criteria are, in order: harmful differences from the master, preferred hosts, priority, version, a complete
+append-only file, minor differences, and the availability zone.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -58,6 +58,7 @@ def best_suited(
     # data.
     takes_writes = [it for it in able if not too_few_after(snapshot, it.address) or _is_master_gone(snapshot)] or able
     suited, notes = _suited_by_data(snapshot, request, takes_writes, compared)
+    suited = [it for it in suited if not is_rewriting_aof(snapshot, it.address)] or suited
     first = compared[suited[0].address]
     # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no
     # merit.
@@ -81,6 +82,12 @@ def best_suited(
             for it in passed_over
         ),
     )
+
+
+def is_rewriting_aof(snapshot: Snapshot, replica: Address) -> bool:
+    """Return whether a replica is known to be writing its append-only file anew, so that a crash may lose data."""
+    node = snapshot.node(replica)
+    return node is not None and node.is_rewriting_aof
 
 
 def _suited_by_zone(

@@ -47,6 +47,7 @@ class NodeRow:
     min_replicas_max_lag_s: int
     product: str
     version: str
+    aof_rewriting: bool = False
 
 
 @dataclass(frozen=True)

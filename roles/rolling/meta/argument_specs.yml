@@ -89,6 +89,7 @@ argument_specs:
       rolling_timeout:
         description:
           - Total time in seconds to wait for the servers of a host.
+          - It also limits the wait, before a host goes down, for nodes that are rewriting their append-only file.
         type: float
         default: 3600.0
       rolling_stall_timeout:

@@ -22,7 +22,7 @@
       redis_ha.sentinel.rolling_steps:
         window: "{{ __rolling_run }}"
         batch: "{{ __rolling_batch }}"
-        steps: [copy_to_finish, finish, put_back, check, copy_to_drain, drain, put_back_with_role]
+        steps: [copy_to_finish, finish, put_back, check, copy_to_drain, drain, put_back_with_role, wait_for_aof]
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       run_once: true

@@ -56,6 +56,7 @@ class Batch:
         edits: The hosts whose redis.conf edits are protected from CONFIG REWRITE, and whether a killed run has left
             backups.
         edits_failure: Why backing up or restoring redis.conf has failed.
+        aof_failure: Why the wait for an append-only file has failed.
         task_failures: The messages of the user's failed tasks, by host and stage.
     """
 
@@ -76,6 +77,7 @@ class Batch:
     takeover: tuple[Health, ...]
     edits: Result
     edits_failure: str
+    aof_failure: str
     cordon: TaskResult
     drain: Drain
     wait: TaskResult
@@ -211,6 +213,7 @@ def stop(progress: Batch) -> dict[str, str]:
         ("before", _task_failures(progress, "before")),
         ("cordon", progress.cordon.failure(final_key="nodes")),
         ("drain", _drain_failures(progress.drain)),
+        ("drain" if progress.drain else "look", progress.aof_failure),
         ("maintenance", _task_failures(progress, "maintenance")),
         ("wait", progress.wait.failure(final_key="settled")),
         ("postcheck", _postcheck_failures(progress)),

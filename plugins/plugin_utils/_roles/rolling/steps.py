@@ -10,6 +10,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Callable
@@ -17,10 +18,14 @@ from typing import Any, Callable
 from ..._common.results import Result
 from ..._records.health import Health, Topology
 from ..._records.parser import parse
+from .aof import timeout_message, unfinished_files, waiting_line
 from .edits import Answer, calls, failures
 from .flow import USERS, Batch, flow, judge_takeover
 from .order import MasterGroup, Node, cordoned_hosts, read_groups
 from .state_file import read_record
+
+REPORT_INTERVAL_S = 10.0
+"""How often a wait repeats its progress line."""
 
 
 class StopError(Exception):
@@ -66,6 +71,7 @@ class Steps:
             "check": self._precheck_hosts,
             "copy_to_drain": self._copy_to_drain,
             "drain": self._cordon_and_drain_hosts,
+            "wait_for_aof": self._wait_for_aof_after_drain,
             "verify": self._wait_for_sync_and_postcheck,
             "check_takeover": self._check_takeover,
             "copy_to_uncordon": self._copy_to_uncordon,
@@ -105,11 +111,45 @@ class Steps:
     def _precheck_hosts(self) -> None:
         """Check that the next hosts can be taken down, and print which masters will move; else raise ``StopError``."""
         self.seen["topology"] = self.run_module("topology_info", {})
+        if self._wait_for_aof(parse(Topology, self.seen["topology"])):
+            # The servers may have changed during the wait, and not_after may have passed.
+            self.seen.update(topology=self.run_module("topology_info", {}), began_at=self.now())
         step = self._batch_state_or_raise_if_failed()["step"]
         if USERS not in self.seen["waivers"]:
             self.seen["takeover"] = [self._run_health_check(name, "before") for name in step["master_names"]]
             step = self._batch_state_or_raise_if_failed()["step"]
         self.show(step["lines"])
+
+    def _wait_for_aof_after_drain(self) -> None:
+        """Wait for append-only files once more, because a former master may have needed a full resync."""
+        if not self._batch_state_or_raise_if_failed()["step"]["master_names"]:
+            return
+        if self._wait_for_aof(parse(Topology, self.run_module("topology_info", {}))):
+            now = flow({**self.seen, "topology": self.run_module("topology_info", {}), "now": self.now()})
+            if names := now["step"]["master_names"]:
+                self.seen["aof_failure"] = f"{', '.join(names)} came back during the wait for an append-only file"
+                raise StopError(self.seen["aof_failure"])
+
+    def _wait_for_aof(self, topology: Topology) -> bool:
+        """Wait until no node that is about to be stopped or promoted is rewriting its append-only file.
+
+        Return whether there was anything to wait for. Raise ``StopError`` after the role's ``timeout``.
+        """
+        step = self._batch_state_or_raise_if_failed()["step"]
+        began_s, next_line_s = time.monotonic(), 0.0
+        while nodes := unfinished_files(topology, step):
+            waited_s = time.monotonic() - began_s
+            if waited_s >= next_line_s:
+                self.show([waiting_line(nodes, waited_s)])
+                next_line_s = waited_s + REPORT_INTERVAL_S
+            if waited_s >= self.options["timeout"]:
+                self.seen["aof_failure"] = failure = timeout_message(nodes, waited_s)
+                raise StopError(failure)
+            time.sleep(self.options["poll_interval"])
+            # A poll that has failed does not show that the file is complete.
+            polled = parse(Topology, self.run_module("topology_info", {}))
+            topology = polled if "masters" in polled.raw else topology
+        return next_line_s > 0
 
     def _copy_to_finish(self) -> None:
         if self._compute_batch_state()["finish"] or self.seen["edits"].get("are_copied"):

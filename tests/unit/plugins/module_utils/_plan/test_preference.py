@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import RefusedError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
@@ -122,3 +123,42 @@ def test_the_zone_decides_nothing_else(nodes: tuple[NodeView, ...], options: dic
     planned = plan(*nodes, **options)
     assert planned.new_master == R
     assert not [note for note in planned.notes if "zone" in note]
+
+
+def rewriting(address: Address, state: str = "aof_rewrite_in_progress", **more: Any) -> NodeView:
+    return replica_node(address, info={"aof_enabled": "1", state: "1"}, **more)
+
+
+def about_aof(planned: Plan) -> list[str]:
+    return [note.partition(" its append-only file")[0] for note in planned.notes if "append-only" in note]
+
+
+@pytest.mark.parametrize("state", ["aof_rewrite_in_progress", "aof_rewrite_scheduled"])
+def test_a_replica_that_rewrites_its_aof_is_passed_over_also_by_sentinel(state: str) -> None:
+    planned = plan(rewriting(R, state), promotion="sentinel")
+    assert (planned.new_master, list(planned.as_result()["steering"])) == (S, [str(R)])
+    assert about_aof(planned) == [f"{S} is preferred to {R}, which is writing"]
+
+
+@pytest.mark.parametrize(
+    ("other", "request_"),
+    [
+        (rewriting(S), {}),
+        (replica_node(S), {"target": R}),
+        (replica_node(S), {"prefer": (R.host,)}),
+        (replica_node(S, link={"priority": 200}), {}),
+    ],
+)
+def test_promoting_a_replica_that_rewrites_its_aof_gets_a_warning(other: NodeView, request_: dict[str, Any]) -> None:
+    planned = plan(rewriting(R), other, **request_)
+    assert (planned.new_master, about_aof(planned)) == (R, [f"warning: {R} is still writing"])
+
+
+def test_a_rewriting_replica_whose_priority_cannot_be_raised_causes_no_refusal() -> None:
+    planned = plan(rewriting(R, refused={"CONFIG SET": "NOPERM"}), promotion="sentinel")
+    assert about_aof(planned) == [f"warning: {R} is still writing"]
+
+
+def test_a_rewrite_does_not_count_without_appendonly_or_on_a_replica_that_is_not_the_target() -> None:
+    planned = plan(replica_node(R, info={"aof_enabled": "0", "aof_rewrite_in_progress": "1"}))
+    assert (planned.new_master, about_aof(planned), about_aof(plan(rewriting(R), target=S))) == (R, [], [])

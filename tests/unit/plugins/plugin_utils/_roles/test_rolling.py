@@ -897,6 +897,63 @@ def test_the_steps_first_finish_the_moves_of_a_killed_drain() -> None:
     assert Visit(stored=Visit(ALL_CALLS.index("drain")).stored.as_result()).calls == ["drain", *ALL_CALLS]
 
 
+def rewriting(*numbers: int, on: Sequence[int] = (1, 2, 3)) -> dict[str, Any]:
+    """The result of topology_info while the nodes on these hosts rewrite their append-only files."""
+    view = master(6379, on)
+    for number, it in zip(on, view["nodes"], strict=True):
+        it["aof_rewriting"] = number in numbers
+    return {"masters": {"shop": view}}
+
+
+def wait_for_aof(
+    step: str, host: str, polls: list[dict[str, Any]], timeout: float = 60, **more: Any
+) -> tuple[list[str], dict[str, Any]]:
+    """Run a step, which must use up ``polls``. Return the nodes that it waited for, and its result if it stopped."""
+    lines: list[str] = []
+    seen = at([host], **{"topology": rewriting(), "waivers": ["takeover_users"], "began_at": NOW, **more})
+    options = {"timeout": timeout, "poll_interval": 0}
+    steps = Steps(seen, options, {}, lambda *_: polls.pop(0), lambda _state: "", lines.extend, lambda: LATER)
+    stopped = {}
+    try:
+        steps.run(step)
+    except StopError:
+        stopped = steps.stopped_result()
+    assert polls == []
+    return [line.partition("file of ")[2].partition(":6379: ")[0] for line in lines if "waits" in line], stopped
+
+
+@pytest.mark.parametrize(
+    ("host", "done", "numbers", "awaited"),
+    [
+        ("redis-2", [], (2,), "192.0.2.2"),
+        ("redis-2", [], (1, 3), ""),
+        ("redis-1", [], (1,), "192.0.2.1"),
+        ("redis-1", [], (2,), ""),
+        ("redis-1", ["redis-2"], (2,), "192.0.2.2"),
+        ("redis-1", [], (2, 3), "192.0.2.2:6379, 192.0.2.3"),
+    ],
+)
+def test_the_run_waits_for_the_aof_of_nodes_that_it_stops_or_must_promote(host, done, numbers, awaited) -> None:
+    later = [{"failed": True}, rewriting(*numbers), rewriting(), rewriting()] if awaited else []
+    assert wait_for_aof("check", host, [rewriting(*numbers), *later], done=done) == ([awaited] if awaited else [], {})
+
+
+def test_the_run_stops_before_the_host_if_the_wait_for_an_aof_outlasts_the_timeout_or_the_window() -> None:
+    _nodes, stopped = wait_for_aof("check", "redis-2", [rewriting(2)], timeout=0)
+    assert (stopped["stage"], "rolling_timeout" in stopped["msg"]) == ("look", True)
+    _nodes, stopped = wait_for_aof("check", "redis-2", [rewriting(2), rewriting(), rewriting()], not_after=LATER)
+    assert stopped["stage"] == "late"
+
+
+def test_the_run_waits_for_the_aof_of_a_former_master_unless_the_master_comes_back() -> None:
+    drain = {"masters": [{"name": "shop", "outcome": "switched"}]}
+    writing, moved = rewriting(1, on=(2, 1, 3)), rewriting(on=(2, 1, 3))
+    assert wait_for_aof("wait_for_aof", "redis-2", []) == ([], {})
+    assert wait_for_aof("wait_for_aof", "redis-1", [writing, moved, moved], drain=drain) == (["192.0.2.1"], {})
+    _nodes, stopped = wait_for_aof("wait_for_aof", "redis-1", [writing, moved, rewriting()], drain=drain)
+    assert (stopped["stage"], "shop came back" in stopped["msg"]) == ("drain", True)
+
+
 # ---- users and pending edits -----------------------------------------------------------------------------------------
 
 

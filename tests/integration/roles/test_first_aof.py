@@ -1,0 +1,120 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A replica that still writes its first append-only file after a full resync is neither restarted nor preferred."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from lab import Deployment, Process
+from lab.maintenance import RESTART, Away, Restarter, look_often
+from lab.modules import run_module
+from lab.playbooks import PlaybookRun, Workspace
+from lab.releases import HOSTS, inventory
+from lab.servers import MAIN_SPECS, specs_to_test
+
+pytestmark = pytest.mark.timeout(900)
+KEYS = 1000
+
+
+def started(server: str = "redis-7.0") -> Deployment:
+    return Deployment(server, host=HOSTS, down_after_ms=30_000, node_config=["appendonly yes"])
+
+
+def is_writing(node: Process) -> bool:
+    info = node.command("INFO")
+    return bool(info["aof_rewrite_in_progress"] or info["aof_rewrite_scheduled"])
+
+
+@contextmanager
+def writing_its_first_file(deployment: Deployment, node: Process) -> Iterator[None]:
+    """Give a replica a full resync, after which it needs a second for each key of its file, until the block ends."""
+    look_often(deployment.sentinels)
+    master = deployment.master()
+    master.command("MSET", *(word for number in range(KEYS) for word in (f"key:{number}", 1)))
+    deployment.wait_for(lambda: not any(map(is_writing, deployment.nodes())), 60, "the files of the start")
+    node.command("CONFIG", "SET", "rdb-key-save-delay", 1_000_000)
+    # Valkey 9.1 would keep a snapshot that it has received on disk as the new file.
+    node.command("CONFIG", "SET", "repl-diskless-load", "swapdb")
+    node.command("REPLICAOF", "NO", "ONE")
+    node.command("SET", "diverged", 1)
+    node.command("REPLICAOF", master.host, master.port)
+    deployment.wait_for(lambda: node.command("INFO")["aof_rewrite_in_progress"], 60, "the full resync")
+    try:
+        deployment.wait_ready()
+        yield
+    finally:
+        # The node then begins again, without the delay.
+        node.command("CONFIG", "SET", "rdb-key-save-delay", 0)
+        os.kill(int(re.findall(r"rewriting started by pid (\d+)", node.log_text())[-1]), signal.SIGUSR1)
+
+
+@pytest.mark.parametrize(
+    "server",
+    [it if it == "redis-7.0" else pytest.param(it, marks=pytest.mark.exhaustive) for it in specs_to_test(*MAIN_SPECS)],
+)
+def test_a_switchover_prefers_another_replica_or_warns(server: str) -> None:
+    with started(server) as three:
+
+        def failover(**options: Any) -> dict[str, Any]:
+            return run_module("failover", sentinels=three.sentinel_addresses, master_name="mymaster", **options)
+
+        first, other = sorted(three.replicas(), key=lambda it: it.command("INFO")["run_id"])
+        with writing_its_first_file(three, first):
+            named = failover(target=first.address, check_mode=True)
+            assert f"warning: {first.address} is still writing its append-only file" in str(named["notes"])
+            moved = failover()
+            assert (moved["outcome"], three.master()) == ("switched", other), moved["msg"]
+            assert f"preferred to {first.address}, which is writing its append-only file" in str(moved["notes"])
+        three.wait_for(lambda: not is_writing(first), 60, "the file")
+        assert "append-only" not in str(failover(target=first.address, check_mode=True)["notes"])
+
+
+def restart(workspace: Workspace, folder: Path, three: Deployment, node: Process, **more: Any) -> PlaybookRun:
+    with Away(three) as away, Restarter(three, away) as restarter:
+        given = {
+            "sentinels": three.sentinel_addresses,
+            "rolling_hosts": node.host,
+            "rolling_maintenance_tasks": str(RESTART),
+            "rolling_state_file": str(folder / "state.json"),
+            "rolling_poll_interval": 0.5,
+            "restarter": restarter.url,
+            "ansible_become": False,
+        }
+        return workspace.run("rolling_maintenance.yml", {**given, **more}, inventory=inventory(workspace))
+
+
+def test_rolling_maintenance_stops_before_the_host_and_resumes_when_the_file_is_complete(
+    workspace: Workspace, tmp_path: Path
+) -> None:
+    with started() as three, ThreadPoolExecutor() as pool:
+        node = three.replicas()[0]
+        process_id = node.pid
+
+        def looks() -> int:
+            return int(node.command("INFO", "commandstats").get("cmdstat_module|list", {"calls": 0})["calls"])
+
+        with writing_its_first_file(three, node):
+            stopped = restart(workspace, tmp_path, three, node, rolling_timeout=1)
+            assert (stopped.succeeded, node.pid) == (False, process_id), stopped.stdout
+            assert f"the append-only file of {node.address} is still being written" in stopped.message
+            assert "before anything was changed" in stopped.message
+            # The second run has begun to wait when it has looked more often than the whole first run.
+            enough = 2 * looks() + 2
+            running = pool.submit(restart, workspace, tmp_path, three, node)
+            three.wait_for(lambda: looks() >= enough or running.done(), 300, "the run to wait")
+            assert node.pid == process_id
+        resumed = running.result()
+        assert resumed.succeeded, resumed.stdout
+        assert f"waits for the append-only file of {node.address}" in resumed.stdout
+        assert (node.pid != process_id, node.command("DBSIZE")) == (True, three.master().command("DBSIZE"))
