@@ -15,3 +15,7 @@ bugfixes:
   - >-
     A switchover prefers a replica that is not rewriting its append-only file, and warns if it promotes one that is. A
     crash of that replica could lose earlier writes.
+  - >-
+    Older replicas are no longer assumed to read the data of Redis 8.10, which has a new RDB format. A master that is
+    newer than Redis 8.10 or Valkey 9.1 gets a warning if a replica runs an older version.
+  - The ACL roles of Valkey 9.2 are compared as roles. They were read as disabled users.

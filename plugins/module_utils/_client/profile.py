@@ -32,6 +32,7 @@ def profile_of(replies: Sequence[Any], modules: Any) -> Profile:
     return Profile(
         settings=_settings(settings) if isinstance(settings, list) else None,
         users=parse_users(users, _fingerprint) if isinstance(users, list) else None,
+        roles=parse_users(users, _fingerprint, "role") if isinstance(users, list) else {},
         modules=_modules(modules) if isinstance(modules, list) else None,
         clients=parse_clients(clients, own_id) if isinstance(clients, str) else None,
         commands=parse_commands(commands) if isinstance(commands, str) else frozenset(),

@@ -15,7 +15,7 @@ from .._checks.takeover.modules import compare_modules
 from .._model.errors import failure
 from .._model.identity import holds_data
 from .._model.snapshot import NodeView, Snapshot
-from .._model.versions import can_copy, has_expiring_fields
+from .._model.versions import can_copy, has_expiring_fields, unknown_format
 from .._model.wording import joined
 from .._state.node_state import is_loading
 
@@ -33,7 +33,7 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
         RefusedError: It is too old, has too few databases, is part of a cluster, or would not use TLS for the master.
     """
     # An older release of the same product may load the data, and then silently skip commands that it does not know.
-    if not can_copy(node, master) or (node.product == master.product and node.older_than(master)):
+    if can_copy(node, master) is False or (node.product == master.product and node.older_than(master)):
         holding = " and has hash fields with a TTL" if has_expiring_fields(master) else ""
         raise failure(
             "replica_incompatible",
@@ -65,7 +65,7 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
 
 def risks(master: NodeView, node: NodeView) -> list[str]:
     """Return warnings about differences that may break replication: older version, fewer databases, missing modules."""
-    found = []
+    found = [unknown_format(master.program, str(node.address))] if can_copy(node, master) is None else []
     if node.older_than(master):
         found.append(
             f"{node.address} runs {node.program} and the master {master.program}: it skips commands that it does not"

@@ -70,6 +70,7 @@ class Profile:
         settings: Every setting of ``CONFIG GET *``, by its canonical name. A value that may be a secret is replaced by
             its fingerprint.
         users: The users, by name.
+        roles: The ACL roles, by name. Valkey has them from 9.2 on, with the same rules as users.
         modules: The version of each module, by its name in lower case.
         clients: The connections of applications. Only a master is asked.
         commands: The commands that it has run since its statistics were reset, in lower case. Only a master is asked.
@@ -82,12 +83,16 @@ class Profile:
     clients: Clients | None = None
     commands: frozenset[str] = frozenset()
     write_count: int = 0
+    roles: Mapping[str, User] = field(default_factory=dict, repr=False)
 
 
-def parse_users(lines: Iterable[object], fingerprint: Fingerprint) -> dict[str, User]:
-    """Parse ``ACL LIST`` into users by name. ``fingerprint`` replaces each password hash with a comparable digest."""
+def parse_users(lines: Iterable[object], fingerprint: Fingerprint, kind: str = "user") -> dict[str, User]:
+    """Parse the lines of ``ACL LIST`` that begin with ``kind``, which is ``user`` or ``role``, by name.
+
+    ``fingerprint`` replaces each password hash with a comparable digest.
+    """
     rows = (_WORD.findall(str(line)) for line in lines)
-    return {words[1]: _user(words[2:], fingerprint) for words in rows if len(words) > 1}
+    return {words[1]: _user(words[2:], fingerprint) for words in rows if len(words) > 1 and words[0] == kind}
 
 
 def _user(rules: list[str], fingerprint: Fingerprint) -> User:

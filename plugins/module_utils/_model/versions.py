@@ -14,8 +14,11 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Protocol
 
-_RDB_VERSIONS = (((8, 8), 14), ((8, 6), 13), ((7, 4), 12), ((7, 2), 11), ((7, 0), 10), ((0, 0), 9))
+_RDB_VERSIONS = (((8, 10), 15), ((8, 8), 14), ((8, 6), 13), ((7, 4), 12), ((7, 2), 11), ((7, 0), 10), ((0, 0), 9))
 """The first Redis that writes each RDB version. A server reads its own RDB version and all earlier ones."""
+
+_NEWEST_KNOWN = {"redis": (8, 10), "valkey": (9, 1)}
+"""The last versions whose formats are described here. A later one writes the same RDB version, or a higher one."""
 
 _SHARED_RDB_VERSION = 11
 """That of Redis 7.2, from which Valkey descends. No Valkey reads a later one of Redis."""
@@ -49,13 +52,29 @@ def version_text(product: str, dotted_version: str) -> str:
     return f"{product} {dotted_version}"
 
 
-def can_copy(replica: Server, master: Server) -> bool:
-    """Return whether a replica can load the RDB file of a full resync from the master. True if a version is unknown."""
+def can_copy(replica: Server, master: Server) -> bool | None:
+    """Return whether a replica can load the RDB file of a full resync from the master.
+
+    Return ``None`` if that depends on a format that is newer than our tables, and true if a version could not be read.
+    """
     if not (any(replica.version) and any(master.version)):
         return True
     if _has_own_format(master) and (master.version[:2] < _VALKEY_THAT_ADAPTS or has_expiring_fields(master)):
-        return _has_own_format(replica)
-    return _rdb_version(replica) >= _rdb_version(master)
+        reads_known_format = _has_own_format(replica)
+    else:
+        reads_known_format = _rdb_version(replica) >= _rdb_version(master)
+    is_as_new = replica.product == master.product and replica.version[:2] >= master.version[:2]
+    if reads_known_format and not is_as_new and master.version[:2] > _NEWEST_KNOWN.get(master.product, (0, 0)):
+        return None
+    return reads_known_format
+
+
+def unknown_format(program: str, replicas: str) -> str:
+    """Return the warning for replicas of which ``can_copy`` cannot tell, for a master that runs ``program``."""
+    return (
+        f"{program} is newer than this collection knows, so {replicas} may be unable to load its data in a full resync."
+        " Check its release notes, or run the same version on every node"
+    )
 
 
 def has_expiring_fields(server: Server) -> bool:
@@ -96,7 +115,7 @@ def is_older(node: Server, other: Server) -> bool:
     """
     if node.product == other.product:
         return node.version[:2] < other.version[:2]
-    return _has_own_format(other) or not can_copy(node, other)
+    return _has_own_format(other) or can_copy(node, other) is False
 
 
 def _has_own_format(server: Server) -> bool:

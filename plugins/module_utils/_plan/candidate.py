@@ -21,11 +21,13 @@ from .._checks.replicas import hidden_check
 from .._checks.takeover.comparison import Comparison, compare
 from .._model.address import Address
 from .._model.finding import Check, critical, refusal, refuse
-from .._model.identity import known_replicas
+from .._model.identity import known_replicas, own_nodes
 from .._model.notes import DIFFERS, warning
 from .._model.request import Request
 from .._model.snapshot import SentinelView, Snapshot, runs_older_version
 from .._model.strategy import PromotedBy, Promoter
+from .._model.versions import can_copy, unknown_format
+from .._model.wording import joined
 from .._state.commands import SETTING_COMMANDS, is_reachable, may
 from .._state.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, reason_remedy, skipped_writes
 from .._state.hosts import require_known_hosts
@@ -183,6 +185,8 @@ def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) 
             f"{target.address} may lack writes: it runs {replica.program},"
             f" and skips what it does not know of {master.program}"
         )
+    if replica and (unsure := [it.address for it in own_nodes(snapshot) if can_copy(it, replica) is None]):
+        yield warning(unknown_format(replica.program, joined(unsure)))
     if target.early_expiry:
         yield warning(target.early_expiry)
     if skipped := skipped_writes(replica):

@@ -305,7 +305,9 @@ def _state_if_incompatible(snapshot: Snapshot, node: NodeView, replication: Repl
     """
     master = snapshot.node(replication.master)
     is_reported = snapshot.same(replication.master, snapshot.master_address)
-    if master is None or not (is_reported and master.is_master) or is_loading(master) or can_copy(node, master):
+    if master is None or not (is_reported and master.is_master) or is_loading(master):
+        return None
+    if can_copy(node, master) is not False:
         return None
     if replication.link_up or (is_loading(node) and not replication.sync_in_progress):
         return None

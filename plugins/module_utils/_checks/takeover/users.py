@@ -42,6 +42,31 @@ def compare_users(pair: Pair) -> Iterator[Difference]:
     for name in sorted({*ours, *theirs}):
         if ours.get(name) != theirs.get(name):
             yield from (_difference(pair, name, it) for it in _findings(pair, name, ours.get(name), theirs.get(name)))
+    yield from _compare_roles(pair)
+
+
+def _compare_roles(pair: Pair) -> Iterator[Difference]:
+    """Yield a difference for each ACL role of the master that has other rules on the replica.
+
+    A missing role is not reported here: it cannot have users, so those who hold it on the master differ themselves.
+    """
+    for name, ours in sorted(pair.of_master.roles.items()):
+        theirs = pair.of_replica.roles.get(name, ours)
+        master, replica = (_role_rules(it) for it in (ours, theirs))
+        if master != replica:
+            remedy = (
+                f"On {pair.replica.address}: give the role {shown(name)} the rules that ACL LIST shows on the master,"
+                f" with ACL SETROLE; then ACL SAVE or {how_to_save(pair.replica)}."
+            )
+            consequence = "the users of that role might have other permissions"
+            yield Difference(
+                USERS, Weight.HARMFUL, f"role {shown(name)}", shown(master), shown(replica), consequence, remedy
+            )
+
+
+def _role_rules(role: User) -> str:
+    patterns = sorted({*role.keys, *(role.channels or ())})
+    return " ".join([*patterns, *_sort_rules(role.commands), *sorted(map(_sort_selector, role.more))])
 
 
 def _difference(pair: Pair, name: str, finding: Finding) -> Difference:

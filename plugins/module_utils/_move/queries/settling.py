@@ -234,7 +234,7 @@ def was_down(run: Run, address: Address) -> bool:
 
 def _full_resync_advice(run: Run, master: Address, waiting: NodeStates) -> str:
     new_master, replicas = run.snapshot.node(master), filter(None, map(run.snapshot.node, waiting.wanted))
-    if too_old := [str(it.address) for it in replicas if new_master and not can_copy(it, new_master)]:
+    if too_old := [str(it.address) for it in replicas if new_master and can_copy(it, new_master) is False]:
         return f"Upgrade {', '.join(too_old)}: an older version cannot read the new master's data"
     return "If that recurs, raise repl-backlog-size: it should hold some seconds of writes"
 

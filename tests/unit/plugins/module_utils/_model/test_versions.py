@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._membership.admission import require_compatible, risks
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.versions import can_copy
 from unit.builders import R
@@ -54,3 +55,32 @@ def test_only_valkey_9_copies_hash_fields_with_a_ttl(hashes: int, like: str) -> 
     info = {"db3": f"keys=10,expires=0,avg_ttl=0,keys_with_volatile_items={hashes}"}
     master = NodeView(R, product="valkey", version=(9, 1, 2), info=info)
     assert "".join("x" if can_copy(node(spec), master) else "." for spec in COPIED) == COPIED[like]
+
+
+@pytest.mark.parametrize(
+    ("replica", "master", "verdict"),
+    [
+        ("redis-8.8", "redis-8.10", False),
+        ("redis-8.10", "redis-8.8", True),
+        ("redis-8.8", "redis-9.0", False),
+        ("valkey-10.0", "redis-9.0", False),
+        ("redis-8.10", "redis-9.0", None),
+        ("redis-9.0", "redis-9.2", None),
+        ("redis-9.0", "redis-9.0", True),
+        ("redis-9.0", "redis-8.10", True),
+        ("valkey-8.1", "valkey-10.0", None),
+        ("valkey-9.1", "valkey-9.2", None),
+        ("redis-7.2", "valkey-10.0", None),
+        ("redis-7.0", "valkey-10.0", False),
+        ("valkey-10.0", "valkey-9.2", True),
+    ],
+)
+def test_can_copy_does_not_guess_the_format_of_a_newer_version(replica: str, master: str, verdict: bool | None) -> None:
+    assert can_copy(node(replica), node(master)) is verdict
+
+
+def test_attaching_a_replica_to_a_master_of_unknown_format_gets_a_warning_and_no_refusal() -> None:
+    replica, master = node("redis-7.2"), node("valkey-10.0")
+    require_compatible(master, replica, speaks_tls=False)
+    assert risks(master, replica)[0].startswith(f"Valkey 10.0.3 is newer than this collection knows, so {R} may be")
+    assert risks(master, master) == []

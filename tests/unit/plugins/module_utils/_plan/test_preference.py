@@ -162,3 +162,10 @@ def test_a_rewriting_replica_whose_priority_cannot_be_raised_causes_no_refusal()
 def test_a_rewrite_does_not_count_without_appendonly_or_on_a_replica_that_is_not_the_target() -> None:
     planned = plan(replica_node(R, info={"aof_enabled": "0", "aof_rewrite_in_progress": "1"}))
     assert (planned.new_master, about_aof(planned), about_aof(plan(rewriting(R), target=S))) == (R, [], [])
+
+
+@pytest.mark.parametrize(("version", "is_unknown"), [((8, 10, 1), False), ((9, 0, 0), True)])
+def test_promoting_a_version_of_unknown_format_gets_a_warning(version: tuple[int, int, int], is_unknown: bool) -> None:
+    nodes = master_node(version=(8, 10, 0)), replica_node(R, version=version), replica_node(S, version=version)
+    text = f"warning: Redis 9.0.0 is newer than this collection knows, so {OM} may be unable to load its data"
+    assert [note[: len(text)] for note in plan(*nodes).notes if "newer than" in note] == [text] * is_unknown

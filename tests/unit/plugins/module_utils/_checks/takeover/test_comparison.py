@@ -533,3 +533,23 @@ def test_an_older_version_gets_a_warning_and_is_a_loss_if_it_skips_writes(
     seen = deployment({"version": master, "ran": ran}, {"version": replica})
     assert bool(compare(seen, R).obstacles(waivers=["takeover_data"])) == loses
     assert len(warnings_of(decide(seen, Request(NAME, accept_loss=loses)).as_result())) == 1
+
+
+ROLE = "role app ~app:* resetchannels alldbs -@all +@read"
+HOLDER = "user app on nopass resetchannels alldbs -@all role=app"
+
+
+@pytest.mark.parametrize(
+    ("lines", "found"),
+    [
+        ([ROLE, HOLDER], []),
+        ([HOLDER, ROLE, "role spare ~* resetchannels -@all"], []),
+        ([ROLE.replace("+@read", "+get"), HOLDER], [("role app", HARMFUL)]),
+        ([HOLDER.removesuffix(" role=app")], [("rules of user app", CRITICAL)]),
+        ([ROLE], [("user app", CRITICAL)]),
+    ],
+)
+def test_acl_roles_are_compared_apart_from_users(lines: list[str], found: list[tuple[str, Weight]]) -> None:
+    differences = compared({"users": [ROLE, HOLDER], "clients": APP}, {"users": lines}).differences
+    assert [(it.setting, it.weight) for it in differences] == found
+    assert set(told(master_node(), users=[ROLE]).profile.users) == {"default"}
