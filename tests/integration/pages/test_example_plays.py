@@ -99,6 +99,20 @@ def test_a_typo_is_refused_with_the_servers_own_error(server: str, workspace: Wo
     assert "rejects the line 'maxmemory 2gigs': argument must be a memory value" in output
 
 
+@pytest.mark.parametrize("server", ["redis-8.0", pytest.param("redis-8.2", marks=pytest.mark.exhaustive)])
+def test_redis_8_refuses_an_unknown_name_and_leaves_the_running_node_alone(server: str, workspace: Workspace) -> None:
+    socket_file, pid_file = workspace.folder / "socket", workspace.folder / "pid"
+    lines = [f"unixsocket {socket_file}", f"pidfile {pid_file}"]
+    with Deployment(server, replicas=0, sentinels=1, node_config=lines) as one:
+        project, before = LocalExample(workspace, one), (socket_file.stat().st_ino, pid_file.read_text())
+        project.run_tasks("redis-1", "review.yml", redis_settings={"maxmemory": "1gb", "daemonize": "yes"})
+        typos = {"maxmemroy": "1gb", "requirepas": PASSWORD}
+        output = project.play("configure.yml --check", 2, redis_settings=typos)
+        assert (socket_file.stat().st_ino, pid_file.read_text()) == before
+    assert "rejects maxmemroy, requirepas: neither the server nor a module" in output
+    assert PASSWORD not in output
+
+
 @pytest.mark.exhaustive
 def test_a_failed_restart_shows_the_servers_own_error(workspace: Workspace) -> None:
     """The service manager fails without naming the cause, as systemd does."""
