@@ -19,3 +19,5 @@ bugfixes:
     Older replicas are no longer assumed to read the data of Redis 8.10, which has a new RDB format. A master that is
     newer than Redis 8.10 or Valkey 9.1 gets a warning if a replica runs an older version.
   - The ACL roles of Valkey 9.2 are compared as roles. They were read as disabled users.
+  - The example ``configure.yml`` refuses a misspelled setting on Redis 8 too. The node could not start with it.
+  - master lookup - a list of Sentinels no longer causes deprecation warnings on ansible-core 2.22.

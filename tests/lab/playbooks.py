@@ -41,6 +41,18 @@ def as_awx_writes(variables: Mapping[str, Any]) -> str:
     return yaml.dump(json.loads(json.dumps(dict(variables))), Dumper=_UnsafeDumper, default_flow_style=False)
 
 
+def refuse_deprecations(output: str) -> None:
+    """In the version matrix, fail if Ansible warns of a deprecation. Its warning about Mitogen's strategy is not ours.
+
+    Raises:
+        LabError: It does.
+    """
+    if os.environ.get("REDIS_HA_LAB_NO_DEPRECATIONS") and re.search(
+        r"\[DEPRECATION WARNING\]: (?!Use of strategy)", output
+    ):
+        raise LabError(f"Ansible warns of a deprecation:\n{output}")
+
+
 @dataclass(frozen=True)
 class PlaybookRun:
     """The result of a run.
@@ -217,6 +229,8 @@ class Workspace:
         stdout = "\n".join(event["stdout"] for event in events if event.get("stdout"))
         if "template errors" in stdout:
             raise LabError(f"Ansible could not fill in a template, and went on:\n{stdout}")
+        if project == AWX or playbook.startswith("redis_ha.sentinel."):
+            refuse_deprecations(stdout)
         artifacts = stats[-1].get("artifact_data", {}) if stats else {}
         return PlaybookRun(run.status, events, stdout, artifacts, seconds, folder)
 

@@ -179,6 +179,7 @@ def variables(tests: Path, modules: Path) -> dict[str, str]:
         "PATH": os.pathsep.join([str(tests / "bin"), os.environ.get("PATH", os.defpath)]),
         "PYTHONPATH": os.pathsep.join([str(ROOT / "tests"), str(ROOT / ".cache" / "collections")]),
         "REDIS_HA_LAB_PYTHON": str(modules / "bin" / "python"),
+        "REDIS_HA_LAB_NO_DEPRECATIONS": "1",
     }
 
 

@@ -26,6 +26,7 @@ from ...module_utils._input import addresses
 from ...module_utils._input.lists import InputError, is_blank, names, require_entries, trimmed
 from ...module_utils._input.secrets import Mask, shown
 from ...module_utils._input.times import deadline_s, in_utc
+from .._common.containers import with_plain_containers
 from .._common.text import listed
 from .._common.variables import CHECK_ROLES
 from .catalog import COMMON_ROLE_OPTIONS, ROLES, own_specs, specs
@@ -80,7 +81,7 @@ def _convert_type(value: Any, rules: Mapping[str, Any]) -> Any:
     kind = "str" if rules["type"] == "path" else rules["type"]
     spec = {"type": kind, **({"choices": rules["choices"]} if "choices" in rules else {})}
     plain = trimmed(value) if isinstance(value, str) or kind == "str" else value
-    checked = ArgumentSpecValidator({"option": spec}).validate({"option": plain})
+    checked = ArgumentSpecValidator({"option": spec}).validate({"option": with_plain_containers(plain)})
     if checked.error_messages:
         forms = {"bool": "true or false", "int": "a whole number", "float": "a number", "dict": "a mapping"}
         raise InputError(f"write {forms.get(kind) or 'one of ' + ', '.join(rules.get('choices', ()))}")

@@ -22,6 +22,7 @@ from ...module_utils._client.pool import ConnectionPool
 from ...module_utils._client.redis_py import MINIMUM_REDIS_PY, REDIS_IMPORT_ERROR, redis_py_to_install, redis_py_version
 from ...module_utils._input.inventory_names import InventoryNames
 from ...module_utils._model.errors import FailoverError, ServerError
+from .._common.containers import with_plain_containers
 
 
 @contextlib.contextmanager
@@ -41,7 +42,7 @@ def open_connection_pool(values: Mapping[str, Any], names: InventoryNames | None
     if unknown:
         raise AnsibleError(f"There is no option {unknown[0]}. Those of the connection are {', '.join(CONNECTION)}.")
     given = {name: value for name, value in values.items() if value is not None}
-    checked = ArgumentSpecValidator(CONNECTION, **CONNECTION_CONSTRAINTS).validate(given)
+    checked = ArgumentSpecValidator(CONNECTION, **CONNECTION_CONSTRAINTS).validate(with_plain_containers(given))
     if checked.error_messages:
         raise AnsibleError(". ".join(checked.error_messages))
     mask = mask_of(checked.validated_parameters)

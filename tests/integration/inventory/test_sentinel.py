@@ -46,6 +46,7 @@ def listing(workspace: Workspace, folder: Path, options: dict[str, Any], **envir
     found = list_inventory(workspace, write_source(folder, options), {**CREDENTIALS, **environment})
     for secret in (PASSWORD, SENTINEL_PASSWORD):
         assert secret not in json.dumps(found.variables) + found.warnings
+    assert "DEPRECATION" not in found.warnings
     return found
 
 

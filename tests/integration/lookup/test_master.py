@@ -58,6 +58,7 @@ def look_up(workspace: Workspace, deployment: Deployment, words: str, **environm
         timeout=800,
     )
     assert PASSWORD not in done.stdout + done.stderr
+    assert "DEPRECATION" not in done.stderr, done.stderr
     if done.returncode:
         raise LabError(" ".join((done.stdout + done.stderr).split()))
     found = re.search(r"SUCCESS => (\{.*\})", done.stdout, re.DOTALL)
@@ -73,9 +74,9 @@ def test_the_address_of_each_master_in_its_place(shared: Deployment, workspace: 
     assert look_up(workspace, shared, "'beta', result='parts'") == [{"host": beta.host, "port": beta.port}]
 
 
-@pytest.mark.exhaustive
 def test_options_count_before_the_environment(shared: Deployment, workspace: Workspace) -> None:
-    words = f"'alpha', sentinels=['{shared.sentinel_addresses[1]}'], connect_timeout=1.5"
+    address = shared.sentinel_addresses[1]
+    words = f"'alpha', sentinels=['{address}'], address_map=dict([['{address}', '{address}']]), connect_timeout=1.5"
     assert look_up(workspace, shared, words, REDIS_SENTINELS="127.0.0.1:1") == [shared.master("alpha").address]
 
 

@@ -1,0 +1,22 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The version matrix fails on Ansible's deprecation warnings."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from tools.matrix import variables
+
+from lab.errors import LabError
+from lab.playbooks import refuse_deprecations
+
+
+def test_a_deprecation_fails_a_playbook_in_the_matrix(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name, value in variables(Path("tests"), Path("modules")).items():
+        monkeypatch.setenv(name, value)
+    refuse_deprecations("[DEPRECATION WARNING]: Use of strategy plugins not included in ansible.builtin are deprecated")
+    with pytest.raises(LabError, match="PluginLoader"):
+        refuse_deprecations("ok: [localhost]\n[DEPRECATION WARNING]: Instantiating filter PluginLoader with aliases")
