@@ -49,7 +49,7 @@ def first_command(text: str) -> Orders:
 def orders_in(text: str) -> Orders:
     """Read a text up to its first command. Nobody consents to a loss who has just been told how to avoid it."""
     before, pasting = text.partition("ansible localhost")[0], first_command(text)
-    start_with, repairs_network = _start_with(before), "repair the network" in before.lower()
+    start_with, repairs_network = _start_with(before), bool(re.search(r"([Rr]epair|Fix) the network", before))
     if (start_with is not None or repairs_network) and pasting.command and gives_consent(pasting.command[1]):
         pasting = Orders()
     return pasting._replace(start_with=start_with, repairs_network=repairs_network)
