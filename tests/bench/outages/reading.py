@@ -13,7 +13,7 @@ from lab.sickness import all_printed, names_a_loss
 
 _START = re.compile(
     r"(?P<veto>[Dd]o not start)|[Ss]tart \S+:\d+ as it is|Start it[.,]"
-    r"|[Ss]tart \S+:\d+ with (?P<hold>`masteruser .*?) in the configuration"
+    r"|[Ss]tart \S+:\d+ with (?P<hold>`.*?) in the configuration"
     r"|[Aa]dd (?P<role>`replicaof \S+ \d+`) to its configuration"
 )
 

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from bench.outages.__main__ import said
+from bench.outages.network import require_namespaces
 from bench.outages.plans import plan_of
 from bench.outages.trial import try_plan
 from lab import find_server
@@ -26,3 +27,15 @@ def test_a_master_serves_after_the_outage_and_the_next_failover(seed: int, tmp_p
     verdict = try_plan(plan, tmp_path)
     assert (verdict.findings, verdict.is_restored) == ([], True), said(plan, verdict)
     assert not (plan.heals and verdict.lost_early)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(400)
+@pytest.mark.parametrize(("seed", "kind"), [(11, "links_lost_long_ago"), (65, "name_stops_resolving")])
+def test_following_the_status_keeps_the_writes_that_only_the_master_has(seed: int, kind: str, tmp_path: Path) -> None:
+    plan = plan_of(seed, [find_server().name])
+    assert (plan.kind, plan.operator) == (kind, "reads status")
+    if plan.hosts:
+        require_namespaces()
+    verdict = try_plan(plan, tmp_path)
+    assert (verdict.findings, verdict.is_restored, verdict.lost_early) == ([], True, 0), said(plan, verdict)
