@@ -40,6 +40,7 @@ FILES = (
     "plugins/module_utils/_recover/choice.py",
     "plugins/module_utils/_recover/evidence.py",
     "plugins/module_utils/_recover/rules.py",
+    "plugins/module_utils/_state/lost_master.py",
     "plugins/module_utils/_state/outage.py",
 )
 """The files that decide whether a write can be lost."""

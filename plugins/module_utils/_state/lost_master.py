@@ -11,6 +11,7 @@ from __future__ import annotations
 from .._model.address import Address
 from .._model.errors import ErrorKind
 from .._model.identity import own_nodes
+from .._model.replies import MasterEntry
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined, with_verb
@@ -22,6 +23,12 @@ NO_ANSWER = (ErrorKind.NO_REPLY, ErrorKind.NO_CONTACT, ErrorKind.NO_ROUTE)
 """The connection errors of a master that is stalled, cut off or switched off. Sentinel needs time to notice those."""
 
 
+def entries_seen_down(snapshot: Snapshot, master: Address) -> list[MasterEntry]:
+    """Return the master's entry of each Sentinel that sees it down."""
+    entries = filter(None, (view.master for view in snapshot.sentinels))
+    return [entry for entry in entries if "s_down" in entry.flags and snapshot.same(entry.address, master)]
+
+
 def master_silent_ms(snapshot: Snapshot, master: Address, replica: NodeView) -> int | None:
     """Return for how long the master had not answered any Sentinel at the moment when ``replica`` was queried.
 
@@ -31,7 +38,7 @@ def master_silent_ms(snapshot: Snapshot, master: Address, replica: NodeView) -> 
     return min(
         (
             view.master.last_ok_ping_ms + replica.answered_ms - view.answered_ms
-            for view in snapshot.monitoring_sentinels
+            for view in snapshot.sentinels
             if view.master and view.master.has_answered and snapshot.same(view.master.address, master)
         ),
         default=None,
@@ -100,9 +107,7 @@ def may_still_take_writes(snapshot: Snapshot, address: Address | None) -> bool:
     Promoting a replica now could cause a split brain. A master that refuses connections cannot accept writes.
     """
     node = snapshot.node(address)
-    entries = [view.master for view in snapshot.monitoring_sentinels if view.master]
-    is_down = any("s_down" in entry.flags and snapshot.same(entry.address, address) for entry in entries)
-    return node is not None and node.error_kind in NO_ANSWER and not is_down
+    return node is not None and node.error_kind in NO_ANSWER and not entries_seen_down(snapshot, node.address)
 
 
 def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:

@@ -24,13 +24,12 @@ from .._model.condition import Condition
 from .._model.errors import ErrorKind
 from .._model.hold import is_held_as_diverged
 from .._model.identity import own_nodes
-from .._model.replies import MasterEntry
 from .._model.snapshot import NodeView, Snapshot
 from .._model.text_enum import TextEnum
 from .._model.wording import joined, with_verb
 from .election import can_elect_leader, lacks_votes, refused_votes
 from .eligibility import assess_replicas
-from .lost_master import closed_link_s, master_silent_ms, missed_s
+from .lost_master import closed_link_s, entries_seen_down, master_silent_ms, missed_s
 from .node_history import has_had_no_link, replication_of
 from .node_state import DEFAULT_MAX_LAG_BYTES, is_stopped, node_state, sentinel_behind_firewall
 from .stuck_leader import stuck_leader_in
@@ -95,7 +94,7 @@ class Outage:
 def unreachable_master(snapshot: Snapshot) -> NodeView | None:
     """Return a master that a Sentinel reports and that we cannot query, or ``None``."""
     reported = (snapshot.node(view.current) for view in snapshot.monitoring_sentinels)
-    return next((node for node in reported if node is not None and not node.reachable), None)
+    return next((node for node in filter(None, reported) if not node.reachable), None)
 
 
 def assess_outage(snapshot: Snapshot, survivors: Sequence[NodeView] | None = None) -> Outage | None:
@@ -109,7 +108,9 @@ def assess_outage(snapshot: Snapshot, survivors: Sequence[NodeView] | None = Non
     if survivors is None:
         survivors = [node for node in own_nodes(snapshot) if node.reachable and not is_held_as_diverged(node)]
     successors = _successors(snapshot)
-    known_successors = [node for node in map(snapshot.node, successors) if node is not None and node.reachable]
+    known_successors = [
+        node for node in snapshot.nodes if node.reachable and any(snapshot.same(node.address, it) for it in successors)
+    ]
     why_stale = _why_stale(snapshot, master, survivors) if survivors else _why_no_survivor(snapshot)
     return Outage(
         master,
@@ -169,8 +170,7 @@ def _why_no_survivor(snapshot: Snapshot) -> str:
 
 
 def _why_not_gone(snapshot: Snapshot, master: NodeView, successors: Sequence[Address]) -> str:
-    entries = _entries(snapshot, master.address)
-    seen_down = [entry for entry in entries if "s_down" in entry.flags]
+    seen_down = entries_seen_down(snapshot, master.address)
     has_quorum = any(entry.objectively_down or len(seen_down) >= entry.quorum for entry in seen_down)
     if is_stopped(snapshot, master) or (has_quorum and successors):
         return ""
@@ -178,11 +178,6 @@ def _why_not_gone(snapshot: Snapshot, master: NodeView, successors: Sequence[Add
     if neighbour:
         return f"a firewall rejects connections to its host, where the others still hear Sentinel {neighbour.address}"
     return "it may only be stalled or cut off"
-
-
-def _entries(snapshot: Snapshot, master: Address) -> list[MasterEntry]:
-    entries = (view.master for view in snapshot.monitoring_sentinels)
-    return [entry for entry in entries if entry is not None and snapshot.same(entry.address, master)]
 
 
 def _successors(snapshot: Snapshot) -> tuple[Address, ...]:

@@ -12,13 +12,21 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosi
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.turn import wait_for
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.lost_master import (
+    closed_link_s,
+    is_stalled,
+    may_still_take_writes,
+    why_replicas_may_be_older,
+)
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.outage import Step, assess_outage
 from unit.builders import (
     L0,
     L1,
     L2,
+    NAME,
     OM,
     R,
     S,
@@ -167,6 +175,91 @@ def test_only_a_refused_connection_shows_that_the_master_is_gone(kind):
 def test_sentinel_shows_that_the_master_is_gone_only_with_a_quorum(first, second, is_gone):
     found = assess_outage(outage(TIMEOUT, quorum=2, entry={"flags": first}, second={"flags": second}))
     assert (not found.why_not_gone) == is_gone
+
+
+def test_a_sentinel_that_sees_another_master_down_does_not_count_for_the_quorum():
+    assert assess_outage(outage(TIMEOUT, quorum=2, second={"address": GONE})).why_not_gone
+
+
+STUCK = {"address": GONE, "flags": frozenset({"master", "failover_in_progress"}), "failover_state": "reconf_slaves"}
+
+
+@pytest.mark.parametrize(
+    ("seen", "why"),
+    [
+        (outage(), "the Sentinels cannot elect a leader"),
+        (outage(quorum=2, second=STUCK), "the Sentinels cannot elect a leader"),
+        (outage(quorum=2, rows=()), "it has no replica that it would promote"),
+    ],
+    ids=["no quorum", "the leader is stuck", "no replica"],
+)
+def test_why_sentinel_does_not_replace_the_master(seen, why):
+    assert assess_outage(seen).why_not_replaced == f"Sentinel cannot replace it: {why}"
+
+
+@pytest.mark.parametrize(
+    ("seen", "address", "may_write", "stalls"),
+    [
+        (outage(ErrorKind.NO_REPLY, entry={"flags": NOT_DOWN}), OM, True, True),
+        (outage(TIMEOUT, entry={"flags": NOT_DOWN}), OM, True, False),
+        (outage(entry={"flags": NOT_DOWN}), OM, False, False),
+        (outage(ErrorKind.NO_REPLY), OM, False, False),
+        (outage(ErrorKind.NO_REPLY), GONE, False, False),
+    ],
+    ids=["no reply", "no contact", "refused", "seen down", "not queried"],
+)
+def test_whether_a_master_may_be_stalled_or_cut_off(seen, address, may_write, stalls):
+    assert (may_still_take_writes(seen, address), is_stalled(seen, address)) == (may_write, stalls)
+
+
+@pytest.mark.parametrize(
+    ("node", "closed_s"),
+    [
+        (replica(closed_s=7), 7),
+        (replica(last_io_s=1, link={"link_down_s": 7}), None),
+        (replica(closed_s=7, info={"uptime_in_seconds": ""}), None),
+        (unreachable(R), None),
+    ],
+    ids=["closed", "up", "uptime unknown", "unreachable"],
+)
+def test_closed_link_s(node, closed_s):
+    assert closed_link_s(node) == closed_s
+
+
+def with_master(seen, master):
+    return replace(seen, nodes=(master, *seen.nodes[1:]))
+
+
+CUT_OFF = outage(replicas=[replica(closed_s=30)])
+MIXED = outage(replicas=[replica(closed_s=30), replica(S)])
+PLAIN_REFUSALS = {
+    "cut off": (CUT_OFF, {}, True),
+    "nothing dates the outage": (outage(replicas=[replica(closed_s=30)], entry=UNDATED), {}, False),
+    "Sentinel sees it down by quorum": (
+        outage(replicas=[replica(closed_s=30)], entry={"flags": DOWN | {"o_down"}}),
+        {},
+        False,
+    ),
+    "it loads a snapshot": (with_master(CUT_OFF, master_node(info={"loading": "1"})), {}, False),
+    "it works": (with_master(outage(replicas=[replica(**RESTARTED)]), master_node()), {}, False),
+    "it was not queried": (replace(CUT_OFF, nodes=CUT_OFF.nodes[1:]), {}, False),
+    "another replica is current": (MIXED, {}, False),
+    "that one is to be avoided": (MIXED, {"avoid": (S.host,)}, True),
+    "the target is current": (MIXED, {"target": S}, False),
+    "the target is cut off": (MIXED, {"target": R}, True),
+    "the current one is not eligible": (
+        replace(MIXED, sentinels=outage(rows=(replica_entry(R), replica_entry(S, flags=DOWN))).sentinels),
+        {},
+        True,
+    ),
+    "none is eligible": (replace(CUT_OFF, sentinels=outage(rows=(replica_entry(R, flags=DOWN),)).sentinels), {}, True),
+}
+
+
+@pytest.mark.parametrize("name", PLAIN_REFUSALS)
+def test_when_a_plain_failover_could_promote_old_data(name):
+    seen, options, is_refused = PLAIN_REFUSALS[name]
+    assert bool(why_replicas_may_be_older(seen, Request(NAME, **options))) == is_refused
 
 
 @pytest.mark.parametrize(
