@@ -12,7 +12,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies i
     parse_master_entry,
     parse_replica_entries,
 )
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import SentinelView, Snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView, Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.evidence import Compared, Evidence
 from unit.plugins.module_utils._recover.test_choice import PROMOTED, A
@@ -47,6 +47,12 @@ def scene(*nodes, reports=A, lists=(), epoch=0, failing_over=False, keys=(), com
     read = {node.address: node for node in nodes[: len(keys) + 1] if keys}
     compared = Compared(Comparison(tuple(read), differences, is_complete=complete), read)
     return Evidence(Snapshot("mymaster", sentinels, nodes), nodes, compared, own_holds=frozenset(own_holds))
+
+
+def with_silent_servers(known):
+    """The same evidence, with a further node and a further Sentinel that do not answer."""
+    sentinels = (SentinelView(Address(GONE.host, 26379), error="refused"), *known.snapshot.sentinels)
+    return replace(known, snapshot=Snapshot("mymaster", sentinels, (*known.nodes, NodeView(GONE, error="refused"))))
 
 
 def without_uptime(node):

@@ -9,10 +9,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover import choice
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import Choice, RecoverRequest
-from unit.plugins.module_utils._recover.scenes import GONE, addresses, scene, without_uptime
+from unit.plugins.module_utils._recover.scenes import GONE, addresses, scene, with_silent_servers, without_uptime
 from unit.plugins.module_utils._recover.test_choice import (
     EMPTY,
     KEPT,
@@ -160,16 +159,11 @@ def test_is_barred_from_promotion(view, expected):
     assert choice.is_barred_from_promotion(scene(view).snapshot, view) is expected
 
 
-def with_silent_node(known):
-    snapshot = replace(known.snapshot, nodes=(*known.nodes, NodeView(GONE, error="refused")))
-    return replace(known, snapshot=snapshot)
-
-
 ENDANGERED = {
     "the reported master": (scene(node(A)), []),
-    "and a node is silent": (with_silent_node(scene(node(A))), []),
+    "and a node is silent": (with_silent_servers(scene(node(A))), []),
     "no Sentinel answers": (scene(node(A), reports=None), []),
-    "and a silent node may be the master": (with_silent_node(scene(node(A), reports=None)), [A]),
+    "and a silent node may be the master": (with_silent_servers(scene(node(A), reports=None)), [A]),
     "a master that is not reported": (scene(node(B)), [B]),
     "not linked to its empty master": (scene(node(A, **EMPTY), node(B, A)), [B]),
     "an unknown priority comes last": (scene(replace(node(B, A), config={}), node(C, A)), [C]),

@@ -162,7 +162,7 @@ LIKELY = {
     "Sentinel does not report the new master": (scene(OLD_MASTER, NEW_MASTER, keys=[MORE], reports=GONE), True),
     "the new master has replaced another": (scene(node(B, **UNRELATED), NEW_MASTER, keys=[MORE]), True),
     "the other was not promoted": (scene(OLD_MASTER, node(A, **PROMOTED), keys=[MORE]), True),
-    "its further keys were deleted": (scene(RESTARTED, SMALLER, keys=[MORE]), False),
+    "its further keys were deleted": (scene(node(A, offset=150, **RESUMED), SMALLER, keys=[MORE]), False),
     "the working master": (scene(node(A, commands=["set"]), STRAY, keys=[DIFFERENT]), True),
     "against another master": (scene(node(A, commands=["set"]), node(B, **UNRELATED), keys=[DIFFERENT]), False),
     "a master that is not reported": (scene(node(A, commands=["set"]), STRAY, keys=[DIFFERENT], reports=GONE), False),

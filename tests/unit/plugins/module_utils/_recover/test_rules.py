@@ -16,6 +16,7 @@ from unit.plugins.module_utils._recover.scenes import (
     RESUMED,
     addresses,
     scene,
+    with_silent_servers,
     without_uptime,
 )
 from unit.plugins.module_utils._recover.test_choice import EMPTY, HELD, KEPT, LINKED, PROMOTED, UNRELATED, A, B, C, node
@@ -188,8 +189,10 @@ LASTING = {
     "no master, and one replica is empty": (scene(node(B, A), node(C, A, **EMPTY)), [], [B]),
     "a master that Sentinel does not report": (scene(WRITTEN), [B], [B]),
     "it was promoted": (scene(CHOSEN), [B], [B]),
+    "a silent node may replace it": (with_silent_servers(scene(WRITTEN, reports=None)), [B], [B]),
     "a failover runs": (scene(WRITTEN, failing_over=True), [B], [B]),
     "it was promoted in that failover": (scene(CHOSEN, failing_over=True), [], []),
+    "while a Sentinel is silent": (with_silent_servers(scene(CHOSEN, failing_over=True)), [], []),
     "and the old master is back, empty": (scene(EMPTY_MASTER, CHOSEN, failing_over=True), [B], [B]),
     "Sentinel reports an empty master": (scene(EMPTY_MASTER, node(B, GONE)), [B], [B]),
     "Sentinel reports an empty replica": (scene(node(A, GONE, **EMPTY), node(B, A)), [], [B]),
