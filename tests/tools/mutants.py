@@ -39,6 +39,7 @@ FILES = (
     "plugins/module_utils/_move/steps/recheck.py",
     "plugins/module_utils/_recover/choice.py",
     "plugins/module_utils/_recover/evidence.py",
+    "plugins/module_utils/_recover/history.py",
     "plugins/module_utils/_recover/rules.py",
     "plugins/module_utils/_state/lost_master.py",
     "plugins/module_utils/_state/outage.py",
