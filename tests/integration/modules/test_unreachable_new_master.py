@@ -5,12 +5,16 @@
 
 from __future__ import annotations
 
+import json
+from pathlib import Path
+
 import pytest
 import redis
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.progress_file import ENTRIES_FILE
 
 from lab import Deployment
 from lab.deployment import Place
-from lab.modules import run_module
+from lab.modules import RunningModule
 from lab.remedies import follow
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -21,24 +25,31 @@ def from_elsewhere(place: Place) -> list[str]:
 
 
 @pytest.mark.parametrize("promotion", ["auto", pytest.param("sentinel", marks=pytest.mark.exhaustive)])
-def test_the_run_reports_the_outage_before_its_timeout_and_the_remedy_ends_it(promotion: str) -> None:
+def test_the_run_reports_the_outage_while_it_waits_and_the_remedy_ends_it(promotion: str, tmp_path: Path) -> None:
+    entries = tmp_path / "entries"
+    entries.touch()
+
+    def shown() -> list[str]:
+        whole_lines = entries.read_text().split("\n")[:-1]
+        return [json.loads(line)["detail"] for line in whole_lines if "firewall" in line]
+
     with Deployment(
         "redis-7.0", host=HOSTS, node_config=["min-replicas-to-write 1"], sentinel_config=from_elsewhere
     ) as deployment:
-        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "promotion": promotion}
         new = deployment.replicas()[0]
         # Protected mode is the firewall: it admits 127.0.0.1, and so the Sentinels and the module, but no node.
         new.command("CONFIG", "SET", "protected-mode", "yes")
-        # The lab would end a run that waits for this timeout.
-        result = run_module("failover", **asked, target=new.address, promotion=promotion, timeout=3600)
-        assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
-        assert result["msg"].startswith(f"The new master {new.address} refuses every write")
-        assert all(words in result["remedy"] for words in ("firewall", f"port {new.port}"))
-        assert sum(result["remedy"] in entry["detail"] for entry in result["timeline"]) == 1, "shown while it waits"
-        with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
-            new.command("SET", "key", "refused")
-
-        follow(result["remedy"], new)
-        assert new.command("SET", "key", "taken")
-        new.command("CONFIG", "SET", "protected-mode", "no")
+        live = {ENTRIES_FILE: str(entries)}
+        with RunningModule("failover", **asked, target=new.address, timeout=3600, environment=live) as running:
+            (said,) = deployment.wait_for(shown, 60, "the report of the outage")
+            assert said.startswith(f"The new master {new.address} refuses every write")
+            assert f"port {new.port}" in said
+            with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
+                new.command("SET", "key", "refused")
+            follow(said, new)
+            assert new.command("SET", "key", "taken")
+            new.command("CONFIG", "SET", "protected-mode", "no")
+            result = running.result()
+        assert (result["outcome"], result["lossless"], shown()) == ("switched", True, [said]), result
         deployment.wait_for(lambda: all(it.command("GET", "key") for it in deployment.nodes()), 30, "the replicas")

@@ -63,11 +63,8 @@ POLL_PART_OF_WAIT = 0.05
 A full resync may take minutes, and each poll asks every server.
 """
 
-REPORT_LOCKOUT_AFTER_S, LOCKOUT_WAIT_S = 2.5, 8.0
-"""When to report that no replica connects to a new master that needs one for writes, and when to stop waiting.
-
-A replica tries once a second. Clients cannot write meanwhile, and only the operator can change that.
-"""
+REPORT_LOCKOUT_AFTER_S = 2.5
+"""When to report that no replica connects to a new master that needs one for writes. A replica tries once a second."""
 
 MAX_REPLICAOF_ATTEMPTS = 3
 """The maximum number of times that ``REPLICAOF`` is sent to one node here, since a command may be lost."""
@@ -235,7 +232,8 @@ def _wait_settled(
         if math.isinf(limit_s) and run.record.refusal is not None:
             # A replica counts for the master a little later than it calls its link up.
             counted_from_s = now_s
-        if now_s >= min(deadline_s, counted_from_s + limit_s, _report_lockout(run, waiting)):
+        _report_lockout(run, waiting)
+        if now_s >= min(deadline_s, counted_from_s + limit_s):
             break
         wait.pending = _describe_unsettled(nodes, sentinels)
     waiting.gave_up = True
@@ -243,15 +241,14 @@ def _wait_settled(
     return None if waiting.split is None else split_error(run, waiting.split, waiting.resolution)
 
 
-def _report_lockout(run: Run, waiting: _Settling) -> float:
-    """Tell the user once if writes fail because no replica connects. Return when to give up, in monotonic seconds."""
+def _report_lockout(run: Run, waiting: _Settling) -> None:
+    """Tell the user once if writes fail because no replica connects. The wait goes on, since one may still do so."""
     since_s, outage = waiting.locked_out_since_s, run.record.refusal
-    if since_s is None or outage is None:
-        return math.inf
-    if not waiting.has_reported_lockout and run.clock.now_s() >= since_s + REPORT_LOCKOUT_AFTER_S:
+    if since_s is None or outage is None or waiting.has_reported_lockout:
+        return
+    if run.clock.now_s() >= since_s + REPORT_LOCKOUT_AFTER_S:
         waiting.has_reported_lockout = True
         run.timeline.add(EntryKind.WAITING, detail=f"{outage.message}. {outage.remedy}")
-    return since_s + LOCKOUT_WAIT_S
 
 
 def _poll_interval_s(waited_s: float) -> float:
