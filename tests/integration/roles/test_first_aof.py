@@ -28,7 +28,9 @@ KEYS = 1000
 
 
 def started(server: str = "redis-7.0") -> Deployment:
-    return Deployment(server, host=HOSTS, down_after_ms=30_000, node_config=["appendonly yes"])
+    # Valkey 9.1 would keep a snapshot that it has received on disk as the new file.
+    lines = ["appendonly yes", "repl-diskless-load swapdb"]
+    return Deployment(server, host=HOSTS, down_after_ms=30_000, node_config=lines)
 
 
 def is_writing(node: Process) -> bool:
@@ -44,8 +46,6 @@ def writing_its_first_file(deployment: Deployment, node: Process) -> Iterator[No
     master.command("MSET", *(word for number in range(KEYS) for word in (f"key:{number}", 1)))
     deployment.wait_for(lambda: not any(map(is_writing, deployment.nodes())), 60, "the files of the start")
     node.command("CONFIG", "SET", "rdb-key-save-delay", 1_000_000)
-    # Valkey 9.1 would keep a snapshot that it has received on disk as the new file.
-    node.command("CONFIG", "SET", "repl-diskless-load", "swapdb")
     node.command("REPLICAOF", "NO", "ONE")
     node.command("SET", "diverged", 1)
     node.command("REPLICAOF", master.host, master.port)
