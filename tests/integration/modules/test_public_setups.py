@@ -89,7 +89,7 @@ def first_run(deployment: RebuiltDeployment) -> FirstRun:
         return row["findings"]
 
     def failover(**options: Any) -> dict[str, Any]:
-        result = deployment.run_module("failover", **options, **added)
+        result = deployment.run_module("failover", **{**added, **options})
         print(f"{result['outcome']}: {result['msg']}")
         outcomes.append(result["outcome"])
         return result
