@@ -126,9 +126,10 @@ def steps_without_hellos(snapshot: Snapshot, ignoring: Collection[Address], mast
     yield f"Act now: applications do not find {master}, and Sentinel may undo its promotion."
     if len(entries) < len(views):
         yield f"Check that {joined(entries)} can reach {master}, and rerun. Go on only if that does not help."
-    if any(entry.client_reconfig_script or entry.notification_script for entry in entries.values()):
-        # By default SENTINEL SET refuses scripts, so they could not be put back after SENTINEL REMOVE.
-        yield f"To keep their scripts, stop all of {joined(entries)}. In each sentinel.conf, {edit}. Then start them."
+    # By default SENTINEL SET refuses scripts. Before Redis 7.0 it takes a password, but does not log in with it.
+    has_scripts = any(entry.client_reconfig_script or entry.notification_script for entry in entries.values())
+    if has_scripts or any(view.version < (7, 0, 0) for view in views if view.address in entries):
+        yield f"To keep their settings, stop all of {joined(entries)}. In each sentinel.conf, {edit}. Then start them."
     else:
         yield from _steps_to_monitor_anew(shlex.quote(snapshot.master_name), entries, master)
     if absent := [view.address for view in snapshot.sentinels if not view.reachable]:

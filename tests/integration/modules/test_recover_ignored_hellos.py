@@ -60,6 +60,14 @@ def edit_files(sentinels: Sequence[Process], sentence: str) -> None:
         configure(sentinel, re.findall(r"delete its `(.*?)` lines", sentence))
 
 
+def restore(deployment: Deployment, copied: dict[Process, list[tuple[str, str]]]) -> None:
+    # A person is slower than the Sentinels, which have connected without the password by then.
+    deployment.wait_for(lambda: "NOAUTH" in str(deployment.master().command("INFO", "errorstats")), 30, "NOAUTH")
+    for sentinel, lines in copied.items():
+        for option, value in lines:
+            sentinel.command("SENTINEL", "SET", NAME, option, *shlex.split(value))
+
+
 def follow(deployment: Deployment, remedy: str) -> None:
     """Do what each sentence says, in their order."""
     copied: dict[Process, list[tuple[str, str]]] = {}
@@ -71,8 +79,8 @@ def follow(deployment: Deployment, remedy: str) -> None:
             copied = {it: re.findall(lines, it.config_path.read_text()) for it in deployment.sentinels if it.alive}
         for sentinel, command in ((it, found) for it in named for found in re.findall("`(SENTINEL .*?)`", sentence)):
             sentinel.command(*command.split())
-        for sentinel, option, value in ((it, *line) for it in copied for line in copied[it] if "Restore" in sentence):
-            sentinel.command("SENTINEL", "SET", NAME, option, *shlex.split(value))
+        if "Restore" in sentence:
+            restore(deployment, copied)
         for sentinel in named * ("stop all of" in sentence):
             sentinel.stop()
             stopped.append(sentinel)
@@ -118,9 +126,9 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
 
 @pytest.mark.timeout(300)
 @on_every_version
-def test_the_printed_commands_finish_the_recovery_and_keep_login_and_timers(spec: str) -> None:
+def test_the_printed_steps_finish_the_recovery_and_keep_login_and_timers(spec: str) -> None:
     with with_password(spec) as deployment:
-        assert "SENTINEL MONITOR" in assert_remedy_finishes(deployment)
+        assert ("SENTINEL MONITOR" in assert_remedy_finishes(deployment)) is (spec != "redis-6.2")
 
 
 @pytest.mark.timeout(300)

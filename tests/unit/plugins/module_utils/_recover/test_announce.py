@@ -63,9 +63,10 @@ def test_a_doubt_that_ends_by_itself_needs_no_detour(role: str, since_ms: int, e
     [
         ({}, [L0, L1, L2], f"parallel-syncs 1` to {L0}, {L1}, {L2}.", "rerun"),
         ({"master": master_entry(quorum=3)}, [L0, L1, L2], f"SENTINEL MONITOR mymaster {R.host} {R.port} 3`", "stop"),
-        ({"master": master_entry(notification_script=True)}, [L0, L1, L2], "To keep their scripts", "REMOVE"),
-        ({"master": master_entry(client_reconfig_script=True)}, [L0, L1, L2], "To keep their scripts", "REMOVE"),
+        ({"master": master_entry(notification_script=True)}, [L0, L1, L2], "To keep their settings", "REMOVE"),
+        ({"master": master_entry(client_reconfig_script=True)}, [L0, L1, L2], "To keep their settings", "REMOVE"),
         ({"master": master_entry(notification_script=True)}, [L0, L1], "and rerun", str(L2)),
+        ({"version": (6, 2, 14)}, [L0, L1, L2], "To keep their settings", "REMOVE"),
         ({"master": None, "error": "timed out"}, [L0, L1], f"Before Sentinel {L2} returns, put {R.host}", "rerun"),
     ],
 )
