@@ -90,17 +90,28 @@ class Diagnosis(NamedTuple):
 def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | None:
     """Return the root cause and remedy if the deployment as a whole is unhealthy, otherwise ``None``.
 
-    The result is also ``None`` during a failover, or if we are merely denied access, because the individual findings
+    The result is also ``None`` during an ordinary failover, or if we are merely denied access, because the individual findings
     explain those cases. A suggested command repeats the options of ``request``.
     """
     state = deployment_state(snapshot)
-    if state.situation in (Situation.FAILING_OVER, Situation.UNKNOWN):
+    if state.situation == Situation.UNKNOWN:
         return None
+    if state.situation == Situation.FAILING_OVER:
+        return _if_failing_over(snapshot, state)
     if state.situation == Situation.WORKING:
         found = _if_restarted(snapshot, state.masters[0]) or _if_locked_out(snapshot, state.masters[0])
     else:
         found = _if_not_working(snapshot, state, request or Request(snapshot.master_name))
     return _if_never_answered(snapshot, found) if has_never_answered(snapshot) else found
+
+
+def _if_failing_over(snapshot: Snapshot, state: DeploymentState) -> Diagnosis | None:
+    """Advise starting the master if no replica is current. Sentinel keeps holding elections even if it has none."""
+    outage = assess_outage(snapshot)
+    if outage is None or outage.step != Step.START_MASTER:
+        return None
+    headline = f"The master {outage.master.address} does not answer, and {state.headline}"
+    return Diagnosis(headline, outage_remedy(snapshot, outage))
 
 
 def _if_restarted(snapshot: Snapshot, address: Address) -> Diagnosis | None:

@@ -279,6 +279,7 @@ def test_the_gap_and_the_assumption_are_reported(seen, missed_s, is_assumed):
 
 APPEND_ONLY = {"aof_enabled": "1"}
 HOLD = "`masteruser redis_ha.sentinel:hold:1::`"
+ELECTING = {"flags": DOWN | {"failover_in_progress"}, "failover_state": "wait_start"}
 ADVICE = {
     "append-only": (
         outage(replicas=[replica(closed_s=80, info=APPEND_ONLY)]),
@@ -311,6 +312,15 @@ ADVICE = {
         outage(replicas=[master_node(R, info={"sync_full": "1", **APPEND_ONLY})]),
         f"Start {OM} with `replicaof {R.host} {R.port}`, {HOLD}",
     ),
+    "an election that will find no replica": (
+        outage(
+            replicas=[replica(closed_s=80, info=APPEND_ONLY)],
+            quorum=2,
+            rows=(replica_entry(R, link_down_ms=80_000),),
+            second=ELECTING,
+        ),
+        f"Start {OM} as it is",
+    ),
     "it may still run": (
         outage(TIMEOUT, [replica(closed_s=80)]),
         "If it still runs, repair the network. Otherwise: Start",
@@ -332,6 +342,10 @@ def test_the_advice_of_status(name):
     remedy = state_result(seen)["remedy"]
     assert words in remedy
     assert not [option for option in ("strategy=plain", "target=", "accept_loss") if option in remedy]
+
+
+def test_an_ordinary_failover_needs_no_advice():
+    assert state_result(outage(quorum=2, second=ELECTING)) == {"name": "failing_over", "detail": "", "remedy": ""}
 
 
 def test_a_minority_of_the_sentinels_does_not_show_that_the_master_can_return_as_it_is():
