@@ -108,14 +108,18 @@ def two_deployments() -> Iterator[tuple[Deployment, Deployment]]:
 
 
 @contextmanager
-def site_of(east: Deployment, west: Deployment) -> Iterator[Site]:
-    """A new site on these servers. Each master is on the second host of its group, so the first host of a play does not have it."""
+def site_of(east: Deployment, west: Deployment, keeps_east: bool = False) -> Iterator[Site]:
+    """A new site on these servers. Each master is on the second host of its group, so the first host of a play does not have it.
+
+    With `keeps_east`, the servers of east stay as they are.
+    """
     with Workspace() as workspace:
         site = Site(workspace, east, west)
         inventory = {}
         for group, deployment in (("east", east), ("west", west)):
-            _lift_cordons(deployment)
-            _move_to_second_host(deployment)
+            if not (keeps_east and deployment is east):
+                _lift_cordons(deployment)
+                _move_to_second_host(deployment)
             hosts = {
                 f"{group}{number}": {
                     "redis_ha_address": node.host,

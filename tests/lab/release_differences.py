@@ -16,10 +16,10 @@ from packaging.version import Version
 
 from lab.modules import CHECKOUT
 from lab.own_plays import Ended, Site
-from lab.release_plays import CASES, outcome
+from lab.release_plays import CASES, outcome, plays_of
 from lab.releases import having, kept
 
-V1_0, V1_1 = "1.0.0", "1.1.0"
+V1_0, V1_1, V1_2, V1_3 = "1.0.0", "1.1.0", "1.2.0", "1.3.0"
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class Step:
     """An upgrade step, and the differences that it explains.
 
     Attributes:
-        words: Words of the step in the porting guide of a later version.
+        words: Words of the step in the porting guide of a later version, or on the upgrade page.
         plays: Patterns for the names of plays.
         differences: Patterns for `key: on the release -> here`.
     """
@@ -83,15 +83,39 @@ STEPS = (
     Step(V1_0, "refused if the run could break that guard", ("an expected_master that is not",)),
     Step(V1_0, "keeps the results of earlier checks", ("a role skipped after *", "a skipped playbook"), _CHECKS),
     Step(V1_0, "put a `when` with the lookup `master`", ("a condition on *",), ("*failover_result: skipped -> ok",)),
+    Step(V1_2, "monitor a master by host name", ("the status of a master *",), ("* reads status: ok -> warning",)),
 )
 
+FIXES = (
+    Step(V1_2, "keeps the value that a hook gives it", ("a fact for all hosts but one",), ("east2 reads *",)),
+    Step(V1_3, "with the master still on it", ("a maintenance of a machine *",), ("moves: 0 -> 1", "*master*")),
+    Step(V1_3, "no longer stops at a replica that could not take over", ("a maintenance resumed at *",)),
+    Step(
+        V1_3, "the remaining hosts get the fact", ("a fact for all hosts but one",), ("status: 2 -> 0", "*: None -> *")
+    ),
+    Step(V1_3, "a dry run no longer reports a change", ("a lifted cordon *",), ("* reads dry_run: True -> False",)),
+)
+"""Wrong results of a release. They need no step of the user, so their words are those of a later bug fix."""
 
-def upgrade_steps(release: str) -> str:
-    """What the user of a release must read: the porting guides of all later versions, also of the unreleased one."""
+
+def _notes(release: str, section: str) -> str:
+    """One section of the release notes of all versions after a release, also of the unreleased one."""
     released = yaml.safe_load((CHECKOUT / "changelogs/changelog.yaml").read_text())["releases"]
     notes = [it["changes"] for version, it in released.items() if Version(version) > Version(release)]
     notes += [yaml.safe_load(file.read_text()) for file in CHECKOUT.glob("changelogs/fragments/*.yml")]
-    return "\n".join(step for it in notes for step in it.get("breaking_changes", ())).replace("``", "`")
+    return "\n".join(entry for it in notes for entry in it.get(section, ())).replace("``", "`")
+
+
+def bug_fixes(release: str) -> str:
+    """What later versions have fixed."""
+    return _notes(release, "bugfixes")
+
+
+def upgrade_steps(release: str) -> str:
+    """What the user of a release must read: the porting guides of all later versions, and their part of the upgrade page."""
+    sections = (it.split("\n", 1) for it in (CHECKOUT / "docs/guides/upgrade.md").read_text().split("\n## To ")[1:])
+    later = (text for version, text in sections if Version(version) > Version(release))
+    return "\n".join([_notes(release, "breaking_changes"), *later])
 
 
 def recorded(release: str) -> dict[str, dict[str, Any]]:
@@ -103,11 +127,12 @@ def recorded(release: str) -> dict[str, dict[str, Any]]:
 def unlisted(name: str, here: Mapping[str, Any]) -> list[str]:
     """The differences from the releases that no upgrade step explains."""
     found = []
-    for release in having("plays.json"):
+    for release in (release for release in having("plays.json") if name in plays_of(release)):
         there = recorded(release)[name]
         for key in sorted({*there, *here}):
             difference = f"{key}: {there.get(key)} -> {here.get(key)}"
-            if there.get(key) != here.get(key) and not any(step.explains(release, name, difference) for step in STEPS):
+            is_listed = any(step.explains(release, name, difference) for step in (*STEPS, *FIXES))
+            if there.get(key) != here.get(key) and not is_listed:
                 found.append(f"{release}, {difference}")
     return found
 

@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from typing import Any
 
-from lab.own_plays import LEAVE, NEXT, Ended, Site, play, playbook, role_task
+from lab import release_servers
+from lab.deployment import Deployment
+from lab.own_plays import LEAVE, NEXT, Ended, Site, play, playbook, role_task, site_of
 from lab.priorities import priority
 
 RESULTS = (
@@ -32,11 +35,24 @@ def read(**expressions: str) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Case:
-    """A playbook, the further words of its command, and the files of the site. `{east1}` and so on in the words are addresses of nodes."""
+    """A playbook, the further words of its command, and the files of the site. `{east1}` and so on in the words are addresses of nodes.
+
+    Attributes:
+        east: Starts the servers of the group east, if the play needs special ones.
+        runs: How often the command is run. The last run counts.
+    """
 
     plays: Sequence[dict[str, Any]]
     words: str = ""
     files: Mapping[str, Any] = field(default_factory=dict)
+    east: Callable[[], AbstractContextManager[Deployment]] | None = None
+    runs: int = 1
+
+    @contextmanager
+    def site(self, east: Deployment, west: Deployment) -> Iterator[Site]:
+        """A new site for this play, on these servers unless it has its own."""
+        with self.east() if self.east else nullcontext(east) as own, site_of(own, west, bool(self.east)) as site:
+            yield site
 
     def run(self, site: Site, **environment: str) -> Ended:
         """Run it. Whoever could choose prefers the first host, so the end is no matter of chance."""
@@ -47,7 +63,7 @@ class Case:
         for name, content in self.files.items():
             site.write(name, content)
         nodes = {f"east{number}": node.address for number, node in enumerate(site.east.nodes(), 1)}
-        return site.run(*self.plays, words=self.words.format(**nodes), **environment)
+        return [site.run(*self.plays, words=self.words.format(**nodes), **environment) for _ in range(self.runs)][-1]
 
 
 def outcome(site: Site, ended: Ended) -> dict[str, Any]:
@@ -191,6 +207,30 @@ def _after_a_hook(expression: str) -> Case:
     return Case([playbook("failover"), later], "--limit west", {**_LENT, **hook})
 
 
+def _rolling(*tasks: dict[str, Any], **variables: Any) -> dict[str, Any]:
+    """The files for a rolling maintenance of east that runs these tasks."""
+    options = {
+        "redis_ha_sentinels": "{{ hostvars.east1.own_sentinel }}",
+        "rolling_maintenance_tasks": "maintain.yml",
+        "rolling_state_file": "state.json",
+        "ansible_become": False,
+    }
+    given = {**options, **variables}
+    return {"maintain.yml": list(tasks), "group_vars/east/rolling.json": given, "host_vars/localhost": given}
+
+
+def _module(name: str, register: str, check_mode: bool = False, **options: Any) -> dict[str, Any]:
+    arguments = {"sentinels": "{{ redis_ha_sentinels }}", **options}
+    return {f"redis_ha.sentinel.{name}": arguments, "register": register, "check_mode": check_mode}
+
+
+_FAILS_ONCE = {"raw": "test -e failed_once || ! touch failed_once"}
+_FOR_THE_SECOND_HOST = [
+    {"set_fact": {"redis_role": "replica"}},
+    {"set_fact": {"redis_role": "master", "weight": 2}, "delegate_to": "east2", "delegate_facts": True},
+    {"set_fact": {"weight": 1}},
+]
+
 FURTHER = {
     "skipped roles": Case(
         [
@@ -299,4 +339,61 @@ FURTHER = {
     ),
 }
 
+SINCE_1_2 = {
+    "a maintenance of a machine with two names and two addresses": Case(
+        [playbook("rolling_maintenance")],
+        "-i web",
+        {
+            **_rolling(NEXT, rolling_hosts="east1"),
+            "web": {"web": {"hosts": {"web1": {"ansible_host": release_servers.HOSTS[0]}}}},
+            "host_vars/east1": {
+                "ansible_host": release_servers.HOSTS[0],
+                "redis_ha_address": release_servers.SECOND_ADDRESS,
+            },
+        },
+        east=release_servers.sentinel_on_a_second_address,
+    ),
+    "a maintenance resumed at a replica that was always too small": Case(
+        [playbook("rolling_maintenance")],
+        files=_rolling(_FAILS_ONCE, NEXT, rolling_hosts="east"),
+        east=release_servers.small_replica,
+        runs=2,
+    ),
+    "a fact for all hosts but one": Case(
+        [
+            play(
+                role_task("failover", "include_role", when="inventory_hostname != 'west1'"),
+                read(redis_role="redis_role", weight="weight + 10"),
+                hosts="east,west1",
+                vars={"failover_after_tasks": "hook.yml"},
+            )
+        ],
+        files={"hook.yml": _FOR_THE_SECOND_HOST},
+    ),
+    "a lifted cordon that could not be saved": Case(
+        [
+            play(
+                _module("cordon", "cordoned", hosts=LEAVE),
+                _module("cordon", "lifted", hosts=LEAVE, state="absent"),
+                _module("cordon", "dry_run", True, hosts=LEAVE, state="absent"),
+                _module("cordon", "real_run", hosts=LEAVE, state="absent"),
+                read(**{name: f"{name}.changed" for name in ("cordoned", "lifted", "dry_run", "real_run")}),
+                hosts="east3",
+            )
+        ],
+        east=release_servers.unwritable,
+    ),
+    "the status of a master that is monitored by name": Case(
+        [play(_module("status_info", "seen", fail_on="warning"), read(status="seen.status"), hosts="east3")],
+        east=release_servers.monitored_by_name,
+    ),
+}
+"""Plays that are recorded of 1.2.0 and later releases."""
+FURTHER |= SINCE_1_2
+
 CASES = {**TABLE, **FURTHER}
+
+
+def plays_of(release: str) -> list[str]:
+    """The names of the plays that are recorded of a release."""
+    return [name for name in CASES if name not in SINCE_1_2 or release not in ("1.0.0", "1.1.0")]

@@ -41,8 +41,9 @@ def sentinel_on_a_second_address() -> Iterator[Deployment]:
 
 @contextmanager
 def small_replica() -> Iterator[Deployment]:
-    """The data does not fit into the maxmemory of the second node."""
-    with _started(node_config=lambda place: ["maxmemory 2000000"] if place.index == 1 else []) as deployment:
+    """The data does not fit into the maxmemory of the second node. A switchover prefers the third."""
+    lines = ["maxmemory 2000000", "replica-priority 200"]
+    with _started(node_config=lambda place: lines if place.index == 1 else []) as deployment:
         deployment.master().command("SETRANGE", "data", 4_000_000, "x")
         deployment.wait_for(lambda: all(it.command("DBSIZE") for it in deployment.nodes()), 60, "the data to replicate")
         yield deployment

@@ -22,6 +22,7 @@ COMMITS = {
     "1.0.0": "5c3b63b9",
     "1.1.0": "e5a2ab79",
     "1.2.0": "aa357a02",
+    "1.3.0": "3b89ef53",
 }
 """The commit or tag of each release, oldest first."""
 RELEASES = tuple(COMMITS)
@@ -94,6 +95,11 @@ def having(name: str) -> list[str]:
     return [release for release in RELEASES if (FOLDER / release / name).exists()]
 
 
+def having_distinct(name: str) -> list[str]:
+    """One release for each content of a file, so that releases which have stored the same share a test."""
+    return list({kept(release, name): release for release in having(name)}.values())
+
+
 def examples(release: str) -> dict[str, Any]:
     """The examples of a release: `modules`, `plays` and `commands`."""
     found: dict[str, Any] = json.loads(kept(release, "examples.json"))
@@ -126,7 +132,11 @@ def _plays_of(release: str) -> Iterator[dict[str, Any]]:
         first = [LEAD_BACK, SETTLE] if f"{COLLECTION}cordon" in tasks[0] else []
         yield _play([*first, *steps], hosts="192.0.2.21")
     for play in found["plays"]:
-        yield {**play, "pre_tasks": [LEAD_BACK, SETTLE], "post_tasks": [SETTLE]} if _moves(play) else play
+        if hosts := play.get("vars", {}).get("cordon_hosts"):
+            # The examples after it need both replicas.
+            yield {**play, "post_tasks": [{f"{COLLECTION}cordon": {"hosts": hosts, "state": "absent"}}]}
+        else:
+            yield {**play, "pre_tasks": [LEAD_BACK, SETTLE], "post_tasks": [SETTLE]} if _moves(play) else play
     for name in ("status", "precheck"):
         yield {"ansible.builtin.import_playbook": f"{COLLECTION}{name}", "vars": {"master_name": "mymaster"}}
 

@@ -24,10 +24,10 @@ from tools.surface import unpacked
 from lab import Deployment
 from lab.errors import LabError
 from lab.modules import CHECKOUT
-from lab.own_plays import site_of, two_deployments
+from lab.own_plays import two_deployments
 from lab.playbooks import PlaybookRun, Workspace
 from lab.priorities import priority
-from lab.release_plays import CASES, outcome
+from lab.release_plays import CASES, outcome, plays_of
 from lab.releases import (
     COMMITS,
     FOLDER,
@@ -150,8 +150,8 @@ def record_plays(tree: Path, folder: Path, patterns: Sequence[str]) -> None:
     """Keep how the plays end whose names match one of some patterns."""
     path = folder / "plays.json"
     with two_deployments() as servers:
-        for name in (name for name in CASES if any(fnmatchcase(name, pattern) for pattern in patterns)):
-            with site_of(*servers) as site:
+        for name in (name for name in plays_of(folder.name) if any(fnmatchcase(name, pattern) for pattern in patterns)):
+            with CASES[name].site(*servers) as site:
                 ended = CASES[name].run(site, ANSIBLE_COLLECTIONS_PATH=str(tree.parents[2]))
                 found = {**(json.loads(path.read_text()) if path.exists() else {}), name: outcome(site, ended)}
             path.write_text(json.dumps({name: found[name] for name in CASES if name in found}, indent=1) + "\n")

@@ -41,7 +41,7 @@ ARTIFACT = re.compile(r"C\((redis_ha_\w+)\)")
 INTERNAL = "[INTERNAL]"
 COMMAND = re.compile(r"ansible localhost |ansible-playbook redis_ha\.sentinel\.")
 NEEDS_MORE = re.compile(
-    r" -i | -e @|127\.0\.0\.1|192\.0\.2\.24|servers: \[|confirm=|async:|sentinel\.(drill|history|move_back)"
+    r" -i | -e @|127\.0\.0\.1|192\.0\.2\.24|servers'?: \[|confirm=|async:|sentinel\.(drill|history|move_back)"
 )
 """What shows that an example needs more than one deployment: an inventory, a file, a person, fixed ports, a spare host, or a server that is gone."""
 

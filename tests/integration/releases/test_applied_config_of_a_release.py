@@ -9,9 +9,9 @@ import pytest
 
 from lab.modules import CHECKOUT
 from lab.playbooks import Workspace
-from lab.releases import having, kept, render_applied_config
+from lab.releases import having_distinct, kept, render_applied_config
 
 
-@pytest.mark.parametrize("release", having("redis.conf.applied"))
+@pytest.mark.parametrize("release", having_distinct("redis.conf.applied"))
 def test_the_same_settings_give_the_same_file(release: str, workspace: Workspace) -> None:
     assert render_applied_config(CHECKOUT, workspace) == kept(release, "redis.conf.applied")

@@ -12,11 +12,10 @@ import pytest
 from lab import Deployment
 from lab.modules import run_module
 from lab.priorities import priority
-from lab.releases import HOSTS, having, kept
+from lab.releases import HOSTS, having_distinct, kept
 
 
-# Releases that have stored the same values share one test.
-@pytest.mark.parametrize("release", {kept(it, "cordon.json"): it for it in having("cordon.json")}.values())
+@pytest.mark.parametrize("release", having_distinct("cordon.json"))
 def test_it_holds_and_is_lifted(release: str) -> None:
     stored = json.loads(kept(release, "cordon.json"))
     with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:
@@ -34,7 +33,7 @@ def test_it_holds_and_is_lifted(release: str) -> None:
         assert priority(node) == stored["before"]
 
 
-@pytest.mark.parametrize("release", having("cordon-unsaved.json"))
+@pytest.mark.parametrize("release", having_distinct("cordon-unsaved.json"))
 def test_an_unsaved_one_is_saved_later(release: str) -> None:
     stored = json.loads(kept(release, "cordon-unsaved.json"))
     with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:

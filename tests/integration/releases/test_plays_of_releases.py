@@ -8,9 +8,9 @@ from __future__ import annotations
 import pytest
 from ansible.release import __version__
 
-from lab.own_plays import site_of, two_deployments
-from lab.release_differences import STEPS, recorded, run_as_on_the_releases, upgrade_steps
-from lab.release_plays import CASES, FURTHER
+from lab.own_plays import two_deployments
+from lab.release_differences import FIXES, STEPS, bug_fixes, recorded, run_as_on_the_releases, upgrade_steps
+from lab.release_plays import CASES, FURTHER, plays_of
 from lab.releases import LAST_RELEASE, having
 
 pytestmark = pytest.mark.timeout(900)
@@ -21,6 +21,8 @@ SHORT_FORM = (
     "a key beside an undefined one of localhost",
     "a free strategy and a deployment for each host",
     "the play's own expected_master",
+    "a maintenance of a machine with two names and two addresses",
+    "a lifted cordon that could not be saved",
 )
 REFUSED = ("an expected_master that is not",)
 
@@ -37,7 +39,7 @@ def servers():
 def test_a_play_ends_as_on_the_releases(servers, name):
     if name.startswith("a key beside") and tuple(map(int, __version__.split(".")[:2])) < (2, 19):
         pytest.skip("this ansible-core takes the whole dictionary for undefined")
-    with site_of(*servers) as site:
+    with CASES[name].site(*servers) as site:
         ended = run_as_on_the_releases(site, name)
     assert (ended.status, bool(ended.went_on)) == ((2, False) if name in REFUSED else (0, True))
 
@@ -45,8 +47,11 @@ def test_a_play_ends_as_on_the_releases(servers, name):
 def test_every_play_is_recorded_of_the_last_release_and_of_those_before():
     """If this fails, run `tests/tools/record.py RELEASE --plays NAME`."""
     assert LAST_RELEASE in having("plays.json")
-    assert [list(recorded(release)) for release in having("plays.json")] == [list(CASES)] * len(having("plays.json"))
+    assert plays_of(LAST_RELEASE) == list(CASES)
+    for release in having("plays.json"):
+        assert list(recorded(release)) == plays_of(release), release
 
 
 def test_every_listed_difference_has_its_upgrade_step():
     assert [step.words for step in STEPS if step.words not in upgrade_steps(step.release)] == []
+    assert [fix.words for fix in FIXES if fix.words not in bug_fixes(fix.release)] == []
