@@ -72,7 +72,9 @@ def plan_failback(seen: Result) -> dict[str, Any]:
 
 def with_moves_within_hosts(drains: Result, within: Result) -> dict[str, Any]:
     """Merge the loop results of the drains and of the same-host switchovers into one Ansible loop result."""
-    results = [*drains.get("results", ()), *within["results"]]
+    # Unlike the rows of a drain, the result of failover does not name its master.
+    named = ({"name": result["item"]["name"], **result} for result in within["results"])
+    results = [*drains.get("results", ()), *named]
     changed = any(result.get("changed") for result in results)
     return {"changed": changed, "failed": bool(within.get("failed")), "msg": within.get("msg", ""), "results": results}
 
