@@ -13,7 +13,7 @@ from typing import Any, Callable, NamedTuple
 
 from .._model.abridged import abridged
 from .._model.address import Address
-from .._model.notes import warnings_of
+from .._model.notes import has_only_saved_roles, warnings_of
 from .._model.wording import counted
 
 Result = Mapping[str, Any]
@@ -70,6 +70,8 @@ def _describe_switchover(result: Result, params: Result) -> str:
     if result["outcome"] == "switched":
         return f"{name} was moved from {old} to {new}{_pause(result)}{loss[result['lossless']]}"
     repaired = "; what an earlier run had left was repaired" if result["repaired"] else ""
+    if has_only_saved_roles(result["repaired"]):
+        repaired = "; the roles were saved with CONFIG REWRITE"
     first = "".join(f"{text.partition('. ')[0]}. " for text in warnings_of(result)[:1])
     return (
         f"{first}{name} stays on {_format_address(result['new_master'] or result['old_master'])}"

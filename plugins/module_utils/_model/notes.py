@@ -25,11 +25,19 @@ KEPT = "Held with their own data:"
 That part has the commands that bring those nodes back into the deployment.
 """
 
+ROLE_SAVED = "its role was saved with CONFIG REWRITE"
+"""Ends an entry of ``repaired`` for a rewrite that was a precaution. The file may have been right already."""
+
 UNWRITABLE_REMEDY = (
     "Let the server's user write to the configuration file and to its folder (in a container, mount the folder instead"
     " of the single file), then send CONFIG REWRITE to each affected node. If the files are read-only on purpose, put"
     " the new roles into them yourself, and use rewrite_config=false from now on."
 )
+
+
+def has_only_saved_roles(repaired: Collection[str]) -> bool:
+    """Return whether a run has saved roles as a precaution, and found nothing else to repair."""
+    return bool(repaired) and all(entry.endswith(ROLE_SAVED) for entry in repaired)
 
 
 def roles_not_saved(errors: Mapping[Address, str]) -> str:

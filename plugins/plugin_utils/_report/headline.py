@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ...module_utils._model.notes import UNWRITABLE_REMEDY
+from ...module_utils._model.notes import UNWRITABLE_REMEDY, has_only_saved_roles
 from ...module_utils._model.outcome import Outcome
 from .lanes import Trace
 from .parse import NOT_RUN, ParsedRun
@@ -116,6 +116,8 @@ def _switched(run: ParsedRun) -> tuple[str, str]:
 
 
 def _unchanged(run: ParsedRun) -> tuple[str, str]:
+    if has_only_saved_roles(run.repaired):
+        return NEUTRAL, f"{_subject(run)} was not moved{_stays_on(run)}. The roles were saved with CONFIG REWRITE."
     if run.repaired:
         return (
             NEUTRAL,

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ...module_utils._model.command_line import steps_of
+from ...module_utils._model.notes import ROLE_SAVED
 from .._common.host_match import host_part
 from .._common.results import Result
 from .._records.drill import PARTS, Drill
@@ -30,7 +31,7 @@ def failover_lines(result: Switchover, master_name: str, headline: str = "") -> 
         *(("plan", line) for line in _plan_lines(result)),
         *(("clients", line) for line in _client_lines(result)),
         *(("note", note) for note in result.notes),
-        *(("restored", text) for text in result.repaired),
+        *(("saved" if text.endswith(ROLE_SAVED) else "restored", text) for text in result.repaired),
     ]
     return [
         headline or _failover_headline(result, master_name),

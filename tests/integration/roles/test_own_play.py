@@ -469,6 +469,14 @@ def test_a_patching_play_of_the_page_never_patches_the_master(own, name):
 
 
 @exhaustive
+def test_the_page_patches_the_host_of_the_master_last_with_one_switchover(own):
+    find = of_the_page(own, "Find the host of the master", "east")
+    ended = own.run(find, of_the_page(own, "Patch the hosts of mymaster", "patch_first:patch_last"))
+    assert (ended.status, ended.moves, list(ended.went_on)) == (0, 1, ["east1", "east3", "east2"])
+    assert set(ended.went_on.values()) == {"slave"}
+
+
+@exhaustive
 def test_the_play_of_the_page_says_why_a_drain_was_refused(own):
     ended = own.run(
         of_the_page(own, "Patch hosts that have several masters", "east2"), words="-e drain_min_sentinels=4"

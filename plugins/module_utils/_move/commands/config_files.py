@@ -15,7 +15,7 @@ from ..._client.config_file import has_no_file, rewrite_config
 from ..._client.connection import Client
 from ..._model.address import Address
 from ..._model.errors import LinkError, ServerError
-from ..._model.notes import no_config_file, roles_not_saved, warning
+from ..._model.notes import ROLE_SAVED, no_config_file, roles_not_saved, warning
 from ..._state.commands import may
 from ..context import Run
 
@@ -86,7 +86,7 @@ def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
             error = lost
         if error is None:
             run.record.file_rewritten()
-            run.record.add_repair(f"{address}: its role was saved with CONFIG REWRITE")
+            run.record.add_repair(f"{address}: {ROLE_SAVED}")
         elif has_no_file(error):
             _note_missing_file(run, address)
         else:

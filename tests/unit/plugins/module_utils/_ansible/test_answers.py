@@ -39,6 +39,11 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         ),
         (
             answers.OF_FAILOVER,
+            {**STAYS, "repaired": ["b:2: its role was saved with CONFIG REWRITE"]},
+            "m stays on [::1]:1; the roles were saved with CONFIG REWRITE.",
+        ),
+        (
+            answers.OF_FAILOVER,
             {**PLANNED, "plan": MOVE},
             "m would be moved from [::1]:1 to b:2, with the strategy fenced; writes would pause for about 50 ms.",
         ),

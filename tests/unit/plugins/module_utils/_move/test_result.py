@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.former_keys import is_only_former
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import has_only_saved_roles
 from unit.builders import OM, R
 from unit.faults import Fault
 from unit.runs import masters, run
@@ -103,6 +104,7 @@ def test_a_run_that_moves_nothing_rewrites_no_file_unless_it_is_told_to(modern: 
     assert rewrites(world) == before
     result = run(world, target=R, save_roles=True)
     assert (result["outcome"], result["changed"], len(result["repaired"])) == ("unchanged", True, 3)
+    assert has_only_saved_roles(result["repaired"])
     assert rewrites(world) == [count + 1 for count in before]
 
 
