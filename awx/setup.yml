@@ -13,6 +13,7 @@
   vars_files:
     - vars/credential_types.yml
     - vars/descriptions.yml
+    - vars/roles.yml
     - vars/workflows.yml
   vars:
     awx_setup_organization: Default
@@ -31,6 +32,9 @@
     # Names of existing credentials for all job templates. They replace those of the same type, and those of the types in vars/credential_types.yml.
     awx_setup_credentials: []
     awx_setup_approval_timeout_s: 14400
+    # Names of existing teams of the organization, which get the roles in vars/roles.yml. Without them, no permission is changed.
+    awx_setup_operators_team: ""
+    awx_setup_approvers_team: ""
     # The name of the inventory that has the hosts of the servers. If it is empty, no job templates for work on these hosts are made.
     awx_setup_hosts_inventory: ""
     # Names of further credentials for work on these hosts, such as the machine credential. They replace those of the same type.
@@ -67,6 +71,15 @@
         fail_msg: Set awx_setup_project_url to the Git repository that AWX reads.
         quiet: true
 
+    - name: Require the teams
+      ansible.builtin.assert:
+        that: query('awx.awx.controller_api', 'teams', query_params=__team) | length > 0
+        fail_msg: The organization {{ awx_setup_organization }} has no team {{ item }}. Create it in AWX, or correct the name. Nothing was changed.
+        quiet: true
+      vars:
+        __team: {name: "{{ item }}", organization__name: "{{ awx_setup_organization }}"}
+      loop: "{{ [awx_setup_operators_team, awx_setup_approvers_team] | select | list }}"
+
     - name: Create the credential types
       awx.awx.credential_type:
         name: "{{ item.name }}"
@@ -78,6 +91,16 @@
       loop_control:
         label: "{{ item.name }}"
       register: __awx_setup_own_types
+      # The next task explains this refusal, once for all types.
+      failed_when: __awx_setup_own_types is failed and 'HTTP 403' not in __awx_setup_own_types.msg | default('')
+
+    - name: Require the permission for credential types
+      ansible.builtin.assert:
+        that: __awx_setup_own_types.results | selectattr('msg', 'defined') | selectattr('msg', 'search', 'HTTP 403') | list | length == 0
+        fail_msg: >-
+          AWX lets only a system administrator create or change credential types, with a token that may write (HTTP 403).
+          Have one run setup.yml once. After that, an administrator of the organization can run it. Nothing was changed.
+        quiet: true
 
     - name: Create the execution environment
       awx.awx.execution_environment:
@@ -130,7 +153,8 @@
         # In check mode the failover shows its plan and changes nothing.
         ask_job_type_on_launch: "{{ item.check }}"
         # The modules refuse to run beside another run of their own. A job that waits for its turn is clearer than one that is refused.
-        allow_simultaneous: false
+        # But a recovery must not wait for that of another deployment.
+        allow_simultaneous: "{{ item.playbook == 'recover.yml' }}"
       loop: "{{ awx_setup_job_templates + (awx_setup_hosts_job_templates if awx_setup_hosts_inventory | length > 0 else []) }}"
       loop_control:
         label: "{{ item.name }}"
@@ -205,7 +229,8 @@
         inventory: "{{ item.inventory }}"
         survey_enabled: true
         survey_spec: "{{ lookup('ansible.builtin.file', 'surveys/' ~ item.survey ~ '.json') | from_json }}"
-        allow_simultaneous: false
+        # Otherwise a waiting approval would block every other deployment. The workflow for many deployments has no other.
+        allow_simultaneous: "{{ item.survey != 'fleet' }}"
         # The report on many deployments expects all of them.
         ask_limit_on_launch: "{{ item.survey != 'fleet' }}"
         workflow_nodes: "{{ __identifiers | map('combine', {'unified_job_template': {'name': '', 'type': ''}}) | list }}"
@@ -237,15 +262,49 @@
         label: "{{ item.0.name }}: {{ item.1.identifier }}"
       when: item.1.identifier not in __nodes | selectattr('id', 'in', __linked) | map(attribute='identifier')
 
+    # The module workflow_job_template would report a change in every run: it sends fields that an approval does not have.
+    - name: Give each approval its text and timeout
+      awx.awx.workflow_job_template_node:
+        workflow_job_template: "{{ item.0.name }}"
+        organization: "{{ awx_setup_organization }}"
+        identifier: "{{ item.1.identifier }}"
+        approval_node: "{{ item.1.unified_job_template | combine({'timeout': item.1.unified_job_template.timeout | int}) }}"
+      loop: "{{ __awx_setup_workflows | subelements('nodes') | selectattr('1.unified_job_template.type', 'eq', 'workflow_approval') | list }}"
+      loop_control:
+        label: "{{ item.0.name }}: {{ item.1.identifier }}"
+
     # AWX takes an empty node for a failed one. The first node comes last, so nothing runs before the workflow is whole.
-    - name: Give each node its template
+    - name: Give each other node its template
       awx.awx.workflow_job_template:
         name: "{{ item.name }}"
         organization: "{{ awx_setup_organization }}"
-        workflow_nodes: "{{ item.nodes | reverse | list }}"
+        workflow_nodes: "{{ item.nodes | rejectattr('unified_job_template.type', 'eq', 'workflow_approval') | reverse | list }}"
       loop: "{{ __awx_setup_workflows }}"
       loop_control:
         label: "{{ item.name }}"
+
+    - name: Grant the teams their roles
+      awx.awx.role:
+        teams: ["{{ item.team }}"]
+        role: "{{ item.role }}"
+        workflows: "{{ item.workflows | default(omit) }}"
+        job_templates: "{{ item.job_templates | default(omit) }}"
+        lookup_organization: "{{ awx_setup_organization }}"
+      loop: "{{ __awx_setup_roles | selectattr('team') | list }}"
+      loop_control:
+        label: "{{ item.team }}: {{ item.role }}"
+
+    # This is no error, because the image may have the collection.
+    - name: Warn that the project update has skipped the collection
+      ansible.builtin.debug:
+        msg: >-
+          WARNING: the organization {{ awx_setup_organization }} has no Galaxy credential, so AWX has not installed collections/requirements.yml.
+          Jobs find the collection only if their image has it. Add the credential Ansible Galaxy to the organization, and run setup.yml again.
+      vars:
+        __id: "{{ query('awx.awx.controller_api', 'organizations', query_params={'name': awx_setup_organization}) | map(attribute='id') | join }}"
+      when:
+        - __id | string | length > 0
+        - query('awx.awx.controller_api', 'organizations/' ~ __id ~ '/galaxy_credentials') | length == 0
 
     - name: Warn about job templates that lack the credentials of the others
       ansible.builtin.debug:

@@ -9,11 +9,11 @@ __awx_setup_organization: &organization
 # The nodes are given to awx.awx.workflow_job_template. "after" names a node's parent, and "link" the kind of link if it is not success_nodes.
 # Never rename an identifier: a rerun of setup.yml finds the nodes by it.
 awx_setup_workflows:
-  - name: Sentinel maintenance window
-    description: Launch it to move one healthy master after an approval. It shows the plan first.
+  - name: Sentinel switchover
+    description: Launch it to move one healthy master after an approval, to fail back, or to finish a cancelled job. It shows the plan first.
     inventory: "{{ awx_setup_name }}"
-    survey: workflow
-    nodes:
+    survey: switchover
+    nodes: &switchover
       - identifier: precheck
         job_type: check
         unified_job_template: {name: Sentinel failover, type: job_template, organization: *organization}
@@ -27,6 +27,12 @@ awx_setup_workflows:
       - identifier: failover
         after: approval
         unified_job_template: {name: Sentinel failover, type: job_template, organization: *organization}
+
+  - name: Sentinel maintenance window
+    description: Launch it to move one healthy master after an approval, if you need an option that Sentinel switchover does not ask for.
+    inventory: "{{ awx_setup_name }}"
+    survey: workflow
+    nodes: *switchover
 
   # Check mode would hold no node, and Sentinel could overwrite the newest data while the approval waits.
   - name: Sentinel recovery

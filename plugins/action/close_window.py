@@ -35,7 +35,7 @@ from ..plugin_utils._roles import history, pending
 from ..plugin_utils._roles.batch import result_variable
 from ..plugin_utils._roles.changes import planned_changes
 from ..plugin_utils._roles.checks import precheck_artifacts
-from ..plugin_utils._roles.commands import origins, resume
+from ..plugin_utils._roles.commands import failback_answers, origins, resume
 from ..plugin_utils._roles.window import (
     Verdict,
     concerned,
@@ -82,7 +82,9 @@ class ActionModule(WindowAction):
         headline = pages.get("headline", "")
         lines = [
             *self._summary_lines(verdict, result, headline),
-            *self._footer_lines(verdict, no_report * (not is_wanted), files),
+            *self._footer_lines(
+                verdict, no_report * (not is_wanted), self._report_places(files, str(given["directory"]))
+            ),
         ]
         if self._task.args.get("show", True):
             self.terminal.show_lines(lines)
@@ -135,9 +137,40 @@ class ActionModule(WindowAction):
         recorded = pending.recorded_moves(self.history) if others else []
         return [other.settle(seen, self.servers(seen), recorded) for other in others]
 
+    def _fails_back_one_master(self, verdict: Verdict) -> bool:
+        return self._has_one_master and len(origins(verdict.moves_to_fail_back)) == 1
+
     def _failback_command(self, verdict: Verdict) -> str:
-        is_single = self._has_one_master and len(origins(verdict.moves_to_fail_back)) == 1
-        return "" if verdict.window.is_one_way else self.failback(verdict.moves_to_fail_back, is_single)
+        if verdict.window.is_one_way:
+            return ""
+        return self.failback(verdict.moves_to_fail_back, self._fails_back_one_master(verdict))
+
+    def _failback_line(self, verdict: Verdict) -> str:
+        """Return the failback command. In AWX, where users have no shell, return the answers for a survey."""
+        if not (verdict.failback and self.awx_variable("job_id")):
+            return verdict.failback
+        return self.command(
+            lambda run: failback_answers(verdict.moves_to_fail_back, run, self._fails_back_one_master(verdict))
+        )
+
+    def _report_places(self, files: Mapping[str, str], directory: str) -> list[str]:
+        """Return where to find the report. AWX deletes a job's files, except in a folder that is exposed to jobs."""
+        is_exported = self.options.get("set_stats", True) and not self.author.deployment
+        if not (files and is_exported and self.awx_variable("job_id")):
+            return list(files.values())
+        return ["the artifact redis_ha_report of this job", *(files.values() if Path(directory).is_absolute() else ())]
+
+    @property
+    def _relaunch_note(self) -> str:
+        """Explain the refusal of an AWX job that finds the approved switchover already made; otherwise ""."""
+        planned = (self.guard.get("approval") or {}).get("target")
+        error = (self.description.get("result") or {}).get("error")
+        if error != "expected_master_mismatch" or planned != self._master_before:
+            return ""
+        return (
+            "The planned replica is already the master. If an earlier job was cancelled, finish it: "
+            f"launch Sentinel switchover with target={planned} failover_save_roles=true."
+        )
 
     def _result_with_failback(self, verdict: Verdict) -> dict[str, Any]:
         """Return the module's result with its failback command replaced by one that runs the playbook.
@@ -295,21 +328,22 @@ class ActionModule(WindowAction):
         expected = self._master_before if self._has_one_master and not is_guarded else ""
         return self.command(lambda run: resume(run, (), expected) if run.has_one_deployment else "")
 
-    def _footer_lines(self, verdict: Verdict, note: str, files: Mapping[str, str]) -> list[str]:
+    def _footer_lines(self, verdict: Verdict, note: str, reports: Sequence[str]) -> list[str]:
         deadlines = ("not_after", f"{self.author.role}_not_after") if self.description.get("is_late") else ()
         again = self._resume_command(verdict, deadlines)
         withheld = self.invocation.withheld if verdict.failback or again else ()
         facts = [
             ("outcome", failed_outcome(verdict, self.description)),
             ("note", note),
-            ("failback", verdict.failback),
+            ("note", self._relaunch_note),
+            ("failback", self._failback_line(verdict)),
             ("resume", again),
             ("note", again and deadlines and "Add not_after for the next window."),
             (
                 "note",
                 withheld and f"Add these, which are left out as possible secrets: {', '.join(withheld)}",
             ),
-            *(("report", path) for path in files.values()),
+            *(("report", place) for place in reports),
         ]
         return [labelled(label, str(text)) for label, text in facts if text]
 

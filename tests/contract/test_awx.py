@@ -8,12 +8,15 @@ from __future__ import annotations
 import json
 from typing import Any
 
+import jinja2
 import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import CHANGING, followed
+from jinja2.sandbox import ImmutableSandboxedEnvironment
 
 from lab.awx_rules import accepts, credential_type_faults, survey_faults
 from lab.jobs import CREDENTIAL_TYPES, TEMPLATES, WORKFLOWS, launched, survey_answers
+from lab.pages import blocks
 from lab.playbooks import AWX, as_awx_writes
 
 SURVEYS = {path.stem: json.loads(path.read_text()) for path in sorted(AWX.glob("surveys/*.json"))}
@@ -91,6 +94,21 @@ def test_every_template_and_workflow_says_when_to_launch_it() -> None:
     texts = [*described.values(), *(workflow["description"] for workflow in WORKFLOWS.values())]
     assert all("launch it" in text.lower() for text in texts)
     assert len(set(texts)) == len(texts)
+
+
+def test_the_schedule_of_the_guide_gives_only_answers_that_the_survey_takes() -> None:
+    (block,) = (it for it in blocks() if (it.page, it.language) == ("docs/guides/awx.md", "json"))
+    answers = json.loads(block.text)["extra_data"]
+    assert launched("status", **answers).items() >= {**answers, "fail_on": "critical"}.items()
+
+
+@pytest.mark.parametrize(("artifacts", "said"), [({}, "failed"), ({"redis_ha_report": {"headline": "Moved"}}, "Moved")])
+def test_the_notification_of_the_guide_works_with_and_without_a_report(artifacts: dict[str, Any], said: str) -> None:
+    """AWX stores a message only if it can fill it in for a job without artifacts."""
+    (block,) = (it for it in blocks() if (it.page, it.language) == ("docs/guides/awx.md", "jinja"))
+    message = ImmutableSandboxedEnvironment(undefined=jinja2.StrictUndefined).from_string(block.text)
+    job = {"name": "Job", "status": "failed", "artifacts": artifacts}
+    assert message.render(job=job, url="there") == f"Job: {said} there"
 
 
 def test_extra_variables_are_written_as_awx_writes_them() -> None:

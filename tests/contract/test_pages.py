@@ -44,7 +44,7 @@ from lab.pages import (
 BLOCKS = tuple(blocks())
 COMMANDS = tuple((block, command) for block in BLOCKS for command in block.commands)
 # A block of the language `text` is a server's configuration or the output of a program.
-LANGUAGES = SHELL | {"yaml", "text", "python"}
+LANGUAGES = SHELL | {"yaml", "jinja", "json", "text", "python"}
 # This page shows settings of client libraries in other languages. They are no commands. `make clients` measures them.
 CLIENTS = "docs/reference/clients.md"
 GIVEN = frozenset({"sentinels"})

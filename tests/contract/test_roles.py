@@ -84,7 +84,7 @@ ON_HOSTS = ("rolling_maintenance", "drill")
 TEMPLATES = tuple(name for name in PLAYBOOKS if name not in (*ON_HOSTS, *DEPLOYMENTS))
 ASKED_WITHOUT_DEFAULT = ("sentinels", "rolling_state_file")
 """Questions that do not offer the variable's default. A job of AWX has no environment of the user, and its home folder is gone when the job ends."""
-SURVEYS = (*PLAYBOOKS, "workflow")
+SURVEYS = (*PLAYBOOKS, "workflow", "switchover")
 FLAT = {"text", "textarea", "password", "integer", "float", "multiplechoice", "multiselect"}
 
 WINDOW = ("confirm", "history_file", "report")
@@ -225,12 +225,8 @@ def test_variables_mean_what_the_modules_say(role: str) -> None:
         assert plain(rules.get("default")) == plain(option.get("default")), name
 
 
-FOR_USERS = set(FAILOVER) - {"save_roles"}
-"""The options of the module that role and playbook offer. The role sets `save_roles` itself, in its second attempt."""
-
-
 def test_the_failover_role_has_every_option_of_the_module() -> None:
-    assert set(own_specs("failover")) == FOR_USERS | OWN["failover"] | WHERE
+    assert set(own_specs("failover")) == set(FAILOVER) | OWN["failover"] | WHERE
 
 
 def calls(path: Path) -> list[tuple[str, dict[str, Any]]]:
@@ -251,7 +247,7 @@ def calls(path: Path) -> list[tuple[str, dict[str, Any]]]:
 
 def test_roles_pass_on_every_option() -> None:
     passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/move.yml")}
-    assert passed == {"failover": FOR_USERS - {"align", *MOVE}}, "align has no effect"
+    assert passed == {"failover": set(FAILOVER) - {"align", *MOVE}}, "align has no effect"
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
     assert passed == {"drain": set(DRAIN) - set(MOVE)}
     passed = {name: set(options) for name, options in calls(ROOT / "roles/precheck/tasks/check.yml")}
@@ -461,7 +457,7 @@ def test_the_design_lists_every_private_attribute_of_ansible_that_the_controller
 
 
 def test_playbooks_take_every_option_by_its_own_name() -> None:
-    assert set(playbook_names()) == (set(CONNECTION) | FOR_USERS | {"confirm", "history_file"}) - RESERVED
+    assert set(playbook_names()) == (set(CONNECTION) | set(FAILOVER) | {"confirm", "history_file"}) - RESERVED
 
 
 def test_a_drain_takes_the_options_of_a_move_by_their_own_names() -> None:
@@ -565,6 +561,11 @@ def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -
 
 def test_the_workflow_asks_what_the_failover_asks() -> None:
     assert survey("workflow") == survey("failover")
+
+
+def test_the_everyday_survey_is_a_short_selection() -> None:
+    assert len(survey("switchover")) <= 8
+    assert [question for question in survey("switchover") if question not in survey("failover")] == []
 
 
 def test_what_is_exported_can_be_no_variable_of_a_role() -> None:

@@ -20,6 +20,7 @@ TOKEN = "the-token-of-a-test"
 _SPEC, _APPROVAL = "survey_spec", "create_approval_template"
 LINKS = ("success_nodes", "failure_nodes", "always_nodes")
 _TEMPLATES = ("job_templates", "workflow_job_templates", "projects")
+_ROLES = {"job_templates": ("read", "execute"), "workflow_job_templates": ("read", "execute", "approval")}
 
 Item = dict[str, Any]
 Reply = tuple[HTTPStatus, Any]
@@ -33,6 +34,7 @@ class Awx(WebServer):
         surveys: The survey of each object that has one, by the path of the object.
         belonging: The ids in each list of related objects, by the path of the object and the name of the list.
         launches: For each workflow, by name, what a launch would have run after each request. See `launch`.
+        is_system_administrator: Whether the user may create and change credential types.
         prefix: Where the API is. Automation Platform 2.5 has it below `/api/controller/`.
     """
 
@@ -43,6 +45,7 @@ class Awx(WebServer):
         self.belonging: dict[tuple[str, str], list[int]] = {}
         self.launches: dict[str, set[tuple[str, ...]]] = {}
         self.prefix = f"{prefix}v2/"
+        self.is_system_administrator = True
         self._next_id = 0
         for kind, there in names.items():
             for name in there:
@@ -65,6 +68,12 @@ class Awx(WebServer):
         there = self.named("workflow_job_templates")[workflow]["id"]
         nodes = self.items.get("workflow_job_template_nodes", {})
         return {number: it for number, it in nodes.items() if it["workflow_job_template"] == there}
+
+    def roles_of(self, team: str) -> set[tuple[str, str]]:
+        """The roles of a team, each with the name of its object."""
+        there = self.named("teams")[team]["id"]
+        roles = self.items["roles"].values()
+        return {(it["name"], it["of"]) for it in roles if there in self.belonging.get((it["url"], "teams"), ())}
 
     def launch(self, workflow: str) -> list[str]:
         """The names of what a launch would run if all of it succeeded, in order. What starts at the same time is joined by ` & `.
@@ -103,6 +112,8 @@ class Awx(WebServer):
         if not path.startswith(self.prefix):
             return HTTPStatus.NOT_FOUND, {"detail": "Not found."}
         kind, *rest = path.removeprefix(self.prefix).strip("/").split("/")
+        if kind == "credential_types" and method != "GET" and not self.is_system_administrator:
+            return HTTPStatus.FORBIDDEN, {"detail": "You do not have permission to perform this action."}
         if not rest:
             return self._create(kind, sent) if method == "POST" else (HTTPStatus.OK, _listed(self._found(kind, query)))
         item = self.items.get(kind, {}).get(int(rest[0]))
@@ -110,10 +121,13 @@ class Awx(WebServer):
             return HTTPStatus.NOT_FOUND, {"detail": "Not found."}
         if rest[1:]:
             return self._below(method, item, rest[1], sent)
+        return self._change(method, kind, item, sent)
+
+    def _change(self, method: str, kind: str, item: Item, sent: Item) -> Reply:
         if method == "DELETE":
             del self.items[kind][item["id"]]
             return HTTPStatus.NO_CONTENT, None
-        item.update(sent)
+        item.update(_of_an_approval(sent) if kind == "workflow_approval_templates" else sent)
         return HTTPStatus.OK, item
 
     def make(self, kind: str, fields: Item) -> Item:
@@ -132,6 +146,10 @@ class Awx(WebServer):
         if kind == "workflow_job_template_nodes":
             made |= {link: self.belonging.setdefault((url, link), []) for link in LINKS}
         self.items.setdefault(kind, {})[self._next_id] = made
+        made["summary_fields"]["object_roles"] = {
+            f"{role}_role": {"id": self.make("roles", {"name": role, "of": fields["name"]})["id"]}
+            for role in _ROLES.get(kind, ())
+        }
         return made
 
     def _create(self, kind: str, sent: Item) -> Reply:
@@ -168,7 +186,7 @@ class Awx(WebServer):
         if name == _SPEC:
             return self._survey(method, url, sent)
         if name == _APPROVAL:
-            made = self.make("workflow_approval_templates", sent)
+            made = self.make("workflow_approval_templates", _of_an_approval(sent))
             item["unified_job_template"], item["related"]["unified_job_template"] = made["id"], made["url"]
             return HTTPStatus.CREATED, made
         if name == "update":
@@ -189,6 +207,12 @@ class Awx(WebServer):
         else:
             ids.append(sent["id"])
         return HTTPStatus.NO_CONTENT, None
+
+
+def _of_an_approval(sent: Item) -> Item:
+    """The fields that AWX keeps of an approval. It drops the others without an error."""
+    kinds = {"name": str, "description": str, "timeout": int}
+    return {field: kind(sent[field]) for field, kind in kinds.items() if field in sent}
 
 
 def _listed(found: list[Item]) -> Item:

@@ -22,6 +22,8 @@ _OPTION_NAME_BY_ERROR_CODE = {
     "node_auth": "redis_password",
 }
 """Error code -> the option whose absence causes it."""
+_CREDENTIAL_FIELDS = {"sentinel_password": "Password of the Sentinels", "redis_password": "Password of the data nodes"}
+"""Option -> the label of its field in the credential type of ``awx/vars/credential_types.yml``."""
 _CAUSES_ON_THE_SERVER = ("it is in protected mode", MAY_NEED_TLS)
 """Errors of a server that was reached and has asked for no password, so that none of the hints applies."""
 
@@ -36,6 +38,7 @@ class ModuleContext:
         exported: The controller's environment variables.
         variables: The variables of the task.
         owners: Returns the groups, except ``all``, that set one of some variables.
+        is_awx_job: Whether AWX runs the play, so that passwords come from a credential.
     """
 
     host: str
@@ -46,6 +49,7 @@ class ModuleContext:
     exported: Collection[str]
     variables: Collection[str]
     owners: Callable[[Collection[str]], Sequence[str]]
+    is_awx_job: bool = False
 
 
 def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
@@ -56,7 +60,7 @@ def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
     missing = [
         option for code, option in _OPTION_NAME_BY_ERROR_CODE.items() if code in codes and option not in context.given
     ]
-    found = list(filter(None, (_missing_option_hint(option, context) for option in missing)))
+    found = list(filter(None, (_credential_hint(it, context) or _missing_option_hint(it, context) for it in missing)))
     if found or "sentinel_unreachable" not in codes or not context.reads_variables:
         return found
     if "sentinels" in missing and not context.is_remote and OPTIONS["sentinels"].environment not in context.exported:
@@ -100,6 +104,18 @@ def _error_codes(result: Mapping[str, Any]) -> set[str]:
 def _server_rows(value: Any) -> list[Mapping[str, Any]]:
     """Return the dictionaries in a result's ``nodes`` or ``sentinels``; ``[]`` if it has a count or plain addresses."""
     return [row for row in value if isinstance(row, Mapping)] if isinstance(value, list) else []
+
+
+def _credential_hint(option: str, context: ModuleContext) -> str:
+    """Name the field of the AWX credential for a password; empty if the password cannot come from there."""
+    field = _CREDENTIAL_FIELDS.get(option)
+    if not (field and context.is_awx_job and context.reads_variables) or context.is_remote or context.becomes:
+        return ""
+    if OPTIONS[option].environment in context.exported:
+        return f'In AWX, correct "{field}" in the credential of the job template.'
+    if context.owners((f"redis_ha_{option}", option)):
+        return ""
+    return f'In AWX, attach a credential with "{field}" to the job template.'
 
 
 def _missing_option_hint(option: str, context: ModuleContext) -> str:

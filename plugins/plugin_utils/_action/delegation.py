@@ -240,6 +240,7 @@ class DelegatingAction(ActionBase):
             exported=frozenset(os.environ),
             variables=task_vars.keys(),
             owners=Inventory(task_vars).owners,
+            is_awx_job="awx_job_id" in task_vars,
         )
         sentences = hints(result, context)
         if sentences and not result.get("failed"):

@@ -130,7 +130,10 @@ class Entry:
             return ""
         groups = Inventory(self._variables).owners(("redis_ha_master_name",)) if resolver.playbook else []
         limit = f" Or select a group that sets it, as with --limit {groups[0]}." if groups else ""
-        return f"No server was contacted: set redis_ha_master_name to the name of the master in Sentinel.{limit}"
+        survey = 'answer the question "Name of the master" (master_name), or ' * ("awx_job_id" in self._variables)
+        return (
+            f"No server was contacted: {survey}set redis_ha_master_name to the name of the master in Sentinel.{limit}"
+        )
 
     def _unsupported_keyword_message(self, roles: _Roles) -> str:
         """Explain how the play's ``when`` or ``run_once`` would break the current role.

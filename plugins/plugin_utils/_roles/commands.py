@@ -41,6 +41,7 @@ NOT_INHERITED = frozenset(
             "expected_master",
             "keep_diverged",
             "plan_only",
+            "save_roles",
             "state_file",
             "report_name",
             "report_title",
@@ -231,6 +232,27 @@ def failback(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> st
         inherited = {option: value for option, value in run.inherited.items() if option not in _CHECKS}
         run = replace(run, inline=inline, inherited=inherited)
     return _render_playbook_command("failover", {"master_name": name, "target": was, "expected_master": now}, run)
+
+
+def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: bool) -> str:
+    """Say what to launch in AWX for the failback, and with which answers. See :func:`failback` for the arguments."""
+    places = origins(moves)
+    if has_one_master:
+        ((name, (was, now)),) = places.items()
+        playbook, options = "failover", {"master_name": name, "target": was, "expected_master": now}
+    else:
+        playbook, options = "move_back", {"targets": ",".join(f"{name}={was}" for name, (was, _now) in places.items())}
+    # The inventory and the credentials reach the next job anyway, so only this job's answers are repeated.
+    answers = _extra_variables_for(run, run.names_of(playbook), options)
+    is_everyday = answers.keys() <= {"sentinels", "not_after", *options}
+    of_one_master = "Sentinel switchover" if is_everyday else "Sentinel maintenance window"
+    listed = " ".join(
+        f"{name}={','.join(map(str, value)) if isinstance(value, list) else value}" for name, value in answers.items()
+    )
+    limit = run.deployment_limit and f", and the limit {run.deployment_limit}"
+    is_unwritable = all(move.fails_back_without_rewrite for move in moves if move.moved)
+    first = " First set redis_ha_rewrite_config to false in the inventory." * is_unwritable
+    return f"In AWX, launch {of_one_master if has_one_master else 'Sentinel move back'} with {listed}{limit}.{first}"
 
 
 def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: str = "") -> str:

@@ -8,6 +8,7 @@ failover_target: ""
 failover_avoid: []
 failover_expected_master: ""
 failover_not_after: ""
+failover_save_roles: false
 failover_align: true
 failover_precheck: true
 failover_postcheck: true

@@ -48,6 +48,13 @@ argument_specs:
           - The end of your maintenance window. No switchover starts after it. Give a time such as
             C(2026-01-31T02:00:00Z), or a duration from the start of the role such as C(10m).
         type: str
+      failover_save_roles:
+        description:
+          - Whether to save the nodes' current roles with C(CONFIG REWRITE) even if the master does not need to move.
+            Set it once after a run was killed, with the current master as the target.
+        type: bool
+        default: false
+        version_added: "1.4.0"
       failover_align:
         description:
           - Deprecated, with no date of removal. It has no effect, and is accepted so that plays which set it keep working.

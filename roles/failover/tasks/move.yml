@@ -11,6 +11,7 @@
     # Never omitted: up to ansible-core 2.18 that would bring back a module default that the role has dropped.
     avoid: "{{ __failover_options.avoid }}"
     expected_master: "{{ __failover_expected_master | default(omit, true) }}"
+    save_roles: "{{ __failover_options.save_roles | default(omit, true) }}"
   # Overrides the check mode that the task would inherit from the play.
   check_mode: "{{ __failover_guard.check_mode or __failover_plan_only | default(false) }}"
   delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"

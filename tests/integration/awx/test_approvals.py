@@ -165,6 +165,7 @@ def test_a_limit_is_enough_to_launch_a_job_and_one_without_it_says_what_it_lacks
     group = f"[shop]\nredis-1\n[shop:vars]\nredis_ha_sentinels={deployment.sentinel_addresses[0]}\nredis_ha_master_name=mymaster\n"
     refusal = workspace.run("precheck.yml", launched("precheck"), inventory=group).message
     assert ("set redis_ha_master_name" in refusal, "as with --limit shop." in refusal) == (True, True), refusal
+    assert 'answer the question "Name of the master"' in refusal
     assert workspace.run("precheck.yml", launched("precheck"), inventory=group, options="--limit shop").succeeded
 
 

@@ -9,6 +9,7 @@ The answers of a survey are extra variables, the secrets of a credential are in 
 from __future__ import annotations
 
 import json
+import re
 import secrets
 import subprocess
 import time
@@ -124,8 +125,44 @@ def test_the_workflow_plans_then_makes_the_move_that_was_approved(
     (again,) = workflow.run("failover")
     assert again.status == "failed"
     assert again.artifacts["redis_ha_failover"]["error"] == "expected_master_mismatch"
+    assert f"launch Sentinel switchover with target={planned.address} failover_save_roles=true." in again.stdout
     assert deployment.master() is planned
     assert not leaks(workspace)
+
+
+@pytest.mark.exhaustive
+def test_the_everyday_workflow_finishes_a_cancelled_job_and_fails_back(
+    deployment: Deployment, workspace: Workspace, injected: dict[str, str]
+) -> None:
+    def launch(**answers: str) -> PlaybookRun:
+        deployment.wait_ready()
+        workflow = Workflow("Sentinel switchover", workspace, injected, **answers)
+        for node in ("precheck", "failover"):
+            (run,) = workflow.run(node)
+            assert run.succeeded, run.stdout
+        return run
+
+    old, new = deployment.master(), deployment.replicas()[0]
+    asked = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster", "target": new.address}
+    moved = launch(**asked)
+    assert "the artifact redis_ha_report of this job" in moved.stdout
+
+    # A job that is cancelled just after the promotion leaves the old role in the file.
+    new.config_path.write_text(f"{new.config_path.read_text()}\nreplicaof {old.host} {old.port}\n")
+    finished = launch(**asked, failover_save_roles="true")
+    assert (deployment.master(), "replicaof" in new.config_path.read_text()) == (new, False)
+    assert finished.artifacts["redis_ha_report"]["headline"].endswith("The roles were saved with CONFIG REWRITE.")
+
+    (printed,) = re.findall(r"launch Sentinel switchover with (.*)\.", moved.stdout)
+    launch(**dict(answer.split("=") for answer in printed.split()))
+    assert deployment.master() is old
+
+
+@pytest.mark.exhaustive
+def test_a_wrong_password_names_the_field_of_the_credential(deployment: Deployment, workspace: Workspace) -> None:
+    wrong = jobs.injected(redis_password="wrong", sentinel_password=SENTINEL_PASSWORD)
+    run = workspace.run("failover.yml", survey("failover", deployment), environment=wrong, check=True)
+    assert 'correct "Password of the data nodes" in the credential' in run.stdout
 
 
 def prefer(deployment: Deployment, replica: Process) -> None:

@@ -36,18 +36,22 @@ def awx(request: pytest.FixtureRequest) -> Iterator[Awx]:
         )
         for name, kind in {"Root": "Machine", "Admin": "Machine", "Git": "SCM", "Registry": "Registry"}.items():
             it.make("credentials", {"name": name, "credential_type": kind})
+        for team in ("Operators", "Approvers"):
+            it.make("teams", {"name": team, "organization": it.named("organizations")["Default"]["id"]})
         yield it
 
 
-def set_up(workspace: Workspace, awx: Awx, **more: Any) -> PlaybookRun:
-    """Run the command of docs/guides/awx.md, with further variables, which get the prefix `awx_setup_`.
-
-    At no moment may a launch of a new workflow run only a part of it, or its nodes in another order.
-    """
-    earlier = awx.named("workflow_job_templates")
+def try_to_set_up(workspace: Workspace, awx: Awx, **more: Any) -> PlaybookRun:
+    """Run the command of docs/guides/awx.md, with further variables, which get the prefix `awx_setup_`."""
     given = json.dumps({f"awx_setup_{name}": value for name, value in more.items()})
     command = f"{command_of_a_page('ansible-playbook awx/setup.yml')} -e '{given}'"
-    run = workspace.run_typed(command, inventory="", folder=CHECKOUT, environment=awx.environment)
+    return workspace.run_typed(command, inventory="", folder=CHECKOUT, environment=awx.environment)
+
+
+def set_up(workspace: Workspace, awx: Awx, **more: Any) -> PlaybookRun:
+    """At no moment may a launch of a new workflow run only a part of it, or its nodes in another order."""
+    earlier = awx.named("workflow_job_templates")
+    run = try_to_set_up(workspace, awx, **more)
     assert run.succeeded, run.stdout
     for new in awx.launches.keys() - earlier.keys():
         assert awx.launches[new] == {(), tuple(awx.launch(new))}
@@ -151,19 +155,62 @@ def test_a_rerun_keeps_approvals_and_the_nodes_and_credentials_of_users(awx: Awx
     ]
 
     few = {"job_templates": [TEMPLATES["Sentinel failover"]], "hosts_job_templates": [TEMPLATES[ROLLING]]}
-    set_up(workspace, awx, **few, hosts_inventory="Hosts", hosts_credentials=["Admin"])
+    run = set_up(workspace, awx, **few, hosts_inventory="Hosts", hosts_credentials=["Admin"])
 
     kept = ["Sentinel failover --check", "Move the master", "Silence alerts", "Sentinel failover", "Page somebody"]
     assert awx.launch(WINDOW) == kept
     assert awx.launches[WINDOW] == {("Sentinel precheck", *kept[1:]), tuple(kept)}, "it is whole at every moment"
     # AWX denies a waiting approval when its node or its template is deleted.
     assert awx.items["workflow_job_template_nodes"][nodes["approval"]["id"]]["unified_job_template"] == approval["id"]
-    assert awx.items["workflow_approval_templates"][approval["id"]]["timeout"] in (14400, "14400")
+    assert awx.items["workflow_approval_templates"][approval["id"]]["timeout"] == 14400
     assert awx.launch(f"{ROLLING} window") == [f"{ROLLING} --check", "Maintain the hosts", ROLLING]
     assert attached(awx, ROLLING) == {"Sentinel", "Admin"}
     assert awx.named("projects")[NAME]["scm_update_on_launch"] is False
     assert jobs["Sentinel failover"]["description"].startswith("Launch it to move")
     assert workflow["description"].startswith("Launch it to move")
+    assert awx.roles_of("Operators") == awx.roles_of("Approvers") == set(), "no team was named"
+    assert "has no Galaxy credential" in run.stdout
+
+
+@pytest.mark.exhaustive
+def test_the_teams_get_their_roles_and_an_administrator_of_the_organization_can_rerun(
+    awx: Awx, workspace: Workspace
+) -> None:
+    galaxy = awx.make("credentials", {"name": "Ansible Galaxy", "credential_type": "Galaxy"})
+    awx.belonging[awx.named("organizations")["Default"]["url"], "galaxy_credentials"] = [galaxy["id"]]
+    of_nodes = ("Sentinel failover", "Sentinel hold and plan", "Sentinel recover")
+    more: dict[str, Any] = {
+        "job_templates": [TEMPLATES[name] for name in ("Sentinel status", *of_nodes)],
+        "operators_team": "Operators",
+        "approvers_team": "Approvers",
+        "approval_timeout_s": "3600",
+    }
+    assert "no Galaxy credential" not in set_up(workspace, awx, **more).stdout
+    workflows = awx.named("workflow_job_templates")
+    assert workflows.keys() == {"Sentinel switchover", WINDOW, "Sentinel recovery"}
+    assert awx.launch("Sentinel switchover") == awx.launch(WINDOW)
+    plans = {("read", name) for name in of_nodes}
+    assert awx.roles_of("Operators") == plans | {("execute", name) for name in (*workflows, "Sentinel status")}
+    assert awx.roles_of("Approvers") == plans | {("approval", name) for name in workflows}
+    templates = {**awx.named("job_templates"), **workflows}
+    in_turn = {name for name, it in templates.items() if not it.get("allow_simultaneous")}
+    assert in_turn == {"Sentinel status", "Sentinel failover"}, "no approval and no recovery blocks another deployment"
+
+    awx.is_system_administrator = False
+    again = set_up(workspace, awx, **more)
+    assert ("changed=0" in again.stdout, "encrypted data" in again.stdout) == (True, False), again.stdout
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("more", "cause"), [({}, "only a system administrator"), ({"approvers_team": "Aprovers"}, "has no team Aprovers")]
+)
+def test_a_refusal_names_its_cause_and_changes_nothing(
+    more: dict[str, str], cause: str, awx: Awx, workspace: Workspace
+) -> None:
+    awx.is_system_administrator, before = False, json.dumps(awx.items)
+    run = try_to_set_up(workspace, awx, **more)
+    assert (run.succeeded, cause in run.stdout, json.dumps(awx.items)) == (False, True, before), run.stdout
 
 
 @pytest.mark.exhaustive

@@ -112,6 +112,18 @@ def test_the_precheck_warns_without_a_spare(task_vars, hosts, warnings):
     assert (len(task.warnings), task.task.delegate_to) == (warnings, "stg1")
 
 
+def test_in_awx_a_password_is_a_field_of_the_credential(task_vars, monkeypatch):
+    def said(**more):
+        refused = {"failed": True, "error": "node_auth", "msg": "NOAUTH"}
+        return RoleTask("failover", localhost=refused).run(**task_vars("", awx_job_id=7, **more))["msg"]
+
+    monkeypatch.delenv("REDIS_PASSWORD", raising=False)
+    assert 'attach a credential with "Password of the data nodes"' in said()
+    assert "--limit staging" in said(inventory={"staging": {"redis_ha_redis_password": "x"}})
+    monkeypatch.setenv("REDIS_PASSWORD", "x")
+    assert 'correct "Password of the data nodes" in the credential' in said()
+
+
 def test_a_missing_password_is_explained(task_vars, monkeypatch):
     refused = {"failed": True, "error": "node_auth", "msg": "NOAUTH"}
     monkeypatch.delenv("REDIS_PASSWORD", raising=False)

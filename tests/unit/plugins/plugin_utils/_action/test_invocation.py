@@ -149,10 +149,7 @@ def test_modules_and_roles_fail_back_with_the_same_options(role, strategy):
 
 @pytest.mark.parametrize(("module", "options"), [("failover", FAILOVER), ("recover", RECOVER)])
 def test_a_playbook_takes_every_option_that_a_command_may_have(module, options):
-    # No printed command has save_roles: the role sets it by itself, for its second attempt.
-    assert {name for name in (*options, *OPTIONS) if not name.startswith("_")} - {"save_roles"} <= names_of(
-        module
-    ).spellings.keys()
+    assert {name for name in (*options, *OPTIONS) if not name.startswith("_")} <= names_of(module).spellings.keys()
 
 
 def test_a_command_knows_every_secret():

@@ -22,7 +22,10 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.invocati
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.report import MAX_ARTIFACT_BYTES
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.delegates import note_failure
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.failover.retry import finish
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import plan_failback
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.move_back import (
+    plan_failback,
+    with_moves_within_hosts,
+)
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.replace_host import outcome
 from unit.actions import Started
 
@@ -326,3 +329,37 @@ def test_the_retry_after_a_killed_module_offers_no_failback_to_an_older_version(
     ended = act(CloseWindow, "failover", {"result": result, "before": before})
     assert history() == [("shop", "switched", B, False)]
     assert bool(ended["result"]["way_back"]) == is_offered
+
+
+def test_the_failback_of_a_switchover_within_a_host_names_the_master():
+    result = {key: value for key, value in moved(new="a:2").items() if key != "name"}
+    joined = with_moves_within_hosts({}, {"results": [{**result, "item": {"name": "cart"}}]})
+    ended = act(CloseWindow, "move_back", {"results": joined["results"], "artifact": joined})
+    assert json.loads(words(ended)[-1]) == {"move_back_targets": {"cart": A}}
+
+
+@pytest.mark.parametrize("is_kept", [False, True])
+def test_a_job_of_awx_names_the_artifact_and_only_files_that_may_outlive_it(is_kept, tmp_path):
+    given = {"awx_job_id": 7, **({"report_directory": str(tmp_path)} if is_kept else {})}
+    ended = drain(moved(), moved("cart", old=C), variables=given)
+    assert f"failback  In AWX, launch Sentinel move back with move_back_targets=shop={A},cart={C}." in ended["msg"]
+    places = [line.split(maxsplit=1)[1] for line in ended["msg"] if line.startswith("report")]
+    assert places == ["the artifact redis_ha_report of this job", *(ended["files"].values() if is_kept else ())]
+    assert words(ended)[0] == "redis_ha.sentinel.move_back", "the artifact keeps the command"
+
+
+@pytest.mark.parametrize(
+    ("answers", "launch"),
+    [
+        ({"avoid": "a", "accept_loss": "false", "failover_save_roles": "true"}, "switchover with sentinels=s"),
+        ({"min_sentinels": 2}, "maintenance window with sentinels=s min_sentinels=2"),
+    ],
+)
+def test_the_failback_in_awx_names_a_workflow_that_asks_for_its_answers(answers, launch, monkeypatch):
+    Path("extravars").write_text(json.dumps({"awx_job_id": 7, "sentinels": "s", **answers}))
+    monkeypatch.setenv(RUNNER, str(Path.cwd()))
+    monkeypatch.setattr(context, "CLIARGS", UserDict(args=("failover.yml",), extra_vars=("@extravars",)))
+    ended = act(CloseWindow, "failover", {"result": moved()}, variables={"awx_job_id": 7})
+    assert (
+        f"failback  In AWX, launch Sentinel {launch} master_name=shop target={A} expected_master={B}." in ended["msg"]
+    )
