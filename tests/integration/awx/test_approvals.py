@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -207,3 +208,32 @@ def test_a_master_that_moves_during_the_prompt_stays(
         assert json.loads(history.read_text())["error"] == "expected_master_mismatch"
     else:
         assert f"move mymaster from {other.address}" in run.after
+
+
+@pytest.mark.exhaustive
+def test_the_everyday_workflow_finishes_a_job_that_left_no_master(workspace: Workspace) -> None:
+    """The job was cancelled after the demotion. Sentinel would need minutes to promote a replica."""
+    with Deployment(host=HOSTS, down_after_ms=300_000) as three:
+        three.ask_every_second()
+        planned = three.replicas()[0]
+        three.master().command("REPLICAOF", planned.host, planned.port)
+        answers = {"sentinels": three.sentinel_addresses[0], "master_name": "mymaster", "target": planned.address}
+        workflow = Workflow("Sentinel switchover", workspace, {}, **answers, failover_save_roles="true")
+        for node in ("precheck", "failover"):
+            (run,) = workflow.run(node)
+            assert run.succeeded, run.stdout
+        assert three.master() is planned
+
+
+@pytest.mark.exhaustive
+def test_the_printed_answers_undo_a_failback_within_one_host(workspace: Workspace) -> None:
+    with Deployment(down_after_ms=30_000) as one_host:
+        one_host.ask_every_second()
+        master, replica = one_host.master(), one_host.replicas()[0]
+        answers = {"sentinels": one_host.sentinel_addresses[0], "move_back_targets": f"mymaster={replica.address}"}
+        run = workspace.run("move_back.yml", launched("move_back", **answers))
+        assert one_host.master() is replica, run.stdout
+        (printed,) = re.findall(r"launch Sentinel move back with (.*)\.", run.stdout)
+        one_host.wait_ready()
+        run = workspace.run("move_back.yml", launched("move_back", **dict(it.split("=", 1) for it in printed.split())))
+        assert (run.succeeded, one_host.master()) == (True, master), run.stdout
