@@ -25,7 +25,7 @@ from .outage import Outage, Step
 DO_NOT_START = (
     "Do not start it yet, nor its host: the replicas would copy what it had saved, and lose every newer write."
 )
-REPAIR_NETWORK = "Repair the network, or make sure that the master is down."
+REPAIR_NETWORK = "Repair the network. Go on without the master only if you have made sure that it is down."
 
 
 def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
@@ -34,17 +34,16 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     if outage.step == Step.START_MASTER:
         hurry = "Hurry, because Sentinel is going to promote one." * (not outage.why_not_replaced)
         start = how_to_start_master(snapshot, outage)
-        return Remedy(f"Promote no replica yet: {outage.why_stale}.", hurry, f"{start}. Then run:", recover)
+        then = "Then run this at once, before Sentinel promotes older data:" if outage.can_elect else "Then run:"
+        return Remedy(f"Promote no replica yet: {outage.why_stale}.", hurry, f"{start}.", then, recover)
     if outage.step == Step.REPAIR_NETWORK:
         return Remedy(
             f"Promote no replica yet: the master may still take writes, because {outage.why_not_gone}.",
-            f"{outage.why_not_replaced}. {REPAIR_NETWORK} This shows what each node has, and how to go on without it:",
+            f"{outage.why_not_replaced}. {REPAIR_NETWORK} This shows what each node has, and prints the command for that:",
             recover,
         )
     if outage.step == Step.PROMOTE:
-        return Remedy(
-            f"{DO_NOT_START} {outage.why_not_replaced}. To promote the node with the newest data, run:", recover
-        )
+        return Remedy(_before_promotion(snapshot, outage), recover)
     after = f"{snapshot.down_after_ms // 1000} s of silence"
     wait = f"Wait: it may still take writes, because {outage.why_not_gone}." if outage.why_not_gone else ""
     return Remedy(
@@ -56,19 +55,48 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     )
 
 
+def _before_promotion(snapshot: Snapshot, outage: Outage) -> str:
+    """Say what a promotion gives up. No server shows whether replication was lagging, or what closed the port."""
+    first = DO_NOT_START
+    if _can_start_as_it_is(snapshot, outage):
+        first = f"Try this first, because it loses nothing: {_start_as_it_is(outage)}."
+    firewall = "" if outage.successors else " Rule out a firewall: behind one, a running master looks stopped."
+    return (
+        f"{first} {outage.why_not_replaced}.{firewall} To promote the node with the newest data, and give up any writes"
+        " that the master had not replicated, run:"
+    )
+
+
 def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     """Say how to start a master that may have writes which no replica has, as a sentence without a full stop.
 
-    The master cannot be asked, so it is assumed to save its data as its replicas do. With an append-only file it
-    returns with every write. It then needs a hold only if a replica may be promoted first.
+    With an append-only file it returns with every write, so it may start as a master. It then needs a hold only if a
+    replica may be promoted first. The replicas' settings are just a hint, so the operator has to check for that file.
     """
     nodes = own_nodes(snapshot)
     answering = [node for node in nodes if node.reachable]
-    if _have_append_only_files(answering) and not _may_be_replaced(snapshot, outage):
-        start = f"Start {outage.master.address} as it is, provided that it has an append-only file like its replicas"
-    else:
-        start = how_to_start_safely([node.address for node in nodes if not node.reachable], answering)
+    start = how_to_start_safely([node.address for node in nodes if not node.reachable], answering)
+    if _can_start_as_it_is(snapshot, outage):
+        start = _start_as_it_is(outage)
+    elif _have_append_only_files(snapshot) and not any(node.is_master for node in answering):
+        start += " (a master with an append-only file needs no replicaof)"
     return f"If it still runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start
+
+
+def _start_as_it_is(outage: Outage) -> str:
+    return (
+        f"Start {outage.master.address} as it is, but only if it has an append-only file like its replicas"
+        " (otherwise see docs/runbooks/master-down.md)"
+    )
+
+
+def _can_start_as_it_is(snapshot: Snapshot, outage: Outage) -> bool:
+    return _have_append_only_files(snapshot) and not _may_be_replaced(snapshot, outage)
+
+
+def _have_append_only_files(snapshot: Snapshot) -> bool:
+    answering = [node for node in own_nodes(snapshot) if node.reachable]
+    return bool(answering) and all(map(has_append_only_file, answering))
 
 
 def _may_be_replaced(snapshot: Snapshot, outage: Outage) -> bool:
@@ -89,15 +117,10 @@ def how_to_start_safely(stopped: Sequence[Address], answering: Sequence[NodeView
     """Say how to start nodes so that no full resync overwrites their data or that of the ``answering`` nodes.
 
     A hold protects the node itself. ``replicaof`` keeps it from starting as a master, whose snapshot the replicas would
-    copy however old it is. A master with an append-only file has all their writes, so it may return as one.
+    copy however old it is.
     """
     if not answering:
         return f"Start {joined(stopped)} safely, as docs/runbooks/master-down.md shows"
     first = min(answering, key=lambda node: not node.is_master)
-    may_be_master = _have_append_only_files(answering) and not first.is_master
-    follow = "" if may_be_master else f"`replicaof {first.address.host} {first.address.port}`, "
-    return f"Start {joined(stopped)} with {follow}{hold_config_lines(first)} in the configuration"
-
-
-def _have_append_only_files(nodes: Sequence[NodeView]) -> bool:
-    return bool(nodes) and all(map(has_append_only_file, nodes))
+    follow = f"`replicaof {first.address.host} {first.address.port}`"
+    return f"Start {joined(stopped)} with {follow}, {hold_config_lines(first)} in the configuration"

@@ -98,8 +98,10 @@ class Operator:
     def _start_master(self, orders: Orders) -> bool:
         if orders.start_with is None or self._stage.nodes[0].alive:
             return False
-        self._note("starts the master", ", ".join(orders.start_with) or "as it is")
-        self._stage.boot_with(0, orders.start_with)
+        needs_no_role = orders.append_only_needs_no_role and self._plan.persistence == "append-only"
+        lines = [line for line in orders.start_with if not (needs_no_role and line.startswith("replicaof"))]
+        self._note("starts the master", ", ".join(lines) or "as it is")
+        self._stage.boot_with(0, lines)
         return True
 
     def _paste(self, orders: Orders, before: Mapping[str, Writes]) -> Run:

@@ -26,12 +26,14 @@ class Orders(NamedTuple):
         repairs_network: Whether the network is to be repaired.
         command: The module and the options of the command to paste.
         is_loss_named: Whether that command consents to a loss, and its label has said so.
+        append_only_needs_no_role: Whether a master with an append-only file is to be started without `replicaof`.
     """
 
     start_with: tuple[str, ...] | None = None
     repairs_network: bool = False
     command: tuple[str, dict[str, str]] | None = None
     is_loss_named: bool = False
+    append_only_needs_no_role: bool = False
 
 
 def gives_consent(options: Mapping[str, Any]) -> bool:
@@ -52,7 +54,10 @@ def orders_in(text: str) -> Orders:
     start_with, repairs_network = _start_with(before), bool(re.search(r"([Rr]epair|Fix) the network", before))
     if (start_with is not None or repairs_network) and pasting.command and gives_consent(pasting.command[1]):
         pasting = Orders()
-    return pasting._replace(start_with=start_with, repairs_network=repairs_network)
+    needs_no_role = "append-only file needs no replicaof" in before
+    return pasting._replace(
+        start_with=start_with, repairs_network=repairs_network, append_only_needs_no_role=needs_no_role
+    )
 
 
 def _start_with(text: str) -> tuple[str, ...] | None:

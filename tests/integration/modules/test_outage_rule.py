@@ -35,6 +35,7 @@ from lab.outages import (
     split_brain,
     status,
     until_it_waits,
+    wait_until_turned_away,
     wait_until_unheard,
 )
 from lab.sickness import words_besides_commands
@@ -127,6 +128,20 @@ def test_a_stale_replica_is_left_to_sentinel_and_the_run_says_so() -> None:
             assert printed(result["msg"])[0]["target"] == a.address, result
             result = follow(result["msg"])
         assert_whole(deployment, a, keys)
+
+
+def test_the_printed_start_is_safe_if_only_the_replicas_have_an_append_only_file() -> None:
+    with acting(node_config=lambda place: APPEND_ONLY if place.index else [], down_after_ms=300_000) as deployment:
+        a, b, c = deployment.nodes()
+        replicated, _lost = kill_master_after_its_links(deployment)
+        broken.delete_snapshot(a)
+        wait_until_unheard(deployment)
+        advice = status(deployment)["state"]["remedy"]
+        start_as_advised(a, advice)
+        wait_until_turned_away(deployment, a)
+        assert (keys_of(b), keys_of(c)) == (replicated, replicated)
+        assert follow(advice)["outcome"] == "switched"
+        assert_whole(deployment, deployment.master(), replicated)
 
 
 def test_the_first_command_names_the_replica_that_has_every_write() -> None:

@@ -278,21 +278,24 @@ def test_the_gap_and_the_assumption_are_reported(seen, missed_s, is_assumed):
 
 
 APPEND_ONLY = {"aof_enabled": "1"}
-HOLD = "`masteruser redis_ha.sentinel:hold:1::`"
+SAFELY = (
+    f"`replicaof {R.host} {R.port}`, `masteruser redis_ha.sentinel:hold:1::` and, without masterauth or primaryauth,"
+    " `masterauth redis_ha.sentinel:hold` in the configuration"
+)
 ELECTING = {"flags": DOWN | {"failover_in_progress"}, "failover_state": "wait_start"}
 ADVICE = {
     "append-only": (
         outage(replicas=[replica(closed_s=80, info=APPEND_ONLY)]),
         f"last 60 s of writes. Start {OM} as it is",
     ),
-    "snapshots": (outage(replicas=[replica(closed_s=80)]), f"Start {OM} with `replicaof {R.host} {R.port}`, {HOLD}"),
+    "snapshots": (outage(replicas=[replica(closed_s=80)]), f"Start {OM} with {SAFELY}. Then run:"),
     "one replica without the file": (
         outage(replicas=[replica(closed_s=80, info=APPEND_ONLY), replica(S, closed_s=80)]),
         f"Start {OM} with `replicaof",
     ),
     "Sentinel may be faster": (
         outage(replicas=[replica(closed_s=30, info=APPEND_ONLY)], quorum=2),
-        f"Sentinel is going to promote one. Start {OM} with {HOLD}",
+        f"promote one. Start {OM} with {SAFELY} (a master with an append-only file needs no replicaof). Then run this at once",
     ),
     "Sentinel has only just lost sight of the replica": (
         outage(
@@ -300,7 +303,7 @@ ADVICE = {
             quorum=2,
             rows=(replica_entry(R, flags=frozenset({"disconnected"})),),
         ),
-        f"Start {OM} with {HOLD}",
+        f"Start {OM} with {SAFELY}",
     ),
     "the link is too old for Sentinel": (
         outage(
@@ -310,7 +313,7 @@ ADVICE = {
     ),
     "another node is a master": (
         outage(replicas=[master_node(R, info={"sync_full": "1", **APPEND_ONLY})]),
-        f"Start {OM} with `replicaof {R.host} {R.port}`, {HOLD}",
+        f"Start {OM} with {SAFELY}. Then run:",
     ),
     "an election that will find no replica": (
         outage(
@@ -328,6 +331,9 @@ ADVICE = {
     "every node is dead": (STEPS["every replica is dead"][0], f"Start {OM}, {R} safely"),
     "a firewall": (outage(hello_s=0.6), f"still hear Sentinel {L0}. Sentinel cannot replace it"),
     "no quorum": (outage(), "Do not start it yet"),
+    "only the closed port shows that it is gone": (outage(), "elect a leader. Rule out a firewall"),
+    "Sentinel is overdue": (outage(quorum=2, entry={"down_for_ms": 10_000}), "(ACL LOG). To promote"),
+    "no quorum, append-only": (outage(replicas=[replica(info=APPEND_ONLY)]), f"it loses nothing: Start {OM} as it is"),
     "Sentinel prefers the stale one": (
         outage(replicas=[replica(closed_s=30, link={"priority": 1}), replica(S)], quorum=2),
         f"Its choice is not the best: {R} has lost contact",
@@ -351,7 +357,7 @@ def test_an_ordinary_failover_needs_no_advice():
 def test_a_minority_of_the_sentinels_does_not_show_that_the_master_can_return_as_it_is():
     seen = ADVICE["append-only"][0]
     alone = replace(seen, sentinels=(*seen.sentinels[:2], SentinelView(L2, "no", "unreachable")))
-    assert f"Start {OM} with {HOLD}" in state_result(alone)["remedy"]
+    assert f"Start {OM} with {SAFELY}" in state_result(alone)["remedy"]
 
 
 PATIENT = {"flags": NOT_DOWN, "down_after_ms": 600_000}
