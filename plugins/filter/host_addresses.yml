@@ -27,7 +27,8 @@ DOCUMENTATION:
     shared:
       description:
         - A host that has a C(redis_ha_address) does not get an C(ansible_host) that is the address of another host.
-          If V(true), only those addresses are returned.
+          If V(true), only the C(ansible_host) of each such host is returned, if another host has it as any of its
+          addresses.
       type: bool
       default: false
 

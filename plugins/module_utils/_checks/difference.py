@@ -41,6 +41,7 @@ class Difference(NamedTuple):
     """One way in which a replica differs from its master.
 
     ``check`` names the check that reports it. ``remedy`` applies to the replica unless it names another node.
+    ``prevents_failback`` says that the switchover works, but that its failback is certain to be refused.
     """
 
     check: str
@@ -50,6 +51,7 @@ class Difference(NamedTuple):
     replica: str
     consequence: str
     remedy: str
+    prevents_failback: bool = False
 
     def __str__(self) -> str:
         return f"{self.setting} (master: {self.master}, replica: {self.replica}): {self.consequence}"

@@ -14,13 +14,13 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from .._checks.difference import Weight, described
+from .._checks.difference import Weight, as_check, described
 from .._checks.min_replicas import too_few_after
 from .._checks.permissions import check_failover_permitted
 from .._checks.replicas import hidden_check
 from .._checks.takeover.comparison import Comparison, compare
 from .._model.address import Address
-from .._model.finding import Check, critical, refusal, refuse
+from .._model.finding import WARNING, Check, critical, refusal, refuse
 from .._model.identity import known_replicas, own_nodes
 from .._model.notes import DIFFERS, warning
 from .._model.request import Request
@@ -222,8 +222,12 @@ def _aof_warning(replica: Address) -> str:
 
 def _notes_on(target: Comparison) -> list[str]:
     """Return notes on how the replica to promote differs from the master, and on what could not be compared."""
-    differs = [f"{target.address} {DIFFERS} {described(target.differences)}"] if target.differences else []
-    return differs + [why for _check, why in target.unread]
+    others = [it for it in target.differences if not it.prevents_failback]
+    notes = [f"{target.address} {DIFFERS} {described(others)}"] if others else []
+    if one_way := [it for it in target.differences if it.prevents_failback]:
+        check = as_check(target.address, one_way, WARNING)
+        notes.append(warning(f"{check.detail}.", check.remedy))
+    return notes + [why for _check, why in target.unread]
 
 
 def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> bool:

@@ -8,6 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
@@ -31,8 +32,8 @@ def host_addresses(
     Args:
         hostvars: The variables of each host of the inventory.
         servers: If given, only the hosts that these ``host:port`` name are looked at.
-        shared: Return only each ``ansible_host`` that is left out for that reason. It need not be a port forward: the
-            two hosts may be one machine.
+        shared: Return only the ``ansible_host`` of each such host, if another host has it as any of its addresses. It
+            need not be a port forward: the two hosts may be one machine.
     """
     named = None if servers is None else {server.rpartition(":")[0] for server in servers}
     hosts = {str(name): hostvars[name] for name in hostvars if named is None or name in named}
@@ -41,8 +42,10 @@ def host_addresses(
     own = {name: announced[name] or ssh[name] for name in hosts}
     taken = {address for name in hosts for address in (*own[name], name)}
     if shared:
-        left_out = {name: [it for it in ssh[name] if it in taken and it not in (*own[name], name)] for name in hosts}
-        return {name: addresses for name, addresses in left_out.items() if addresses}
+        logins = Counter(address for addresses in ssh.values() for address in addresses)
+        extra = {name: [it for it in ssh[name] if it not in (*own[name], name)] for name in hosts}
+        found = {name: [it for it in extra[name] if it in taken or logins[it] > 1] for name in hosts}
+        return {name: addresses for name, addresses in found.items() if addresses}
     return {
         name: list(dict.fromkeys([*own[name], *(address for address in ssh[name] if address not in taken), name]))
         for name in hosts

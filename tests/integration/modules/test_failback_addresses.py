@@ -83,3 +83,15 @@ def test_a_failback_to_a_node_that_announces_its_name_has_no_warning(tmp_path: P
         assert "replica-announce-ip" not in str([back["notes"], checks])
         deployment.wait_ready()
         assert replicas_listed(deployment) == {2}
+
+
+def test_a_dry_run_warns_if_the_failback_would_be_refused_and_its_remedy_prevents_that() -> None:
+    two_addresses = ["bind 127.0.0.2 127.0.0.1", "bind-source-addr 127.0.0.1"]
+    hosts = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
+    with Deployment("redis-7.0", host=hosts, node_config=lambda it: () if it.index else two_addresses) as deployment:
+        asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "check_mode": True}
+        planned = run_module("failover", **asked)
+        assert ("Warning: " in planned["msg"], "a failback would be refused" in planned["msg"]) == (True, True), planned
+        (note,) = (it for it in planned["notes"] if it.startswith("warning"))
+        follow(note, deployment.master())
+        assert "Warning" not in run_module("failover", **asked)["msg"]

@@ -73,7 +73,9 @@ def _announced_host(pair: Pair) -> Iterator[Difference]:
     elif _ip(replicas) and not own and replicas not in (clients.replica_hosts if clients else ()):
         # No setting shows its source address. Where a replica connects from another address than it announces, the
         # master usually does, too. A host name shows nothing of the kind: it may stand for that very address.
-        yield _listed_twice(pair, "replica-announce-ip", monitored.host, "may be listed at its outgoing address")
+        yield _listed_twice(
+            pair, "replica-announce-ip", monitored.host, "may be listed at its outgoing address", is_certain=False
+        )
 
 
 def _ip(host: str) -> str:
@@ -104,7 +106,7 @@ def _announced_port(pair: Pair) -> Iterator[Difference]:
         )
 
 
-def _listed_twice(pair: Pair, setting: str, wanted: object, where: str) -> Difference:
+def _listed_twice(pair: Pair, setting: str, wanted: object, where: str, is_certain: bool = True) -> Difference:
     master = pair.master.address
     return Difference(
         REPLICATION,
@@ -114,4 +116,5 @@ def _listed_twice(pair: Pair, setting: str, wanted: object, where: str) -> Diffe
         shown(pair.values(setting)[1]),
         f"after the move the old master {where} as well as at {master}, and a failback would be refused",
         f"On {master}: CONFIG SET {setting} {shown(str(wanted))}, and {how_to_save(pair.master)}.",
+        prevents_failback=is_certain,
     )

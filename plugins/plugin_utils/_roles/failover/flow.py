@@ -75,7 +75,7 @@ def flow(registered: Result) -> dict[str, Any]:
 
 def _module_warnings(results: TaskResults) -> list[str]:
     """Return the notes of the switchover that Ansible has shown as warnings."""
-    return [warning(text) for text in warnings_of(results.move.raw)]
+    return [str(warning(text)) for text in warnings_of(results.move.raw)]
 
 
 def _rebuild_deferred_error(results: TaskResults) -> Failure:

@@ -277,6 +277,16 @@ def test_the_master_also_leaves_what_may_be_a_port_forward_but_that_node_is_not_
     assert (step["leave"], step["avoid"]) == (["192.0.2.2"], ["192.0.2.1", "192.0.2.2"])
 
 
+def test_the_master_leaves_both_instances_of_a_machine_that_is_reached_on_a_third_address() -> None:
+    hostvars = {f"redis-{n}": {"ansible_host": "198.51.100.1", "redis_ha_address": f"192.0.2.{n}"} for n in (1, 2)}
+    inputs, batch = with_shared_address("", **hostvars)
+    assert plan(inputs)["order"][0] == "redis-3"
+    for host in ("redis-1", "redis-2"):
+        step = flow({**batch, "batch": [host], "state": {**batch["state"], "done": ["redis-3"]}})["step"]
+        assert (step["refusal"], step["targets"]) == ("", {"shop": "192.0.2.3:6379"})
+        assert step["avoid"] == ["192.0.2.1", "192.0.2.2"]
+
+
 def test_an_address_through_which_all_nodes_are_reached_is_a_gateway() -> None:
     hostvars = {f"redis-{n}": {"ansible_host": "192.0.2.1", "redis_ha_address": f"192.0.2.{n}"} for n in (1, 2, 3)}
     inputs, _batch = with_shared_address("", **hostvars)
