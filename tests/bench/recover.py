@@ -17,12 +17,23 @@ import redis
 
 from bench.measure import collections_folder
 from lab import Deployment
-from lab.broken import NAME, STATES, patient_deployment
+from lab.broken import NAME, STATES, Broken, patient_deployment, write
 from lab.errors import LabError
 from lab.modules import RunningModule, run_in_subprocess
 
 MEASURED = ("all_follow_a_dead_address", "master_and_two_sentinels_are_dead", "master_came_back_empty_as_a_replica")
 """States in which no node takes writes, and dead servers refuse connections."""
+WITHOUT_CONSENT = "master_and_its_sentinel_are_dead"
+"""The replicas are current and the quorum is lost. The run gets no target, so it first gives the master time to return."""
+
+
+def master_and_its_sentinel_are_dead(deployment: Deployment) -> Broken:
+    a, b, c = deployment.nodes()
+    c.command("CONFIG", "SET", "replica-priority", 200)
+    keys = write(deployment, a, "key", [b, c])
+    deployment.sentinels[2].kill()
+    a.kill()
+    return Broken(b, keys)
 
 
 def switchover_s(deployment: Deployment) -> float:
@@ -35,10 +46,10 @@ def switchover_s(deployment: Deployment) -> float:
 
 def first_write_s(deployment: Deployment, state: str, collections: Path) -> float:
     """The time until the new master has taken a write, and a Sentinel leads clients to it."""
-    broken = STATES[state](deployment)
+    broken = {**STATES, WITHOUT_CONSENT: master_and_its_sentinel_are_dead}[state](deployment)
     options = {"sentinels": deployment.sentinel_addresses, "master_name": NAME, **broken.options}
     # With a target, the run does not first give a dead master 30 s to restart.
-    options["target"] = broken.master.address
+    options |= {} if state == WITHOUT_CONSENT else {"target": broken.master.address}
     began_s = time.monotonic()
     with (
         RunningModule("recover", collections=collections, **options) as running,
@@ -61,14 +72,15 @@ def main() -> None:
     parser.add_argument("--server", default="redis-7.0")
     parser.add_argument("--runs", type=int, default=15)
     parser.add_argument("--against", default="4227e575", metavar="COMMIT")
+    parser.add_argument("--without-consent", action="store_true", help="a dead master and no target; 30 s for each run")
     options = parser.parse_args()
     with Deployment(options.server) as healthy:
         print(f"a switchover: {switchover_s(healthy):.2f} s")
     with collections_folder(None) as (tree, _name), collections_folder(options.against) as (release, name):
-        for state in MEASURED:
+        for state in (WITHOUT_CONSENT,) if options.without_consent else MEASURED:
             times_s: dict[Path, list[float]] = {tree: [], release: []}
             for collections in [tree, release] * options.runs:
-                with patient_deployment(options.server) as sick:
+                with patient_deployment(options.server, quorum=3 if options.without_consent else None) as sick:
                     times_s[collections].append(first_write_s(sick, state, collections))
             now_s, before_s = map(statistics.median, times_s.values())
             print(f"{state}: first write {now_s:.2f} s, with {name} {before_s:.2f} s, ratio {now_s / before_s:.2f}")
