@@ -19,7 +19,7 @@ from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import counted, joined, with_verb
 from .._state.access import DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
-from .._state.node_state import CALLED_DOWN, HELLO_OVERDUE_MS, last_hello_ms
+from .._state.node_state import CALLED_DOWN, is_heard_since
 from .context import CheckContext
 from .spec import CheckSpec, Required
 
@@ -382,12 +382,12 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
         snapshot.identity(view.address)
         for view in snapshot.present_sentinels
         if not view.reachable and view.error_kind != ErrorKind.NO_REPLY
-        if last_hello_ms(snapshot, view) >= HELLO_OVERDUE_MS
     }
     silent_ms: dict[Address, int] = {}
     for view in snapshot.monitoring_sentinels:
         for entry in view.peers:
-            if entry.down and snapshot.identity(entry.address) in unreachable:
+            is_lost = entry.down and snapshot.identity(entry.address) in unreachable
+            if is_lost and not is_heard_since(snapshot, entry.address, entry.last_ok_ping_ms):
                 silent_ms[entry.address] = max(entry.last_hello_ms, silent_ms.get(entry.address, 0))
     if not silent_ms:
         return []

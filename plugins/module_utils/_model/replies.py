@@ -224,6 +224,7 @@ class PeerEntry:
     run_id: str
     flags: frozenset[str]
     last_hello_ms: int
+    last_ok_ping_ms: int = 0
 
     @property
     def down(self) -> bool:
@@ -241,6 +242,7 @@ def parse_peer_entries(reply: Sequence[Sequence[Any]]) -> tuple[PeerEntry, ...]:
                 run_id=fields.get("runid", ""),
                 flags=frozenset(fields.get("flags", "").split(",")),
                 last_hello_ms=_number(fields, "last-hello-message"),
+                last_ok_ping_ms=_number(fields, "last-ok-ping-reply"),
             )
         )
     return tuple(sorted(entries, key=lambda entry: entry.address))

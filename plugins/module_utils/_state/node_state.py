@@ -18,7 +18,7 @@ from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import is_foreign, is_unresolved, may_follow_our_node, written_apart
 from .._model.profile import keys_by_database
-from .._model.replies import NEVER_MS, AttachedReplica, Replication
+from .._model.replies import AttachedReplica, Replication
 from .._model.snapshot import NodeView, SentinelView, Snapshot, lag_bytes, once_per_snapshot
 from .._model.versions import can_copy
 
@@ -178,22 +178,21 @@ def heard_by(snapshot: Snapshot, address: Address) -> str:
     return _heard_by_nodes(snapshot).get(snapshot.identity(address), "")
 
 
-def last_hello_ms(snapshot: Snapshot, sentinel: SentinelView) -> int:
-    """Return the time since any other Sentinel last got a hello from this one."""
-    rows = (row for view in snapshot.monitoring_sentinels for row in view.peers)
-    return min((row.last_hello_ms for row in rows if snapshot.same(row.address, sentinel.address)), default=NEVER_MS)
+def is_heard_since(snapshot: Snapshot, sentinel: Address, silent_ms: int) -> bool:
+    """Return whether a Sentinel still says hello to the others, although a server has been silent for ``silent_ms``.
+
+    The hello must be clearly later than that server's last answer. Otherwise both may just have stopped together.
+    """
+    rows = (row for view in snapshot.monitoring_sentinels for row in view.peers if snapshot.same(row.address, sentinel))
+    return any(row.last_hello_ms < min(HELLO_OVERDUE_MS, silent_ms - _PING_OVERDUE_MS) for row in rows)
 
 
 def sentinel_behind_firewall(snapshot: Snapshot, node: NodeView) -> SentinelView | None:
-    """Return a Sentinel on this node's host that refuses our connections although it runs, or ``None``.
-
-    That it runs shows in a recent hello. The hello must be later than the node's last answer, because otherwise both
-    may just have been stopped together.
-    """
-    limit_ms = min(HELLO_OVERDUE_MS, (silence_ms(snapshot, node.address) or 0) - _PING_OVERDUE_MS)
+    """Return a Sentinel on this node's host that refuses our connections although it runs, or ``None``."""
+    silent_ms = silence_ms(snapshot, node.address) or 0
     neighbours = (view for view in snapshot.sentinels if snapshot.on_host(view.address, (node.address.host,)))
     refusing = (view for view in neighbours if view.error_kind == ErrorKind.REFUSED)
-    return next((view for view in refusing if last_hello_ms(snapshot, view) < limit_ms), None)
+    return next((view for view in refusing if is_heard_since(snapshot, view.address, silent_ms)), None)
 
 
 def is_stopped(snapshot: Snapshot, node: NodeView) -> bool:

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import state_result
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
@@ -38,7 +39,7 @@ from unit.builders import (
     sentinel_view,
     snapshot,
 )
-from unit.situations import GONE, unreachable
+from unit.situations import GONE, before, unreachable
 
 SILENT_S = 20
 DOWN = frozenset({"master", "s_down", "disconnected"})
@@ -154,6 +155,16 @@ STEPS = {
 def test_the_next_step(name):
     seen, step = STEPS[name]
     assert assess_outage(seen).step == step
+
+
+@pytest.mark.parametrize(
+    ("hello_ms", "ping_ms", "is_dead"), [(600, 9000, False), (600, 1500, True), (5000, 9000, True)]
+)
+def test_a_sentinel_is_not_called_dead_while_its_hellos_arrive(hello_ms, ping_ms, is_dead):
+    row = peer_entry(L0, flags=DOWN, last_hello_ms=hello_ms, last_ok_ping_ms=ping_ms)
+    seen = outage()
+    views = [replace(view, peers=(row, *view.peers[1:])) if view.reachable else view for view in seen.sentinels]
+    assert ("is dead and still counts" in str(examine(before(views, seen.nodes), "before"))) == is_dead
 
 
 def test_there_is_no_outage_while_the_master_answers():
