@@ -176,7 +176,7 @@ class Advice:
             alone = "" if outage.can_elect else ", and the Sentinels cannot elect a leader"
             text = f"the master {outage.master.address} may still take writes: {outage.why_not_gone}{alone}"
             yield FailoverError("master_heard", text, "" if outage.why_stale else REPAIR_NETWORK)
-        if outage.why_stale and not [*self._unreachable_node_errors(choice)]:
+        if outage.why_stale and not any(self._unreachable_node_errors(choice)):
             hurry = "" if outage.why_not_replaced else ". Hurry, Sentinel is going to promote a replica"
             yield FailoverError("loss_not_accepted", outage.why_stale + hurry, self._first_start(choice))
 
@@ -211,7 +211,7 @@ class Advice:
 
     def _first_start(self, choice: Choice) -> str:
         """Say that the unreachable nodes should be started. Beside other errors, the notes have the instructions."""
-        if [*self._data_loss_errors(choice), *self._missing_sentinel_errors()]:
+        if any(self._data_loss_errors(choice)) or any(self._missing_sentinel_errors()):
             return f"First start {joined(node.address for node in self.members.silent)} (see notes)."
         return self.safe_start_advice()
 
@@ -286,7 +286,7 @@ class Advice:
 
     def _choice_without_loss(self, choice: Choice) -> Choice | None:
         """Return the choice of a node that has every write, if the operator's ``target`` lacks some."""
-        if self.request.target is None or not [*self._data_loss_errors(choice)]:
+        if self.request.target is None or not any(self._data_loss_errors(choice)):
             return None
         best = choose(self.evidence, replace(self.request, target=None), given_up(self.evidence, has_target=True))
         return best if best and not best.contested else None
@@ -299,7 +299,7 @@ class Advice:
             fate = ", and keep the others' data" if is_contested else ", and overwrite the others' data"
         elif self.request.target or is_barred_from_promotion(self.evidence.snapshot, node) or self.members.doubtful:
             options = {"target": node.address, "keep_diverged": bool(options), **options}
-        elif not options and [*self._outage_errors(choice)]:
+        elif not options and any(self._outage_errors(choice)):
             options = {"target": node.address}
         name = f"the current master {node.address}" if node is self.evidence.agreed_master else node.address
         if loss := self._what_is_given_up(node):
