@@ -224,7 +224,7 @@ def _module(name: str, register: str, check_mode: bool = False, **options: Any) 
     return {f"redis_ha.sentinel.{name}": arguments, "register": register, "check_mode": check_mode}
 
 
-_FAILS_ONCE = {"raw": "test -e failed_once || ! touch failed_once"}
+_FAILS_ONCE = {"raw": "cd {{ inventory_dir | quote }} && { test -e failed_once || ! touch failed_once; }"}
 _FOR_THE_SECOND_HOST = [
     {"set_fact": {"redis_role": "replica"}},
     {"set_fact": {"redis_role": "master", "weight": 2}, "delegate_to": "east2", "delegate_facts": True},

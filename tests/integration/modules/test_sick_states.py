@@ -251,6 +251,11 @@ def only_a_stale_replica_is_back(deployment: Deployment) -> Iterator[Sickness]:
     stale.start()
     for sentinel in deployment.sentinels:
         unheard(deployment, sentinel)
+    # The advice changes when Sentinel finds the replica again, because it can then promote it.
+    until(
+        deployment,
+        lambda: sum(not row["is_disconnected"] for row in seen_by_sentinels(deployment)) == len(deployment.sentinels),
+    )
 
     def cure(remedy: str) -> None:
         assert plain_is_refused(deployment, master) in ("loss_not_accepted", "no_suitable_replica")
@@ -484,8 +489,10 @@ def test_one_cause_and_a_remedy_that_cures(build: Build, server: str) -> None:
             else:
                 said, find = of_a_replica(asked, sickness.node), re.search
             assert {name: text for name, (text, _remedy) in said.items() if not find(sickness.cause, text)} == {}
-            shortest = min((remedy for _text, remedy in said.values()), key=len)
-            assert {name: remedy for name, (_text, remedy) in said.items() if not remedy.startswith(shortest)} == {}
+            # Each module measures a gap anew, from counters of whole seconds.
+            remedies = {name: re.sub(r"last \d+ s of", "last N s of", remedy) for name, (_text, remedy) in said.items()}
+            shortest = min(remedies.values(), key=len)
+            assert {name: remedy for name, remedy in remedies.items() if not remedy.startswith(shortest)} == {}
             sickness.cure(shortest)
 
         def takes_writes() -> bool:
