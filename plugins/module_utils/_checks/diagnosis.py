@@ -90,8 +90,8 @@ class Diagnosis(NamedTuple):
 def diagnose(snapshot: Snapshot, request: Request | None = None) -> Diagnosis | None:
     """Return the root cause and remedy if the deployment as a whole is unhealthy, otherwise ``None``.
 
-    The result is also ``None`` during an ordinary failover, or if we are merely denied access, because the individual findings
-    explain those cases. A suggested command repeats the options of ``request``.
+    The result is also ``None`` during an ordinary failover, or if we are merely denied access, because the individual
+    findings explain those cases. A suggested command repeats the options of ``request``.
     """
     state = deployment_state(snapshot)
     if state.situation == Situation.UNKNOWN:
