@@ -25,8 +25,13 @@ REPOSITORY ?=
 ROLLING_ARGS ?=
 VERSION ?=
 
-LINTERS := sanity lint docs types style floor changelog licences artifact
-SUITES := unit contract timed integration molecule
+NOX := python -m nox --noxfile tests/tools/noxfile.py
+# A linter uses one core, so make runs two at a time. The longest ones stand first.
+IN_PAIRS := --jobs=2 --output-sync --keep-going --no-print-directory
+OTHER_LINTERS := sanity lint artifact docs floor changelog licences
+LINTERS := $(OTHER_LINTERS) types style
+HALVED := contract timed integration molecule
+SUITES := unit $(HALVED)
 BY_PIP_ALONE := style types unit
 # With UNIT=coverage, make test runs the same unit tests with the newest Python, and measures their coverage.
 UNIT := unit
@@ -49,23 +54,23 @@ lab: setup-run  ## Start the same kind of deployment, and leave it running until
 
 .PHONY: quick
 quick: setup-quick  ## Run ruff, shellcheck, mypy and the quick unit tests; needs nothing but pip
-	@python tests/tools/check.py style types quick-unit -- $(ARGS)
+	@$(NOX) -s style types unit-quick
 
 .PHONY: test
 test: setup-test  ## Run ruff, mypy, the unit and contract tests, and the smoke tests on real servers; needs no root
-	@python tests/tools/check.py smoke linters $(patsubst unit,$(UNIT),$(SUITES))
+	@$(NOX) -s style types $(UNIT) $(HALVED:=-smoke)
 
 .PHONY: test-rest
 test-rest: setup  ## Run what else a pull request must pass: the other linters, and the main tests of each suite
-	@python tests/tools/check.py rest linters $(filter-out unit,$(SUITES))
+	@$(NOX) -s $(HALVED:=-rest); tests=$$?; $(MAKE) $(IN_PAIRS) $(OTHER_LINTERS) && exit $$tests
 
 .PHONY: test-all
-test-all: setup  ## Run both, with coverage, the other server versions, the series and all scenarios
-	@python tests/tools/check.py exhaustive linters $(patsubst unit,coverage,$(SUITES))
+test-all: setup  ## Run all parts, one after the other; takes many hours
+	@$(NOX) -t part
 
 .PHONY: part
 part: setup  ## Run one part of all tests, as CI does each night; PART=roles, or without PART list them
-	@python tests/tools/parts.py $(PART)
+	@$(if $(PART),$(NOX) -s $(PART:%=part-%) -- $(ARGS),python tests/tools/parts.py)
 
 .PHONY: mutants
 mutants: setup-quick  ## List the conditions of the safety rules that no unit test needs; ARGS=plugins/... for one file
@@ -73,7 +78,7 @@ mutants: setup-quick  ## List the conditions of the safety rules that no unit te
 
 .PHONY: linters
 linters: setup  ## Run all linters in parallel
-	@python tests/tools/check.py linters
+	@$(MAKE) $(IN_PAIRS) $(LINTERS)
 
 # These install no system package.
 $(BY_PIP_ALONE): setup-quick
@@ -81,15 +86,15 @@ $(filter-out $(BY_PIP_ALONE),$(LINTERS) $(SUITES)): setup
 
 .PHONY: $(LINTERS)
 $(LINTERS):
-	@python tests/tools/check.py $@
+	@$(NOX) -s $@
 
 .PHONY: $(SUITES)
 $(SUITES):
-	@python tests/tools/check.py $@ -- $(ARGS)
+	@$(NOX) -s $@ -- $(ARGS)
 
 .PHONY: coverage
 coverage: setup  ## Show the lines and branches of module_utils and plugin_utils that no unit test reaches; fail below 95 %
-	@python tests/tools/check.py coverage -- --cov-report=term-missing $(ARGS)
+	@$(NOX) -s coverage -- --cov-report=term-missing $(ARGS)
 
 .PHONY: generate
 generate: setup-quick  ## Write the files that are made from the code
@@ -105,15 +110,15 @@ rolling: setup  ## Measure rolling maintenance of hosts under write load; ROLLIN
 
 .PHONY: matrix
 matrix: setup-matrix  ## Test with every supported ansible-core, Python and redis-py; ARGS="-t 2.16" or ARGS="-t ends" goes to nox
-	@python -m nox --noxfile tests/tools/noxfile.py $(ARGS)
+	@$(NOX) $(ARGS)
 
 .PHONY: servers
 servers: setup  ## Test with further versions of Redis and Valkey, from conda-forge; needs micromamba
-	@python tests/tools/check.py servers-timed servers
+	@$(NOX) -s servers
 
 .PHONY: slow
 slow: setup  ## Run the commands of the pages that take minutes: build the image for AWX, upgrade real packages
-	@python tests/tools/check.py slow -- $(ARGS)
+	@$(NOX) -s slow -- $(ARGS)
 
 .PHONY: chaos
 chaos: setup  ## Fire the faults of 300 seeds into real switchovers, then play the outages; with CHAOS_ARGS="--seeds 7" or --help only the former

@@ -26,7 +26,7 @@ jobs:
           - 3.14-2.21
           - 3.14-2.22
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 240
     container:
       image: debian:12
     steps:
@@ -37,7 +37,7 @@ jobs:
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Test with each redis-py that belongs to them
         run: make matrix ARGS='-t ${{ matrix.versions }}'
-      - name: Keep what the tests said
+      - name: Keep the logs of the installation
         if: failure()
         uses: actions/upload-artifact@v7
         with:

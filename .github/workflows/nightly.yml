@@ -60,8 +60,22 @@ jobs:
           - versions-3.14-2.20
           - versions-3.14-2.21
           - versions-3.14-2.22
+          - versions-3.11-2.16-rolling
+          - versions-3.11-2.16-own-plays
+          - versions-3.11-2.16-variables
+          - versions-3.11-2.16-playbooks
+          - versions-3.11-2.16-roles
+          - versions-3.11-2.16-commands
+          - versions-3.11-2.16-releases
+          - versions-3.14-2.22-rolling
+          - versions-3.14-2.22-own-plays
+          - versions-3.14-2.22-variables
+          - versions-3.14-2.22-playbooks
+          - versions-3.14-2.22-roles
+          - versions-3.14-2.22-commands
+          - versions-3.14-2.22-releases
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 90
     container:
       image: debian:12
       options: --privileged

@@ -28,7 +28,7 @@ jobs:
           .venv/bin/pip install -r requirements/lint.txt -c requirements/constraints.txt
           echo "$PWD/.venv/bin" >>"$GITHUB_PATH"
       - name: Lint Python, shell scripts, changelog and licences
-        run: PYTHONPATH=tests python tests/tools/check.py style types floor changelog licences
+        run: PYTHONPATH=tests nox --noxfile tests/tools/noxfile.py -s style types floor changelog licences
       - name: Lint roles and playbooks
         run: ansible-lint
   test:

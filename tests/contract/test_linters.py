@@ -5,18 +5,17 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
-import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import yaml
-from tools import check, sanity
+from tools import sanity, suites
 from tools.matrix import CASES, Case
 from tools.sanity import Core, ends
 
-from lab.errors import NotAvailableError
+from lab.errors import SKIPPED_FILE, NotAvailableError
 from lab.interpreters import FLOOR
 
 pytestmark = pytest.mark.tooling
@@ -61,60 +60,12 @@ def test_a_core_that_cannot_be_had_is_skipped_in_words_and_fails_in_ci(
     ci: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("CI", "true" if ci else "")
-    program = tmp_path / "judge.py"
-    program.write_text(
-        "import sys\nfrom pathlib import Path\nfrom lab.errors import NotAvailableError\nfrom tools import sanity\n"
-        f"def judge(*_words):\n    raise NotAvailableError({str(MISSING)!r})\n"
-        "sanity.judge = judge\n"
-        "sys.exit(not sanity.passes(sanity.Core('2.21', ('3.13',)), Path('archive'), ()))\n"
-    )
-    monkeypatch.setitem(check.LINTERS, "sanity", ((sys.executable, str(program)),))
-    monkeypatch.setenv("PYTHONPATH", str(ROOT / "tests"))
-    result = check.run_linter("sanity")
-    assert result.passed is not ci
-    assert str(MISSING) in result.output
-    told = f"ansible-core 2.21: {MISSING}; then run `make sanity`, or run it on another machine"
-    assert result.skipped == (() if ci else (told,))
-    assert ("skipped in sanity: " in str(result)) is not ci
-
-
-def test_the_unit_tests_run_beside_a_suite_that_waits_and_their_failure_is_shown(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
-) -> None:
-    """The two suites write and read a named pipe, so neither can end without the other."""
-    pipe = tmp_path / "pipe"
-    os.mkfifo(pipe)
-    monkeypatch.setitem(check.SUITES, "unit", ("sh", "-c", f"cat {pipe}; exit 1", "tests/unit"))
-    monkeypatch.setitem(check.SUITES, "contract", ("sh", "-c", f"echo one has failed >{pipe}", "tests/contract"))
-    results = check.run_all(["unit", "contract"], [])
-    assert [(result.name, result.passed) for result in results] == [("unit", False), ("contract", True)]
-    assert "---- unit ----\none has failed\n" in capfd.readouterr().out
-
-
-def test_the_linters_that_outlast_the_suites_run_in_parallel(tmp_path, monkeypatch, capfd):
-    """The two linters write and read a named pipe, so neither can end without the other."""
-    pipe = tmp_path / "pipe"
-    os.mkfifo(pipe)
-    monkeypatch.setattr(os, "cpu_count", lambda: 2)
-    monkeypatch.setitem(check.SUITES, "contract", ("true", "tests/contract"))
-    monkeypatch.setitem(check.LINTERS, "lint", (("sh", "-c", f"cat {pipe}; exit 1"),))
-    monkeypatch.setitem(check.LINTERS, "docs", (("sh", "-c", f"echo one has failed >{pipe}"),))
-    results = check.run_all(["docs", "lint", "contract"], [])
-    assert [(result.name, result.passed) for result in results] == [("lint", False), ("docs", True), ("contract", True)]
-    assert "---- lint ----\none has failed\n" in capfd.readouterr().out
-
-
-def test_only_one_linter_competes_with_the_suites(tmp_path, monkeypatch):
-    """The suite ends only after a linter has written to the pipe, and the unit tests keep the first thread from the linters until then."""
-    first, second = tmp_path / "first", tmp_path / "second"
-    os.mkfifo(first)
-    os.mkfifo(second)
-    monkeypatch.setattr(os, "cpu_count", lambda: 2)
-    monkeypatch.setitem(check.SUITES, "contract", ("sh", "-c", f"cat {first} >{second}", "tests/contract"))
-    monkeypatch.setitem(check.SUITES, "unit", ("sh", "-c", f"cat {second}", "tests/unit"))
-    monkeypatch.setitem(check.LINTERS, "docs", (("sh", "-c", f"nice | tee {first}"),))
-    results = {result.name: result for result in check.run_all(["docs", "unit", "contract"], [])}
-    assert results["docs"].output == "19\n"
+    noted = tmp_path / "skipped"
+    noted.touch()
+    monkeypatch.setenv(SKIPPED_FILE, str(noted))
+    monkeypatch.setattr(sanity, "judge", Mock(side_effect=MISSING))
+    assert sanity.passes(Core("2.21", ("3.13",)), Path("archive"), ()) is not ci
+    assert noted.read_text() == ("" if ci else f"ansible-core 2.21: {MISSING}\n")
 
 
 def test_every_script_of_bash_is_linted() -> None:
@@ -125,7 +76,7 @@ def test_every_script_of_bash_is_linted() -> None:
         # A template is no script before Ansible has filled it in.
         if "/templates/" not in name and (ROOT / name).is_file() and _runs_in_a_shell(ROOT / name)
     }
-    assert scripts == set(check.SCRIPTS)
+    assert scripts == set(suites.SCRIPTS)
 
 
 def _runs_in_a_shell(path: Path) -> bool:

@@ -19,7 +19,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 
 import pytest
-from tools import check
+from tools.suites import LINTERS, NOT_QUICK, SUITES
 
 from bench.__main__ import _parser as bench_parser
 from bench.chaos.__main__ import _parser as chaos_parser
@@ -53,22 +53,10 @@ def typed(tmp_path_factory: pytest.TempPathFactory) -> Mapping[str, list[list[st
     return calls
 
 
-def understood_by_check(words: list[str]) -> None:
-    names, _dashes, handed_on = " ".join(words).partition(" --")
-    for name in names.split():
-        assert name in check.NAMES
-    if names == "molecule":
-        for _option, scenario in re.findall(r"(-s|--scenario-name) (\S+)", handed_on):
-            assert (CHECKOUT / "molecule" / scenario / "molecule.yml").exists()
-    elif handed_on.strip():
-        collected(check.command_of(names, words[words.index("--") + 1 :]))
-
-
 @functools.cache
 def collected(command: tuple[str, ...]) -> None:
     """Check that the command selects tests, and only from the files that it names."""
-    begun = next(words for words in (("pytest",), ("python", "-m", "tools.newest")) if command[: len(words)] == words)
-    words = [word for word in command[len(begun) :] if not word.startswith("--numprocesses")]
+    words = [word for word in command[1:] if not word.startswith("--numprocesses")]
     ran = subprocess.run(
         [sys.executable, "-m", "pytest", *words, "--collect-only", "-qq", "--no-cov", "--assert=plain"],
         cwd=CHECKOUT,
@@ -84,14 +72,16 @@ def collected(command: tuple[str, ...]) -> None:
 
 
 def understood_by_nox(words: list[str]) -> None:
-    listed = subprocess.run(
-        [sys.executable, "-m", "nox", *words, "--list"],
-        cwd=CHECKOUT,
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    assert "* versions(" in listed.stdout
+    command = [sys.executable, "-m", "nox", "--list", *words]
+    assert "\n* " in subprocess.run(command, cwd=CHECKOUT, capture_output=True, text=True, check=True).stdout
+    if "--" not in words[:-1]:
+        return
+    (name,), handed_on = sessions_in([words]), words[words.index("--") + 1 :]
+    if name == "molecule":
+        for scenario in re.findall(r"-s (\S+)", " ".join(handed_on)):
+            assert (CHECKOUT / "molecule" / scenario / "molecule.yml").exists()
+    else:
+        collected(tuple(SUITES[name][0].words(handed_on)))
 
 
 def understood_by(parser: Callable[[], argparse.ArgumentParser]) -> Callable[[list[str]], object]:
@@ -99,7 +89,6 @@ def understood_by(parser: Callable[[], argparse.ArgumentParser]) -> Callable[[li
 
 
 UNDERSTOOD_BY: Mapping[tuple[str, ...], Callable[[list[str]], object]] = {
-    ("tests/tools/check.py",): understood_by_check,
     ("-m", "nox"): understood_by_nox,
     ("-m", "bench"): understood_by(bench_parser),
     ("-m", "bench.chaos"): understood_by(chaos_parser),
@@ -128,7 +117,13 @@ def test_it_reaches_a_program_that_understands_it(command: str, typed: Mapping[s
         return
     if command == "make chaos":
         assert calls.pop() == typed["make outages"][-1]
-    (call,) = calls
+    assert calls
+    for call in calls:
+        if call != setup:
+            understood(call)
+
+
+def understood(call: list[str]) -> None:
     program = program_of(call)
     if program in UNDERSTOOD_BY:
         UNDERSTOOD_BY[program](call[1 + len(program) :])
@@ -166,28 +161,25 @@ def run_ci(folder: Path, then: str = "") -> tuple[int, list[list[str]]]:
     return ran.returncode, recorded(folder / "calls")
 
 
-def test_ci_installs_everything_and_runs_both_halves_of_every_suite(tmp_path: Path) -> None:
+def sessions_in(calls: list[list[str]]) -> list[str]:
+    """Return the sessions that these calls of nox name."""
+    return [name for call in calls for name in " ".join(call).partition(" -s ")[2].partition(" --")[0].split()]
+
+
+def test_ci_installs_everything_and_runs_each_linter_and_both_halves_of_every_suite(tmp_path: Path) -> None:
     code, calls = run_ci(tmp_path)
-    halves = [call[2:] for call in calls if call[0] == "python"]
-    split = ["contract", "timed", "integration", "molecule"]
+    halved = ("contract", "timed", "integration", "molecule")
+    halves = [f"{suite}-{half}" for suite in halved for half in ("smoke", "rest")]
     assert (code, calls[0]) == (0, ["setup.sh", "dev"])
-    assert halves == [["smoke", "linters", "coverage", *split], ["rest", "linters", *split]]
-    assert sorted(check.linters_of("smoke") + check.linters_of("rest")) == sorted(check.LINTERS)
+    assert sorted(sessions_in(calls)) == sorted([*LINTERS, "coverage", *halves])
 
 
-@pytest.mark.parametrize("failing", ["smoke", "rest"])
-def test_ci_fails_if_one_half_fails_and_still_runs_the_other(failing: str, tmp_path: Path) -> None:
-    code, calls = run_ci(tmp_path, f'[ "$2" != {failing} ]')
-    assert (code, [call[2] for call in calls if call[0] == "python"]) == (1, ["smoke", "rest"])
+@pytest.mark.parametrize("failing", ["timed-smoke", "timed-rest", "sanity"])
+def test_ci_fails_if_one_session_fails_and_still_runs_the_others(failing: str, tmp_path: Path) -> None:
+    code, calls = run_ci(tmp_path, f'case "$*" in *{failing}*) exit 1; esac')
+    assert code == 1
+    assert {"timed-smoke", "timed-rest", *LINTERS} <= set(sessions_in(calls))
 
 
 def test_what_the_quick_tests_leave_out_is_there() -> None:
-    assert [path for path in check.NOT_QUICK if not (CHECKOUT / path).exists()] == []
-
-
-@pytest.mark.parametrize("suite", ["unit", "quick-unit", "coverage"])
-def test_a_named_test_takes_the_place_of_the_folder(suite: str) -> None:
-    command = check.command_of(suite, ["tests/unit/plugins/module_utils/_plan/test_plan.py"])
-    assert [word for word in command if word.startswith("tests/")] == [
-        "tests/unit/plugins/module_utils/_plan/test_plan.py"
-    ]
+    assert [path for path in NOT_QUICK if not (CHECKOUT / path).exists()] == []

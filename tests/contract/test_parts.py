@@ -6,38 +6,29 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from itertools import pairwise
 from typing import Any
 
 import pytest
 import yaml
-from tools import check, noxfile, parts, scenarios
-from tools.matrix import CASES
+from tools import parts, scenarios
+from tools.matrix import CASES, ENDS
 from tools.parts import PARTS
+from tools.suites import LINTERS, SUITES, Pytest
 
 from lab.modules import CHECKOUT
 from lab.tracked import tracked_files
 
 pytestmark = pytest.mark.tooling
 
-
-def commands() -> Iterator[check.Command]:
-    """The commands of all parts, and those of the suites that these run in full."""
-    for command in PARTS.values():
-        yield command
-        if command[1:3] == ("tests/tools/check.py", "exhaustive"):
-            yield from (check.command_of(name, [], "exhaustive") for name in command if name in check.SUITES)
+STEPS = [step for steps in PARTS.values() for step in steps]
 
 
-def values_of(option: str) -> list[str]:
-    return [value for command in PARTS.values() for word, value in pairwise(command) if word == option]
-
-
-def run_with(markers: str, file: str) -> int:
-    """How many commands run the tests of a file that have these markers."""
-    chosen = [command for command in commands() if ("-m", markers) in pairwise(command)]
-    return sum(any(file == word or file.startswith(f"{word}/") for word in command) for command in chosen)
+def run_with(markers: str, file: str, prefix: str = "") -> int:
+    """How many steps run the tests of a file that have these markers: outside the matrix, or in the parts with this prefix."""
+    names = [name for name in PARTS if (name.startswith(prefix) if prefix else not name.startswith("versions-"))]
+    chosen = [step for name in names for step in PARTS[name] if isinstance(step, Pytest) and step.markers == markers]
+    return sum(any(file == path or file.startswith(f"{path}/") for path in step.paths) for step in chosen)
 
 
 def workflow(name: str) -> dict[str, Any]:
@@ -57,26 +48,29 @@ def test_every_test_is_in_one_part() -> None:
 
 def test_no_part_of_the_integration_tests_is_empty() -> None:
     """Without a file, pytest would run the unit tests in its place."""
-    assert [name for name in parts.INTEGRATION if not PARTS[name][-1].endswith(".py")] == []
+    assert [name for name, files in parts.FILES.items() if not files] == []
 
 
 def test_every_scenario_is_in_one_part() -> None:
-    named = [name for command in PARTS.values() for name in scenarios.scenarios_of(command[2:] or ["none"])]
-    assert sorted([*named, *values_of("-s")]) == sorted(scenarios.scenarios_of(["all"]))
+    named = [name for step in STEPS for name in scenarios.scenarios_of(step.words()[2:] or ["none"])]
+    by_option = [value for step in STEPS for word, value in pairwise(step.words()) if word == "-s"]
+    assert sorted([*named, *by_option]) == sorted(scenarios.scenarios_of(["all"]))
 
 
 def test_every_case_of_the_matrix_is_in_a_part() -> None:
-    assert [case for case in CASES if not set(noxfile.tags_of(case)) & set(values_of("-t"))] == []
+    assert set(CASES) <= {step.case for step in STEPS}
+
+
+@pytest.mark.parametrize("end", [case.name for case in ENDS])
+def test_both_ends_of_the_matrix_run_the_tests_of_all_roles(end: str) -> None:
+    files = [str(path.relative_to(CHECKOUT)) for path in CHECKOUT.glob("tests/integration/roles/test_*.py")]
+    left_out = [file for file in files if run_with("not timed", file, f"versions-{end}") != 1]
+    assert left_out == ["tests/integration/roles/test_floor.py"]
 
 
 def test_the_linters_and_the_campaigns_are_in_parts() -> None:
-    words = {word for command in PARTS.values() for word in command}
-    assert {"linters", "servers", "servers-timed", "bench.chaos", "--kills", "bench.outages"} <= words
-
-
-def test_an_unknown_part_is_refused_with_the_known_ones(capsys: pytest.CaptureFixture[str]) -> None:
-    assert parts.main(["role"]) == 2
-    assert "there is no part 'role'; name one of linters, " in capsys.readouterr().err
+    assert [step for steps in (*LINTERS.values(), SUITES["servers"]) for step in steps if step not in STEPS] == []
+    assert {"bench.chaos", "--kills", "bench.outages"} <= {word for step in STEPS for word in step.words()}
 
 
 def test_all_parts_run_every_night() -> None:

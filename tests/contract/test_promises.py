@@ -11,14 +11,15 @@ import sys
 from pathlib import Path
 
 import pytest
-from tools import check, scenarios
+from tools import scenarios
+from tools.suites import LINTERS, SUITES
 
 pytestmark = pytest.mark.tooling
 
 ROOT = Path(__file__).resolve().parents[2]
 TABLE = (ROOT / "docs/internals/testing.md").read_text().split("## Which promise is proved where")[1]
 ROWS = [line.split("|")[1:-1] for line in TABLE.splitlines() if line.startswith("| ")][1:]
-LINTED_BY = {word for commands in check.LINTERS.values() for command in commands for word in command}
+LINTED_BY = {word for steps in LINTERS.values() for step in steps for word in step.words()}
 
 
 def paths(cell: str) -> list[str]:
@@ -32,7 +33,9 @@ def selected() -> set[str]:
     """The files of the table that have a test in `.ci/run`."""
     named = {path for _promise, proofs, _further in ROWS for path in paths(proofs)}
     tests = sorted(path for path in named - LINTED_BY if path.startswith("tests/") and (ROOT / path).exists())
-    halves = [check.markers_of(suite, scope) for suite in ("timed", "integration") for scope in ("smoke", "rest")]
+    halves = [
+        SUITES[f"{suite}-{scope}"][0].markers for suite in ("timed", "integration") for scope in ("smoke", "rest")
+    ]
     markers = " or ".join(f"({half})" for half in halves)
     command = [sys.executable, "-m", "pytest", "--collect-only", "-qq", "--assert=plain", "-m", markers, *tests]
     collected = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
@@ -48,15 +51,9 @@ def test_every_proof_exists() -> None:
 
 def test_ci_proves_every_promise(selected: set[str]) -> None:
     folders = {str(Path(file).parent) for file in selected}
-    names = [name for scope in ("smoke", "rest") for name in scenarios.scenarios_of(check.selection("molecule", scope))]
+    halves = [*SUITES["molecule-smoke"], *SUITES["molecule-rest"]]
+    names = [name for step in halves for name in scenarios.scenarios_of(step.words()[2:])]
     assert sorted(names) == sorted(scenarios.MAIN)
     run = selected | folders | LINTED_BY | {f"molecule/{name}" for name in names}
     assert [promise for promise, proofs, _further in ROWS if not paths(proofs)] == []
     assert [path for _promise, proofs, _further in ROWS for path in paths(proofs) if path not in run] == []
-
-
-@pytest.mark.parametrize(
-    ("suite", "markers"), [("unit", "not timed"), ("integration", "not timed"), ("timed", "timed")]
-)
-def test_make_test_all_passes_over_no_test(suite: str, markers: str) -> None:
-    assert check.command_of(suite, [], "exhaustive")[-2:] == ("-m", markers)

@@ -18,11 +18,11 @@ class NotAvailableError(LabError):
 
 
 SKIPPED_FILE = "REDIS_HA_SKIPPED_FILE"
-"""The environment variable that names a file. The file gets a line for each test or linter that was skipped, and `check.py` reads it."""
+"""The environment variable that names a file. The file gets a line for each test or linter that was skipped, and `noxfile.py` reads it."""
 
 
 def may_skip(missing: NotAvailableError) -> bool:
-    """Return whether the caller may go on without this: not where CI=true. If so, note it for `check.py`, which reports it at its end."""
+    """Return whether the caller may go on without this: not where CI=true. If so, note it for `noxfile.py`, which reports it at its end."""
     if os.environ.get("CI") == "true":
         return False
     if path := os.environ.get(SKIPPED_FILE):

@@ -87,7 +87,7 @@ def find_server(spec: str | None = None) -> Server:
 
 
 def known_specs() -> tuple[str, ...]:
-    """The servers that `make test-all` uses. Debian and PyPI have them."""
+    """The servers of the integration tests. Debian and PyPI have them."""
     return tuple(source.key for source in _SOURCES)
 
 

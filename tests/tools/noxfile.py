@@ -1,39 +1,90 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the collection with every ansible-core, Python and redis-py that it supports.
+"""The sessions behind the targets of make: one for each linter and suite of suites.py, and one for each part of parts.py.
 
-make matrix                   all cases
-make matrix ARGS="-t 2.16"    the cases with this version of ansible-core, or of Python
-make matrix ARGS="-t ends"    the oldest and the newest case, without the tests marked exhaustive
-make matrix ARGS=--list       the names of all cases
+nox runs them one after the other, also after a failure, and ends with a list of the results. If this machine lacks
+something and cannot get it, the last lines say what was skipped, and what would bring it. With CI=true, it is a failure.
 """
 
 from __future__ import annotations
 
-import os
-import sys
+import atexit
+import tempfile
+from collections.abc import Sequence
 
 import nox
-from tools.matrix import CASES, ENDS, Case, judge
+from nox.command import CommandFailed
+from tools.matrix import ENDS, ROOT, environments_of, variables
+from tools.parts import PARTS, short_run_of
+from tools.suites import LINTERS, SCENARIOS, SUITES, Program, Step
+
+from lab.engine import lacking
+from lab.errors import SKIPPED_FILE, NotAvailableError, may_skip
+
+# What runs if the command line selects nothing, as with a plain `make matrix`.
+nox.options.tags = ["matrix"]
 
 
-def tags_of(case: Case) -> list[str]:
-    """The words by which `-t` selects a case."""
-    return [case.core, case.python, f"{case.python}-{case.core}", *(["ends"] if case in ENDS else [])]
+def run_step(session: nox.Session, step: Step, skipped_file: str) -> bool:
+    """Run one command, and return whether it has passed.
+
+    Raises:
+        NotAvailableError: This machine lacks what the whole command needs.
+    """
+    program, *words = step.words(session.posargs)
+    environment = {SKIPPED_FILE: skipped_file, **step.variables}
+    if isinstance(step, Program) and step.line.startswith(SCENARIOS) and (missing := lacking()):
+        raise NotAvailableError(f"{missing}; then run `make molecule`")
+    if step.case:
+        tests, modules = environments_of(step.case)
+        program = str(tests / "bin" / program)
+        environment.update(variables(tests, modules))
+    try:
+        # After Ctrl-C, the tests need time to stop their servers and containers.
+        session.run(program, *words, env=environment, interrupt_timeout=None)
+    except CommandFailed:
+        return False
+    return True
 
 
-# nox makes no environment: a case needs two, and a Python that has to be downloaded first.
-@nox.session(venv_backend="none")
-@nox.parametrize("case", [nox.param(case, id=case.label, tags=tags_of(case)) for case in CASES])
-def versions(session: nox.Session, case: Case) -> None:
-    """Run the unit and contract tests, and a core of the integration tests."""
-    # nox does not tell a session which tag has selected it.
-    outcome = judge(case, is_short="ends" in sys.argv)
-    said = f"{outcome.ended}: {outcome.detail}"
-    if outcome.ended == "passed":
-        session.log(said)
-    elif outcome.ended == "skipped" and os.environ.get("CI") != "true":
-        session.skip(said)
-    else:
-        session.error(said)
+def run_steps(session: nox.Session, steps: Sequence[Step]) -> None:
+    """Run all steps. The session is a success only if they have passed and skipped nothing."""
+    passed, skipped = [], []
+    with session.chdir(ROOT), tempfile.NamedTemporaryFile("r", prefix="skipped-") as noted:
+        for step in steps:
+            try:
+                passed.append(run_step(session, step, noted.name))
+            except NotAvailableError as missing:
+                session.warn(str(missing))
+                passed.append(may_skip(missing))
+                skipped.append(f"because {missing}")
+        skipped += [f"in part: {line}" for line in noted.read().splitlines()]
+    if not all(passed):
+        raise CommandFailed
+    if skipped:
+        # The list of results has no reasons, so they follow it.
+        atexit.register(session.warn, f"{session.name} was skipped {'; '.join(dict.fromkeys(skipped))}")
+        session.skip()
+
+
+def add_session(name: str, steps: Sequence[Step], *tags: str) -> None:
+    # nox makes no environment: a case of the matrix needs two, and a Python that has to be downloaded first.
+    register = nox.session(name=name, tags=tags, venv_backend="none")
+    register(lambda session: run_steps(session, steps))
+
+
+def tags_of(name: str, steps: Sequence[Step]) -> list[str]:
+    """The words by which `-t` selects a part."""
+    case = steps[0].case
+    if case and name.startswith("versions-"):
+        return ["part", "matrix", case.core, case.python, case.name]
+    return ["part"]
+
+
+for name, steps in {**LINTERS, **SUITES}.items():
+    add_session(name, steps)
+for name, steps in PARTS.items():
+    add_session(f"part-{name}", steps, *tags_of(name, steps))
+for end in ENDS:
+    add_session(f"end-{end.name}", short_run_of(end), "ends")

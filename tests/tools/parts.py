@@ -1,21 +1,20 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run one part of all our tests: `parts.py NAME`. Without a name, list the parts.
+"""All our tests, divided into parts. Run as a program, it lists their names.
 
-Together the parts have every linter, test, scenario and case of the matrix. The workflow nightly.yml runs each on a machine of its own. A part should
-take less than half an hour on two cores; split one that has outgrown that.
+Together the parts have every linter, test, scenario and case of the matrix. The workflow nightly.yml runs each on a
+machine of its own. A part should take less than half an hour on two cores; split one that has outgrown that.
 """
 
 from __future__ import annotations
 
-import os
-import sys
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
-from tools import check, scenarios
-from tools.check import ROOT, Command
-from tools.matrix import CASES
+from tools import scenarios, suites
+from tools.matrix import CASES, ENDS, NEWEST, ROOT, Case
+from tools.suites import LINTERS, SUITES, Program, Pytest, Step
 
 INTEGRATION = {
     "switchover": (
@@ -45,50 +44,94 @@ SCENARIOS = {
     "scenarios-hosts": ("drain", "on_sentinel_host", "replace_host", "rolling_maintenance"),
     "scenarios-set-ups": ("acl", "differing", "hostnames", "nat", "passwords", "tls"),
 }
-_CHECK = ("python", "tests/tools/check.py")
-_SCENARIOS = ("python", "tests/tools/scenarios.py")
-_NOX = ("python", "-m", "nox", "--noxfile", "tests/tools/noxfile.py")
+CORE = (
+    "tests/integration/modules/test_topology_info.py",
+    "tests/integration/modules/test_failover.py",
+    # The versions of ansible-core differ in what they make of the result of a killed module.
+    "tests/integration/roles/test_failover.py::test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_move_it_again",
+    # They also differ in what they make of the text of the state file.
+    "tests/integration/roles/test_rolling.py::test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there",
+    "tests/integration/inventory",
+    "tests/integration/lookup",
+)
+"""The integration tests of each case of the matrix. They show that modules and plugins work with real servers."""
+PLAYS = (
+    "tests/integration/roles/",
+    "tests/integration/releases/test_plays_of_releases.py",
+    "tests/integration/ad_hoc/",
+    "tests/integration/awx/test_jobs.py",
+)
+"""The tests that run playbooks and commands as users do. The oldest and the newest case run them too."""
+NEED_OUR_TOOLS = ("artifact", "docs_site", "reference_pages", "release")
+"""These contract tests import tools that only the environment of the set-up has, so no case runs them."""
 
 
-def _integration_parts() -> Iterator[tuple[str, Command]]:
-    suite = [word for word in check.command_of("integration", [], "exhaustive") if word != "tests/integration"]
+def _files_of_parts() -> Iterator[tuple[str, list[str]]]:
     left = sorted(path.relative_to(ROOT) for path in ROOT.glob("tests/integration/**/test_*.py"))
     for name, patterns in INTEGRATION.items():
         files = [path for path in left if any(path.match(f"integration/{pattern}") for pattern in patterns)]
         left = [path for path in left if path not in files]
-        yield name, (*suite, *map(str, files))
+        yield name, [str(path) for path in files]
 
 
-PARTS: Mapping[str, Command] = {
-    "linters": (*_CHECK, "exhaustive", "linters", "contract"),
-    "unit": (*_CHECK, "exhaustive", "coverage"),
-    "mutants": ("python", "tests/tools/mutants.py"),
-    "timed": (*_CHECK, "exhaustive", "timed"),
-    **dict(_integration_parts()),
-    "scenario-default": (*_SCENARIOS, "test"),
-    **{name: (*_SCENARIOS, *scenarios.words_for(set(names))) for name, names in SCENARIOS.items()},
-    "servers": (*_CHECK, "servers-timed", "servers"),
-    "slow": (*_CHECK, "exhaustive", "slow"),
-    "chaos-1": ("python", "-m", "bench.chaos", "--seeds", "1-150"),
-    "chaos-2": ("python", "-m", "bench.chaos", "--seeds", "151-300"),
-    "killed": ("python", "-m", "bench.chaos", "--kills"),
-    "outages-1": ("python", "-m", "bench.outages", "--seeds", "1-50"),
-    "outages-2": ("python", "-m", "bench.outages", "--seeds", "51-100"),
-    **{f"versions-{case.python}-{case.core}": (*_NOX, "-t", f"{case.python}-{case.core}") for case in CASES},
+FILES = dict(_files_of_parts())
+
+
+def _core_of(case: Case) -> list[Pytest]:
+    ignored = [f"--ignore=tests/contract/test_{name}.py" for name in NEED_OUR_TOOLS]
+    return [
+        replace(suites.UNIT, case=case),
+        replace(suites.CONTRACT.only("not tooling"), options=ignored, case=case),
+        replace(suites.INTEGRATION, paths=CORE, processes=4, case=case),
+        replace(suites.TIMED, paths=CORE, case=case),
+    ]
+
+
+def _plays_of(case: Case, files: Sequence[str]) -> Pytest:
+    # test_floor.py brings its own ansible-core.
+    paths = [file for file in files if file.startswith(PLAYS) and not file.endswith("/test_floor.py")]
+    # Some of these tests import the lab beside Ansible, and the lab needs the newest redis-py.
+    return replace(suites.INTEGRATION, paths=paths, processes=5, case=replace(case, redis_py=NEWEST))
+
+
+def short_run_of(case: Case) -> list[Pytest]:
+    """The tests of an end of the matrix in one run, without those marked `exhaustive` and without ansible-test."""
+    plays = _plays_of(case, [file for files in FILES.values() for file in files])
+    return [tests.only(suites.MAIN) for tests in (*_core_of(case), plays)]
+
+
+def _matrix() -> dict[str, list[Step]]:
+    parts: dict[str, list[Step]] = {}
+    for case in CASES:
+        parts.setdefault(f"versions-{case.name}", []).extend(_core_of(case))
+    for case in ENDS:
+        parts[f"versions-{case.name}"].append(Program("python tests/tools/units.py", case))
+        for name, files in FILES.items():
+            if (plays := _plays_of(case, files)).paths:
+                parts[f"versions-{case.name}-{name}"] = [plays]
+    return parts
+
+
+PARTS: Mapping[str, Sequence[Step]] = {
+    "linters": [*(step for steps in LINTERS.values() for step in steps), suites.CONTRACT],
+    "unit": [suites.COVERAGE],
+    "mutants": [Program("python tests/tools/mutants.py")],
+    "timed": [suites.TIMED],
+    **{name: [replace(suites.INTEGRATION, paths=files)] for name, files in FILES.items()},
+    "scenario-default": SUITES["molecule-smoke"],
+    **{
+        name: [Program(" ".join([suites.SCENARIOS, *scenarios.words_for(set(names))]))]
+        for name, names in SCENARIOS.items()
+    },
+    "servers": SUITES["servers"],
+    "slow": SUITES["slow"],
+    "chaos-1": [Program("python -m bench.chaos --seeds 1-150")],
+    "chaos-2": [Program("python -m bench.chaos --seeds 151-300")],
+    "killed": [Program("python -m bench.chaos --kills")],
+    "outages-1": [Program("python -m bench.outages --seeds 1-50")],
+    "outages-2": [Program("python -m bench.outages --seeds 51-100")],
+    **_matrix(),
 }
 
-
-def main(words: Sequence[str]) -> int:
-    """Run the part that is named, and return its exit code."""
-    if not words:
-        print("\n".join(PARTS))
-        return 0
-    if len(words) > 1 or words[0] not in PARTS:
-        print(f"parts: there is no part {' '.join(words)!r}; name one of {', '.join(PARTS)}", file=sys.stderr)
-        return 2
-    os.chdir(ROOT)
-    return os.execvp(PARTS[words[0]][0], PARTS[words[0]])
-
-
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    print("\n".join(PARTS))

@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The linters and suites, each as a list of commands. noxfile.py makes a session of each."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from tools.matrix import ENDS, Case
+
+from lab.deployment import FOLDER_VARIABLE
+from lab.servers import SERVERS_VARIABLE, further_specs
+
+
+@dataclass(frozen=True)
+class Program:
+    """A command. With a `case`, it runs with the versions of that case of the matrix."""
+
+    line: str
+    case: Case | None = None
+    variables: Mapping[str, str] = field(default_factory=dict)
+
+    def words(self, arguments: Sequence[str] = ()) -> list[str]:
+        return [*self.line.split(), *arguments]
+
+
+@dataclass(frozen=True)
+class Pytest:
+    """A run of pytest. With a `case`, it runs with the versions of that case of the matrix."""
+
+    paths: Sequence[str]
+    markers: str = "not timed"
+    processes: int = 2
+    options: Sequence[str] = ()
+    case: Case | None = None
+    variables: Mapping[str, str] = field(default_factory=dict)
+
+    def only(self, markers: str) -> Pytest:
+        return replace(self, markers=f"{self.markers} and {markers}")
+
+    def words(self, arguments: Sequence[str] = ()) -> list[str]:
+        """The command. If the arguments name tests, these run instead of `paths`, whatever their markers."""
+        if any(word.startswith("tests/") for word in arguments):
+            chosen = [f"--numprocesses={min(self.processes, 2)}"]
+        else:
+            chosen = [f"--numprocesses={self.processes}", "--durations=20", "-m", self.markers, *self.paths]
+        return ["pytest", *chosen, *self.options, *arguments]
+
+
+Step = Program | Pytest
+
+SCRIPTS = (
+    ".ci/run",
+    "molecule/failover/files/state.sh",
+    "molecule/site/files/service.sh",
+    "roles/rolling/files/pending_edits.sh",
+    "tests/tools/setup.sh",
+)
+"""All shell scripts of the checkout."""
+LINTERS: Mapping[str, Sequence[Step]] = {
+    "style": [
+        Program("ruff check --output-format concise"),
+        Program("ruff format --check --diff --quiet"),
+        Program(f"shellcheck --color=never --format=gcc {' '.join(SCRIPTS)}"),
+    ],
+    "types": [Program("mypy --no-color-output")],
+    "sanity": [Program("python tests/tools/sanity.py")],
+    "lint": [Program("ansible-lint --offline --profile production --nocolor")],
+    "docs": [
+        Program("antsibull-docs lint-collection-docs --plugin-docs --validate-collection-refs all ."),
+        Program("python tests/tools/docs_site.py"),
+    ],
+    # Managed hosts may have Python 3.9, so the plugins use nothing newer.
+    "floor": [Program("vermin --target=3.9- --violations --no-tips plugins")],
+    "changelog": [Program("antsibull-changelog lint")],
+    "licences": [Program("python tests/tools/licences.py")],
+    "artifact": [Program("python tests/tools/artifact.py")],
+}
+
+NOT_QUICK = (
+    "tests/unit/plugins/module_utils/_membership/test_reset.py",
+    "tests/unit/plugins/module_utils/_move/test_bad_states.py",
+    "tests/unit/plugins/module_utils/_move/test_move_to_target.py",
+    "tests/unit/plugins/module_utils/_move/test_order.py",
+    "tests/unit/plugins/module_utils/_move/test_restarted.py",
+    "tests/unit/plugins/plugin_utils/_guard/test_names.py",
+    "tests/unit/specification/test_interleavings.py",
+)
+"""The unit tests that `make quick` leaves out. Together they take longer than all others."""
+# Sentinel writes its file during a switchover. On a slow disk, that alone can take longer than the module waits.
+_IN_MEMORY = {FOLDER_VARIABLE: "/dev/shm"} if os.access("/dev/shm", os.W_OK) else {}
+
+MAIN = "not exhaustive"
+SCENARIOS = "python tests/tools/scenarios.py"
+UNIT = Pytest(["tests/unit"])
+# From Python 3.14 on, measuring coverage costs hardly anything. With an older Python, it doubles the time.
+COVERAGE = replace(UNIT, options=["--cov", "--cov-report="], case=ENDS[1])
+CONTRACT = Pytest(["tests/contract"])
+# These tests often wait for servers. tests/integration/conftest.py says which of them share a process.
+INTEGRATION = Pytest(["tests/integration"], processes=6)
+# One at a time: the module promotes a replica itself only if it is not held up for a twentieth of a second.
+TIMED = Pytest(["tests/integration"], "timed", processes=0, variables=_IN_MEMORY)
+
+
+def on_further_servers(tests: Pytest) -> Pytest:
+    """The module tests that can run on any server, on those that only conda-forge has."""
+    return replace(
+        tests.only(MAIN),
+        paths=["tests/integration/modules"],
+        options=["-k", " or ".join(further_specs())],
+        variables={**tests.variables, SERVERS_VARIABLE: ",".join(further_specs())},
+    )
+
+
+SUITES: Mapping[str, Sequence[Step]] = {
+    "unit": [UNIT.only(MAIN)],
+    "unit-quick": [replace(UNIT.only(MAIN), options=["-q", *(f"--ignore={path}" for path in NOT_QUICK)])],
+    "coverage": [COVERAGE.only(MAIN)],
+    # `make test` runs the smoke half of the next four suites, and `make test-rest` the other half.
+    "contract": [CONTRACT.only(MAIN)],
+    "contract-smoke": [CONTRACT.only(MAIN).only("not tooling")],
+    "contract-rest": [CONTRACT.only(MAIN).only("tooling")],
+    "timed": [TIMED.only(MAIN)],
+    "timed-smoke": [TIMED.only(MAIN).only("smoke")],
+    "timed-rest": [TIMED.only(MAIN).only("not smoke")],
+    "integration": [INTEGRATION.only(MAIN)],
+    # Each process has to collect all tests first, so six do not pay for a few tests.
+    "integration-smoke": [replace(INTEGRATION.only(MAIN).only("smoke"), processes=4)],
+    "integration-rest": [INTEGRATION.only(MAIN).only("not smoke")],
+    "molecule": [Program(SCENARIOS)],
+    "molecule-smoke": [Program(f"{SCENARIOS} test")],
+    "molecule-rest": [Program(f"{SCENARIOS} rest")],
+    "slow": [Pytest(["tests/slow"], processes=0)],
+    "servers": [on_further_servers(TIMED), on_further_servers(INTEGRATION)],
+}
