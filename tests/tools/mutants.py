@@ -43,6 +43,7 @@ FILES = (
     "plugins/module_utils/_recover/rules.py",
     "plugins/module_utils/_state/lost_master.py",
     "plugins/module_utils/_state/outage.py",
+    "plugins/module_utils/_state/restarted_master.py",
 )
 """The files that decide whether a write can be lost."""
 LEAST_CAUGHT = 0.9
