@@ -14,6 +14,7 @@ from __future__ import annotations
 from .._model.hold import is_held
 from .._model.identity import holds_data, own_nodes
 from .._model.snapshot import NodeView, Snapshot
+from .lost_master import DEFAULT_REPL_TIMEOUT_S
 from .node_history import (
     FLUSHING_COMMANDS,
     WRITING_COMMANDS,
@@ -70,7 +71,18 @@ def has_data_from_before_restart(replica: NodeView, master: NodeView) -> bool:
     is_link_older = master.uptime_s is not None and master.uptime_s <= link_down_s(replica) + CLOCK_SLACK_S
     # A node that was promoted has served no sync either, but has kept its backlog.
     has_new_backlog = own.second_offset <= 0 or own.backlog_first_offset == own.second_offset
-    return is_link_older or (has_new_backlog and not _has_served_a_sync(master))
+    return is_link_older or (has_new_backlog and not (_has_served_a_sync(master) or _has_kept_offset(master, replica)))
+
+
+def _has_kept_offset(master: NodeView, replica: NodeView) -> bool:
+    """Return whether a master ran long before a replica lost its link, and has counted on from that replica's offset.
+
+    It may still look restarted: ``repl-backlog-ttl`` changes its replication id, and ``CONFIG RESETSTAT`` erases its
+    count of syncs.
+    """
+    own = replication_of(master)
+    is_older = (master.uptime_s or 0) > link_down_s(replica) + DEFAULT_REPL_TIMEOUT_S
+    return is_older and own.second_offset <= 0 and own.offset >= replication_of(replica).offset
 
 
 def _has_served_a_sync(master: NodeView) -> bool:
