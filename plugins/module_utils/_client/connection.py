@@ -27,6 +27,7 @@ from .._model.snapshot import Expiry, is_loopback
 from .certificate import parse_expiry
 from .error_translation import ClosedError, link_error, reply_error
 from .options import Access
+from .redis_py import connect
 
 # redis_py.py reports a missing redis-py, before any connection is made.
 with contextlib.suppress(ImportError):
@@ -327,7 +328,7 @@ class Client:
         # ``socket_timeout`` is the limit of the login and, in older versions of redis-py, of the TLS handshake.
         connection.socket_connect_timeout = connection.socket_timeout = min(self._left_s(deadline_s), self._timeout_s)
         try:
-            connection.connect()
+            connect(connection)
             if self._name is not None:
                 connection.send_command(*self._apply_rename(("CLIENT", "SETNAME", self._name)))
                 connection.read_response()

@@ -13,8 +13,10 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import errno
 import functools
 import inspect
+import socket
 import ssl
 import sys
 import traceback
@@ -90,6 +92,23 @@ def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
         # an entry in ACL LOG.
         connection.driver_info = None
     return connection
+
+
+def connect(connection: Any) -> None:
+    """Connect and log in. If that fails on a host without IPv6, raise the error of the server's IPv4 address.
+
+    redis-py tries each address of a name, and raises the last error. An unusable address comes last, and would hide the
+    "connection refused" that shows a stopped server.
+    """
+    try:
+        connection.connect()
+    except redis.ConnectionError as error:
+        is_unusable = getattr(error.__context__, "errno", None) in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT)
+        if not is_unusable or all(row[0] != socket.AF_INET for row in socket.getaddrinfo(connection.host, None)):
+            raise
+        # Despite its name, redis-py uses this as the address family.
+        connection.socket_type = socket.AF_INET
+        connection.connect()
 
 
 @functools.cache

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import importlib.util
 import os
 import select
@@ -29,6 +30,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.tls impo
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
     AuthError,
+    ErrorKind,
     LinkError,
     RefusedError,
     ReplyError,
@@ -124,6 +126,28 @@ def client(address: Address, access: Access = OPEN, timeout_s: float = 2.0) -> I
 
 
 # ---- sent once, sent twice -----------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("code", [errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT])
+@pytest.mark.parametrize(("has_ipv4", "kind"), [(True, ErrorKind.REFUSED), (False, ErrorKind.OTHER)])
+def test_an_unusable_ipv6_address_does_not_hide_a_closed_port(monkeypatch, code, has_ipv4, kind) -> None:
+    class WithoutIpv6(socket.socket):
+        def __init__(self, family: int = socket.AF_INET, *more: Any) -> None:
+            if family == socket.AF_INET6:
+                raise OSError(code, os.strerror(code))
+            super().__init__(family, *more)
+
+    def look_up(_host: str, port: int, family: int = 0, *_more: Any, **_options: Any) -> list[Any]:
+        known = [*[(socket.AF_INET, "127.0.0.1")] * has_ipv4, (socket.AF_INET6, "::1")]
+        return [(it, socket.SOCK_STREAM, 0, "", (ip, port)) for it, ip in known if family in (0, it)]
+
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        monkeypatch.setattr(socket, "socket", WithoutIpv6)
+        monkeypatch.setattr(socket, "getaddrinfo", look_up)
+        with client(Address("localhost", closed.getsockname()[1])) as it, pytest.raises(LinkError) as caught:
+            it.query("PING")
+    assert (caught.value.kind, os.strerror(code) in caught.value.message) == (kind, not has_ipv4)
 
 
 def test_an_answer() -> None:
