@@ -37,7 +37,9 @@ READ_LATE = frozenset(
 )
 """Options that tasks read only when needed: Ansible's keywords, and values that may depend on later facts.
 """
-_FROM_MODULE_DEFAULTS = frozenset({"failover_target", "failover_avoid", "failover_expected_master"})
+_FROM_MODULE_DEFAULTS = frozenset(
+    {"failover_target", "failover_avoid", "failover_expected_master", "failover_save_roles"}
+)
 """Variables that fall back on ``module_defaults``.
 
 Left to Ansible, an omitted option gets its default only up to ansible-core 2.18.

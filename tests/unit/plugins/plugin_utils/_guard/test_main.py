@@ -71,6 +71,12 @@ def test_values_are_read_as_the_modules_read_them():
     assert options("drain", drain_hosts="a", drain_targets={"m ": "b 7"})["targets"] == {"m": "b:7"}
 
 
+@pytest.mark.parametrize(("default", "saves"), [(None, False), (False, False), (True, True), ("yes", True)])
+def test_save_roles_falls_back_on_the_module_defaults(monkeypatch, default, saves):
+    monkeypatch.setattr(Plain, "module_default", lambda _self, _module, option: {"save_roles": default}.get(option))
+    assert options()["save_roles"] is saves
+
+
 def test_a_blank_answer_leaves_the_value_of_the_inventory():
     inventory = {"failover_avoid": ["a"], "precheck_waivers": "clocks", "report_title": "CHG1"}
     roles = admitted(inventory=inventory, avoid="", precheck_waivers="", report_title="").roles
