@@ -18,7 +18,7 @@ from typing import Any, Callable
 from ..._common.results import Result
 from ..._records.health import Health, Topology
 from ..._records.parser import parse
-from .aof import timeout_message, unfinished_files, waiting_line
+from .aof import complete_files, timeout_message, unfinished_files, waiting_line
 from .edits import Answer, calls, failures
 from .flow import USERS, Batch, flow, judge_takeover
 from .order import MasterGroup, Node, cordoned_hosts, read_groups
@@ -131,13 +131,14 @@ class Steps:
                 raise StopError(self.seen["aof_failure"])
 
     def _wait_for_aof(self, topology: Topology) -> bool:
-        """Wait until no node that is about to be stopped or promoted is rewriting its append-only file.
+        """Wait until each node that is about to be stopped or promoted has completed its append-only file.
 
         Return whether there was anything to wait for. Raise ``StopError`` after the role's ``timeout``.
         """
         step = self._batch_state_or_raise_if_failed()["step"]
         began_s, next_line_s = time.monotonic(), 0.0
-        while nodes := unfinished_files(topology, step):
+        complete = complete_files(topology)
+        while nodes := unfinished_files(topology, step, complete):
             waited_s = time.monotonic() - began_s
             if waited_s >= next_line_s:
                 self.show([waiting_line(nodes, waited_s)])
@@ -149,6 +150,7 @@ class Steps:
             # A poll that has failed does not show that the file is complete.
             polled = parse(Topology, self.run_module("topology_info", {}))
             topology = polled if "masters" in polled.raw else topology
+            complete = complete_files(topology, complete)
         return next_line_s > 0
 
     def _copy_to_finish(self) -> None:
