@@ -28,7 +28,7 @@ DOCUMENTATION:
       description:
         - A host that has a C(redis_ha_address) does not get an C(ansible_host) that is the address of another host.
           If V(true), only the C(ansible_host) of each such host is returned, if another host has it as any of its
-          addresses.
+          addresses, and its C(ansible_port) does not show a port forward.
       type: bool
       default: false
 

@@ -50,26 +50,28 @@ class InventoryNames:
         groups: Group -> its hosts.
         announced: Host -> its ``redis_ha_address``. These are surely its own, whereas ``ansible_host`` may be a gateway
             to several hosts.
+        gateways: Host -> its ``ansible_host``, if its SSH port shows that this is such a gateway.
     """
 
     hosts: Mapping[str, Sequence[str]] = field(default_factory=dict)
     groups: Mapping[str, Sequence[str]] = field(default_factory=dict)
     announced: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    gateways: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
     def as_text(self) -> str:
         """Serialize the names for the environment variable that passes them to the module.
 
         The format is not JSON, which ansible-core up to 2.18 would rewrite as a Python literal.
         """
-        parts = {"": self.hosts, "@": self.groups, "+": self.announced}
+        parts = {"": self.hosts, "@": self.groups, "+": self.announced, "^": self.gateways}
         return " ".join(f"{sign}{name}={','.join(them)}" for sign in parts for name, them in parts[sign].items())
 
     @classmethod
     def from_text(cls, text: str) -> InventoryNames:
         """Read what :meth:`as_text` has written."""
         pairs = {name: values.split(",") for name, _sign, values in (word.partition("=") for word in text.split())}
-        hosts = {name: values for name, values in pairs.items() if not name.startswith(("@", "+"))}
-        return cls(hosts, *({name[1:]: pairs[name] for name in pairs if name.startswith(sign)} for sign in "@+"))
+        hosts = {name: values for name, values in pairs.items() if not name.startswith(("@", "+", "^"))}
+        return cls(hosts, *({name[1:]: pairs[name] for name in pairs if name.startswith(sign)} for sign in "@+^"))
 
     def replaced(self, value: Any, evidence: Evidence) -> Any:
         """Return an option's value with inventory host and group names replaced by addresses.
@@ -103,7 +105,8 @@ class InventoryNames:
         announced = (replace(entry, host=address) for address in self.announced.get(entry.host, ()))
         further = (it for it in announced if it.host.lower() not in evidence.spellings(first.host))
         found = [first, *filter(evidence.has_server, further)]
-        others = [replace(entry, host=address) for address in self.hosts.get(entry.host, ())]
+        gateways = self.gateways.get(entry.host, ())
+        others = [replace(entry, host=it) for it in self.hosts.get(entry.host, ()) if it not in gateways]
         if not others or any(map(evidence.has_node, found)):
             return found
         return [*found, *islice(filter(evidence.has_node, others), 1)]

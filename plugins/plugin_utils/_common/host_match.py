@@ -8,9 +8,9 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections import Counter
+import functools
 from collections.abc import Collection, Iterable, Mapping
-from typing import Any
+from typing import Any, Callable
 
 from .text import listed
 
@@ -19,6 +19,7 @@ ADDRESS = "redis_ha_address"
 
 It is needed if that is neither the host's name nor its ``ansible_host``.
 """
+SSH_PORT = "22"
 
 
 def host_addresses(
@@ -32,8 +33,8 @@ def host_addresses(
     Args:
         hostvars: The variables of each host of the inventory.
         servers: If given, only the hosts that these ``host:port`` name are looked at.
-        shared: Return only the ``ansible_host`` of each such host, if another host has it as any of its addresses. It
-            need not be a port forward: the two hosts may be one machine.
+        shared: Return only the ``ansible_host`` of each such host, if another host has it as any of its addresses, and
+            its SSH port does not show a port forward. The two hosts may then be one machine.
     """
     named = None if servers is None else {server.rpartition(":")[0] for server in servers}
     hosts = {str(name): hostvars[name] for name in hostvars if named is None or name in named}
@@ -42,14 +43,46 @@ def host_addresses(
     own = {name: announced[name] or ssh[name] for name in hosts}
     taken = {address for name in hosts for address in (*own[name], name)}
     if shared:
-        logins = Counter(address for addresses in ssh.values() for address in addresses)
-        extra = {name: [it for it in ssh[name] if it not in (*own[name], name)] for name in hosts}
-        found = {name: [it for it in extra[name] if it in taken or logins[it] > 1] for name in hosts}
-        return {name: addresses for name, addresses in found.items() if addresses}
+        return _shared_logins(hosts, {name: [*own[name], name] for name in hosts}, ssh)
     return {
         name: list(dict.fromkeys([*own[name], *(address for address in ssh[name] if address not in taken), name]))
         for name in hosts
     }
+
+
+def _shared_logins(
+    hostvars: Mapping[str, Mapping[str, Any]], own: Mapping[str, list[str]], ssh: Mapping[str, Iterable[str]]
+) -> dict[str, list[str]]:
+    """Return the addresses in ``ssh`` that are not a host's ``own``, and may make it one machine with another host."""
+    users: dict[str, set[str]] = {}
+    for name in hostvars:
+        for address in (*own[name], *ssh[name]):
+            users.setdefault(address, set()).add(name)
+    port_of = functools.cache(lambda name: ssh_port(hostvars[name].get))
+    found: dict[str, list[str]] = {}
+    for address, names in users.items():
+        logins = {name for name in names if len(names) > 1 and address not in own[name]}
+        forwarded = {name for name in logins if is_port_forward(port_of(name), map(port_of, names - {name}))}
+        if len(names - forwarded) > 1:
+            for name in sorted(logins - forwarded):
+                found.setdefault(name, []).append(address)
+    return found
+
+
+def ssh_port(variable: Callable[[str], object]) -> str:
+    """Return the SSH port that the inventory gives a host. ``variable`` returns the value of one of its variables."""
+    return str(variable("ansible_ssh_port") or variable("ansible_port") or SSH_PORT)
+
+
+def is_port_forward(port: str, other_ports: Iterable[str]) -> bool:
+    """Return whether a host's SSH port shows that its ``ansible_host`` is another machine, which forwards that port.
+
+    ``other_ports`` are those of the other hosts with that address. Without any, the host may just use an unusual port.
+    """
+    if port == SSH_PORT:
+        return False
+    others = set(other_ports)
+    return bool(others) and port not in others
 
 
 def host_part(address: str) -> str:

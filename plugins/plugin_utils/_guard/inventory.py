@@ -10,6 +10,8 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import contextlib
+import functools
 from collections.abc import Collection, Mapping
 from typing import Any, Callable
 
@@ -20,7 +22,7 @@ from ansible.vars.plugins import get_vars_from_inventory_sources
 from ...module_utils._input.addresses import hosts
 from ...module_utils._input.inventory_names import InventoryNames, is_address
 from ...module_utils._input.lists import InputError
-from .._common.host_match import ADDRESS
+from .._common.host_match import ADDRESS, is_port_forward, ssh_port
 from .._common.variables import INVENTORY_VARIABLES, ROLE_RESULTS
 
 CONTROLLER = "localhost"
@@ -99,13 +101,11 @@ class Inventory:
 
         ``on_error`` is called with a warning for each variable that is not a valid address or cannot be evaluated.
         """
-        # Through ``hostvars``, an address that is made of ``hostvars`` could not be evaluated.
-        variables = {**self._hostvars.raw_get(host), "hostvars": self._hostvars}
-        templar = templar.copy_with_new_env(available_variables=variables)
+        value_of = self._evaluator(host, templar)
         found: list[str] = []
         for variable in sources:
             try:
-                found += hosts(templar.template(variables.get(variable) or ""))
+                found += hosts(value_of(variable))
             except (AnsibleError, InputError):
                 on_error(f"{variable} of the host {host} is undefined or is not an address, so it is not used.")
         return [address for address in dict.fromkeys(found) if address != host]
@@ -123,7 +123,27 @@ class Inventory:
         found = {name: self.addresses(name, templar, on_error) for name in sorted(wanted) if not is_address(name)}
         found = {name: addresses for name, addresses in found.items() if addresses}
         announced = {name: them for name in found if (them := self.addresses(name, templar, sources=(ADDRESS,)))}
-        return InventoryNames(found, of_groups, announced)
+        logins = {name: [it for it in found[name] if it not in announced[name]] for name in announced}
+        return InventoryNames(found, of_groups, announced, self._port_forwards(logins, templar))
+
+    def _port_forwards(self, logins: Mapping[str, list[str]], templar: Any) -> dict[str, list[str]]:
+        """Return the entries of ``logins``, host -> its ``ansible_host``, that are port forwards on other machines."""
+        addresses_of = functools.cache(lambda host: {host, *self.addresses(host, templar)})
+        port_of = functools.cache(lambda host: ssh_port(self._evaluator(host, templar)))
+        found = {}
+        for host, login in logins.items():
+            others = (it for it in self._groups["all"] if it != host and addresses_of(it).intersection(login))
+            with contextlib.suppress(AnsibleError):
+                if login and is_port_forward(port_of(host), map(port_of, others)):
+                    found[host] = login
+        return found
+
+    def _evaluator(self, host: str, templar: Any) -> Callable[[str], Any]:
+        """Return a function that evaluates a variable of this host, to "" if it is not set."""
+        # Through ``hostvars``, an address that is made of ``hostvars`` could not be evaluated.
+        variables = {**self._hostvars.raw_get(host), "hostvars": self._hostvars}
+        own = templar.copy_with_new_env(available_variables=variables)
+        return lambda name: own.template(variables.get(name) or "")
 
     def _find_or_create_host(self, name: str) -> Any:
         inventory = self._variable_manager._inventory

@@ -383,7 +383,7 @@ def masters_on(groups: Sequence[MasterGroup], host: str) -> int:
 
 
 def _may_join(groups: Sequence[MasterGroup], batch: Sequence[str], host: str, min_replicas: int) -> bool:
-    shared = any(group.on(batch) and group.on([host]) for group in groups)
+    shared = any(group.possibly_on(batch) and group.possibly_on([host]) for group in groups)
     return not shared and not takedown_refusal(groups, [*batch, host], min_replicas)
 
 

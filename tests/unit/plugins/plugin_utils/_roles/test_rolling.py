@@ -287,6 +287,42 @@ def test_the_master_leaves_both_instances_of_a_machine_that_is_reached_on_a_thir
         assert step["avoid"] == ["192.0.2.1", "192.0.2.2"]
 
 
+@pytest.mark.parametrize("login", ["192.0.2.1", "198.51.100.1"])
+@pytest.mark.parametrize(
+    ("first", "second", "moved"),
+    [
+        ({}, {"ansible_port": 2202}, []),
+        ({"ansible_port": 2201}, {"ansible_ssh_port": 2202}, []),
+        ({"ansible_port": 2222}, {"ansible_port": "2222"}, ["shop"]),
+        ({}, {"ansible_port": 22}, ["shop"]),
+    ],
+)
+def test_a_host_with_an_ssh_port_of_its_own_is_another_machine(login, first, second, moved) -> None:
+    hostvars = {
+        f"redis-{n}": {"ansible_host": login, "redis_ha_address": f"192.0.2.{n}", **port}
+        for n, port in enumerate((first, second), 1)
+    }
+    _inputs, batch = with_shared_address("", **hostvars)
+    assert flow({**batch, "batch": ["redis-2"]})["step"]["master_names"] == moved
+
+
+@pytest.mark.parametrize(("forwarded", "is_refused"), [("r", False), ("web", True)])
+def test_a_sentinel_behind_a_port_forward_does_not_take_down_the_gateways_node(forwarded, is_refused) -> None:
+    hostvars = {"web": {"ansible_host": "192.0.2.1"}}
+    hostvars["r"] = {"ansible_host": "192.0.2.1", "redis_ha_address": "192.0.2.11"}
+    hostvars[forwarded]["ansible_port"] = "2222"
+    inputs, _batch = with_shared_address("r", **hostvars)
+    assert bool(plan({**inputs, "min_replicas": 2})["refusal"]) == is_refused
+
+
+def test_hosts_that_may_have_nodes_of_one_master_never_go_together() -> None:
+    hostvars = {f"redis-{n}": {"ansible_host": f"192.0.2.{n}"} for n in (1, 2)}
+    hostvars |= {f"s{n}": {"ansible_host": f"192.0.2.{n}", "redis_ha_address": f"192.0.2.1{n}"} for n in (1, 2)}
+    hosts = {"hosts": host_addresses(hostvars), "shared": host_addresses(hostvars, shared=True)}
+    masters = {"shop": master(6379, (1, 2), range(11, 16)), "cart": master(6380, (2, 1), range(11, 16))}
+    assert plan(asked(masters, serial=3, min_replicas=0, **hosts))["serial"] == [1, 1, 1, 1]
+
+
 def test_an_address_through_which_all_nodes_are_reached_is_a_gateway() -> None:
     hostvars = {f"redis-{n}": {"ansible_host": "192.0.2.1", "redis_ha_address": f"192.0.2.{n}"} for n in (1, 2, 3)}
     inputs, _batch = with_shared_address("", **hostvars)
@@ -946,6 +982,15 @@ def wait_for_aof(
 def test_the_run_waits_for_the_aof_of_nodes_that_it_stops_or_must_promote(host, done, numbers, awaited) -> None:
     later = [{"failed": True}, rewriting(*numbers), rewriting(), rewriting()] if awaited else []
     assert wait_for_aof("check", host, [rewriting(*numbers), *later], done=done) == ([awaited] if awaited else [], {})
+
+
+def test_a_node_whose_aof_was_complete_is_waited_for_again_only_after_a_resync() -> None:
+    in_turns = [rewriting(1), rewriting(2), rewriting(1)]
+    assert wait_for_aof("check", "redis-1", in_turns, done=["redis-2"]) == (["192.0.2.1"], {})
+    resyncing = rewriting(1)
+    resyncing["masters"]["shop"]["nodes"][1].update(state="syncing", in_sync=False)
+    polls = [rewriting(1), resyncing, rewriting(2), rewriting(), rewriting()]
+    assert wait_for_aof("check", "redis-1", polls, done=["redis-2"]) == (["192.0.2.1"], {})
 
 
 def test_the_run_stops_before_the_host_if_the_wait_for_an_aof_outlasts_the_timeout_or_the_window() -> None:
