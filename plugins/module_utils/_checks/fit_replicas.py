@@ -207,7 +207,9 @@ def _probed_reasons(context: CheckContext, node: NodeView) -> list[tuple[str, st
     if held:
         reasons.append(("target_paused", f"writes are paused on it: {held}"))
     silence_s = int(node.info.get("master_last_io_seconds_ago", "-1"))
-    if silence_s > context.thresholds.max_link_silence_s:
+    # A master that an interrupted run has demoted sends no pings, though the links stay up until repl-timeout.
+    is_demoted = context.master is not None and not context.master.is_master
+    if silence_s > context.thresholds.max_link_silence_s and not is_demoted:
         reasons.append(("target_silent", f"it has heard nothing from the master for {silence_s} s"))
     return reasons
 

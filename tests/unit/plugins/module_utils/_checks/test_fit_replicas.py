@@ -9,7 +9,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from unit.builders import R, S, master_entry, master_node, replica_entry, replica_node
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
+from unit.builders import OM, R, S, master_entry, master_node, replica_entry, replica_node
 from unit.situations import Case, before, nodes, settings, unreachable, views
 
 LEADING = master_entry(flags=frozenset({"master", "failover_in_progress"}), failover_state="wait_promotion")
@@ -294,6 +295,19 @@ CASES = [
             " (Connection refused), but Sentinel 10.0.0.1:26379 reaches it; 10.0.0.3:6379: it cannot be reached from here"
             " (Connection refused), but Sentinel 10.0.0.1:26379 reaches it) (a failover is in progress)",
         ),
+    ),
+    Case(
+        "a master that an interrupted run has demoted sends no pings",
+        "fit_replicas",
+        before(
+            nodes=nodes(
+                replica_node(OM, role=Role("replica", 1000, R, "connect")),
+                *(replica_node(it, info={"loading": "0", "master_last_io_seconds_ago": "34"}) for it in (R, S)),
+            )
+        ),
+        "ok",
+        ("2 of 2 replicas are eligible",),
+        "",
     ),
     Case(
         "none is known",
