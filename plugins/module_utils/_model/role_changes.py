@@ -15,6 +15,9 @@ from .address import Address
 from .replies import parse_info
 from .wording import with_verb
 
+WOULD_SAVE = "would be told to save"
+"""The words by which a report recognizes the note of :func:`would_save`."""
+
 
 class RoleChanges(NamedTuple):
     """Counts of a node's successful role changes and config rewrites, since its start or ``CONFIG RESETSTAT``.
@@ -44,7 +47,7 @@ class RoleChanges(NamedTuple):
 
 def would_save(nodes: Collection[Address]) -> str:
     """Return the check-mode note that a real run would send ``CONFIG REWRITE`` to these nodes."""
-    who = with_verb(nodes, "would be told to save its role", "would be told to save their roles")
+    who = with_verb(nodes, f"{WOULD_SAVE} its role", f"{WOULD_SAVE} their roles")
     return f"{who} with CONFIG REWRITE"
 
 

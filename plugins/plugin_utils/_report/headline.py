@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from ...module_utils._model.notes import UNWRITABLE_REMEDY, has_only_saved_roles
 from ...module_utils._model.outcome import Outcome
+from ...module_utils._model.role_changes import WOULD_SAVE
 from .lanes import Trace
 from .parse import NOT_RUN, ParsedRun
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
@@ -123,6 +124,8 @@ def _unchanged(run: ParsedRun) -> tuple[str, str]:
             NEUTRAL,
             f"{_subject(run)} was not moved{_stays_on(run)}. The settings left by an interrupted run were restored.",
         )
+    if any(WOULD_SAVE in note for note in run.notes):
+        return NEUTRAL, f"Dry run, nothing was changed. A run would only save the roles of {_subject(run)}."
     return NEUTRAL, f"There was nothing to do: {_subject(run)} was not moved{_stays_on(run)}."
 
 

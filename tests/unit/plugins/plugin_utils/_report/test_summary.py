@@ -192,6 +192,13 @@ def test_several_reasons_are_counted_and_all_listed() -> None:
     assert [todo.remedy for todo in said.todos][1] == "Wait 30 s."
 
 
+def test_a_plan_that_only_saves_the_roles_is_not_nothing() -> None:
+    said = summary(
+        {**UNCHANGED, "changed": True, "notes": [f"{OLD} would be told to save its role with CONFIG REWRITE"]}
+    )
+    assert said.headline == "Dry run, nothing was changed. A run would only save the roles of orders."
+
+
 def test_a_refusal_after_a_repair_is_not_nothing() -> None:
     said = summary({**REFUSED, "repaired": ["put back on x: replica-priority 100"]})
     assert said.headline == "orders was not moved. Only the settings left by an interrupted run were restored."
