@@ -185,14 +185,23 @@ def _held_nodes_message(rows: Sequence[Result]) -> str:
     return f"These nodes keep their data and do not replicate, until recover ends their hold: {held}." if held else ""
 
 
+def _advice_after_refusal(row: Result, is_in_workflow: bool) -> str:
+    """Say what to launch in AWX after a master's recovery was refused.
+
+    This ends the job's output, away from the remedy and its conditions. So answers that give up data get a warning.
+    """
+    advice = workflow_advice(row.get("remedy_commands") or (), is_in_workflow)
+    if not any(answer in advice for answer in ("accept_loss=true", "target=")):
+        return advice
+    return f'First read "What to do" above, because the following answers can give up writes. {advice}'
+
+
 def _failure_message(seen: Result, rows: Sequence[Result]) -> str:
     """Join the errors of all masters, without remedies, and of any other failed task; empty on success."""
     failures = [f"{row['name']}: {read_move(row).problem}" for row in rows if row.get("error") or "outcome" not in row]
     is_in_workflow = bool(seen["options"].get("plan_only"))
     if is_in_workflow or seen.get("is_job"):
-        failures += [
-            workflow_advice(row.get("remedy_commands") or (), is_in_workflow) for row in rows if row.get("error")
-        ]
+        failures += [_advice_after_refusal(row, is_in_workflow) for row in rows if row.get("error")]
     cause = seen.get("failure") or {}
     if not (failures and "results" in cause):
         failures.append(failure_of(cause))

@@ -132,3 +132,11 @@ def test_a_recovery_that_has_kept_a_node_shows_the_way_on(is_job):
     assert ("  In AWX, launch the workflow Sentinel recovery with target=b:1 accept_loss=true." in lines) is is_job
     assert command in moves_report(verdict)["markdown"].replace("\\", "")
     assert "remedy" not in found["result"]["shop"]
+
+
+@pytest.mark.parametrize(("answer", "warns"), [("accept_loss=true", True), ("target=b:1", True), ("timeout=60", False)])
+def test_a_refused_job_warns_before_answers_that_give_up_writes(answer, warns):
+    command = f"ansible-playbook redis_ha.sentinel.recover -e {answer}"
+    refused = {"outcome": "refused", "error": "master_heard", "msg": "It may be alive.", "remedy_commands": [command]}
+    before, _advice = of(plans=loop(shop=refused), is_job=True)["window"]["failure"].split("In AWX, launch")
+    assert ("can give up writes" in before) is warns
