@@ -27,6 +27,7 @@ jobs:
           - recover
           - checks
           - modules
+          - rolling-edits
           - rolling
           - own-plays
           - variables
@@ -60,6 +61,7 @@ jobs:
           - versions-3.14-2.20
           - versions-3.14-2.21
           - versions-3.14-2.22
+          - versions-3.11-2.16-rolling-edits
           - versions-3.11-2.16-rolling
           - versions-3.11-2.16-own-plays
           - versions-3.11-2.16-variables
@@ -67,6 +69,7 @@ jobs:
           - versions-3.11-2.16-roles
           - versions-3.11-2.16-commands
           - versions-3.11-2.16-releases
+          - versions-3.14-2.22-rolling-edits
           - versions-3.14-2.22-rolling
           - versions-3.14-2.22-own-plays
           - versions-3.14-2.22-variables

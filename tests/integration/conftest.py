@@ -45,6 +45,7 @@ FOR_ANY_PROCESS = tuple(
         "report/test_report_role.py",
         "roles/test_failover.py::test_hosts_that_stand_for",
         "roles/test_postcheck.py::test_a_replica_that_needs_a_full_resync",
+        "roles/test_rolling_keeps.py",
     )
 )
 """Tests that share no expensive fixture: each of them goes to the next free process. All other tests of a file run in one process."""

@@ -27,6 +27,7 @@ INTEGRATION = {
     "recover": ("modules/test_recover*",),
     "checks": ("modules/test_health*", "modules/test_as_*", "modules/test_s*", "modules/test_takeover.py"),
     "modules": ("modules/*",),
+    "rolling-edits": ("roles/test_rolling_keeps.py",),
     "rolling": ("roles/test_rolling*",),
     "own-plays": ("roles/test_*own_play.py", "roles/test_table_of_plays.py"),
     "variables": ("roles/test_variable*", "roles/test_words.py", "roles/test_site.py"),
