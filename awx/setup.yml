@@ -13,6 +13,7 @@
   vars_files:
     - vars/credential_types.yml
     - vars/descriptions.yml
+    - vars/required.yml
     - vars/roles.yml
     - vars/workflows.yml
   vars:
@@ -63,6 +64,7 @@
       - {name: Sentinel deployments report, playbook: fleet_report.yml, survey: fleet_report, check: false, slices: 1}
     __awx_setup_environment: "{{ awx_setup_name if awx_setup_image | length > 0 else omit }}"
     __awx_setup_workflows: "{{ awx_setup_workflows | selectattr('inventory', 'ne', '') | list }}"
+    __awx_setup_ours: {name: "{{ awx_setup_name }}", organization__name: "{{ awx_setup_organization }}"}
     __awx_setup_links: [success_nodes, failure_nodes, always_nodes]
   tasks:
     - name: Require the URL of the project
@@ -71,14 +73,61 @@
         fail_msg: Set awx_setup_project_url to the Git repository that AWX reads.
         quiet: true
 
-    - name: Require the teams
+    - name: Require lists of credentials
       ansible.builtin.assert:
-        that: query('awx.awx.controller_api', 'teams', query_params=__team) | length > 0
-        fail_msg: The organization {{ awx_setup_organization }} has no team {{ item }}. Create it in AWX, or correct the name. Nothing was changed.
+        that: "[awx_setup_credentials, awx_setup_hosts_credentials] | select('string') | list | length == 0"
+        fail_msg: >-
+          awx_setup_credentials and awx_setup_hosts_credentials are lists. Give them as JSON, as in
+          -e '{"awx_setup_credentials": ["NAME"]}'. Nothing was changed.
+        quiet: true
+
+    # The filter int would turn 4h into 0, and an approval with that timeout never expires.
+    - name: Require the timeout in seconds
+      ansible.builtin.assert:
+        that: awx_setup_approval_timeout_s | int(-1) >= 0
+        fail_msg: awx_setup_approval_timeout_s must be a number of seconds, not {{ awx_setup_approval_timeout_s }}. Nothing was changed.
+        quiet: true
+
+    - name: Require the number of slices
+      ansible.builtin.assert:
+        that: awx_setup_slices | int(-1) >= 0
+        fail_msg: awx_setup_slices must be a number of jobs, not {{ awx_setup_slices }}. Nothing was changed.
+        quiet: true
+      when: awx_setup_deployments_inventory | length > 0
+
+    # The first request is in no loop, so that a wrong address or token gives one error.
+    - name: Log in to AWX, and look up the project
+      ansible.builtin.set_fact:
+        __awx_setup_earlier_projects: "{{ query('awx.awx.controller_api', 'projects', query_params=__awx_setup_ours) }}"
+
+    - name: Look up the objects that must exist
+      ansible.builtin.set_fact:
+        __awx_setup_found: "{{ __awx_setup_found | default([]) + [item.0 | combine({'name': item.1, 'objects': __objects})] }}"
+      vars:
+        __objects: "{{ query('awx.awx.controller_api', item.0.endpoint, query_params=item.0.filter | default({}) | combine({'name': item.1})) }}"
+      loop: "{{ __awx_setup_required | subelements('names') | selectattr('1') | list }}"
+      loop_control:
+        label: "{{ item.0.kind }} {{ item.1 }}"
+      when: item.1 | string is not search(__awx_setup_id_or_named_url)
+
+    - name: Require these objects
+      ansible.builtin.assert:
+        that: __faults | length == 0
+        fail_msg: "{{ __faults }} Nothing was changed."
         quiet: true
       vars:
-        __team: {name: "{{ item }}", organization__name: "{{ awx_setup_organization }}"}
-      loop: "{{ [awx_setup_operators_team, awx_setup_approvers_team] | select | list }}"
+        __faults: "{{ __awx_setup_faults | default('', true) | trim }}"
+
+    # The modules find the inventory and the execution environment by name alone.
+    - name: Require a name that no other organization uses
+      ansible.builtin.assert:
+        that: __all | length == __own | length
+        fail_msg: Another organization already has an inventory named {{ awx_setup_name }}. Choose another awx_setup_name. Nothing was changed.
+        quiet: true
+      vars:
+        __all: "{{ query('awx.awx.controller_api', 'inventories', query_params={'name': awx_setup_name}) }}"
+        __own: "{{ query('awx.awx.controller_api', 'inventories', query_params=__awx_setup_ours) }}"
+      when: awx_setup_organization | string is not search(__awx_setup_id_or_named_url)
 
     - name: Create the credential types
       awx.awx.credential_type:
@@ -110,18 +159,50 @@
         credential: "{{ awx_setup_image_credential | default(omit, true) }}"
       when: awx_setup_image | length > 0
 
-    - name: Create and update the project
-      awx.awx.project:
-        name: "{{ awx_setup_name }}"
-        organization: "{{ awx_setup_organization }}"
-        scm_type: git
-        scm_url: "{{ awx_setup_project_url }}"
-        scm_branch: "{{ awx_setup_project_branch | default(omit, true) }}"
-        credential: "{{ awx_setup_project_credential | default(omit, true) }}"
-        scm_update_on_launch: "{{ awx_setup_update_on_launch }}"
-        update_project: true
-        default_environment: "{{ __awx_setup_environment }}"
-        wait: true
+    # AWX launches no job of a project whose last update has failed, not even a recovery.
+    - name: Set up the project
+      block:
+        - name: Create and update the project
+          awx.awx.project:
+            name: "{{ awx_setup_name }}"
+            organization: "{{ awx_setup_organization }}"
+            scm_type: git
+            scm_url: "{{ awx_setup_project_url }}"
+            scm_branch: "{{ awx_setup_project_branch | default(omit, true) }}"
+            credential: "{{ awx_setup_project_credential | default(omit, true) }}"
+            scm_update_on_launch: "{{ awx_setup_update_on_launch }}"
+            update_project: true
+            default_environment: "{{ __awx_setup_environment }}"
+            wait: true
+          register: __awx_setup_project
+      rescue:
+        - name: Put the earlier repository and branch back
+          awx.awx.project:
+            name: "{{ awx_setup_name }}"
+            organization: "{{ awx_setup_organization }}"
+            scm_type: "{{ __earlier.scm_type }}"
+            scm_url: "{{ __earlier.scm_url }}"
+            scm_branch: "{{ __earlier.scm_branch }}"
+            credential: "{{ __earlier.credential | default(omit, true) }}"
+            scm_update_on_launch: "{{ __earlier.scm_update_on_launch }}"
+            update_project: true
+            wait: true
+          vars:
+            __earlier: "{{ __awx_setup_earlier_projects | first }}"
+          when: __awx_setup_earlier_projects | length > 0
+          # The next task asks AWX whether this has helped.
+          failed_when: false
+
+        - name: Say whether jobs can start
+          ansible.builtin.fail:
+            msg: >-
+              AWX could not update the project {{ awx_setup_name }}: {{ __awx_setup_project.msg | default('no reason was given') }}.
+              Read the output of the failed update in AWX, and check awx_setup_project_url, awx_setup_project_branch,
+              awx_setup_project_credential and collections/requirements.yml.
+              {{ 'The project keeps its earlier repository and branch, and jobs can start.' if 'successful' in __states
+                 else 'No job can start until an update succeeds, not even a recovery.' }}
+          vars:
+            __states: "{{ query('awx.awx.controller_api', 'projects', query_params=__awx_setup_ours) | map(attribute='status') | list }}"
 
     - name: Create the inventory
       awx.awx.inventory:

@@ -21,6 +21,10 @@ _SPEC, _APPROVAL = "survey_spec", "create_approval_template"
 LINKS = ("success_nodes", "failure_nodes", "always_nodes")
 _TEMPLATES = ("job_templates", "workflow_job_templates", "projects")
 _ROLES = {"job_templates": ("read", "execute"), "workflow_job_templates": ("read", "execute", "approval")}
+_DEFAULTS: dict[str, dict[str, Any]] = {
+    "credentials": {"kind": None},
+    "projects": {"scm_branch": "", "credential": None, "status": "never updated"},
+}
 
 Item = dict[str, Any]
 Reply = tuple[HTTPStatus, Any]
@@ -35,6 +39,7 @@ class Awx(WebServer):
         belonging: The ids in each list of related objects, by the path of the object and the name of the list.
         launches: For each workflow, by name, what a launch would have run after each request. See `launch`.
         is_system_administrator: Whether the user may create and change credential types.
+        missing_branches: The branches that a project update cannot fetch. AWX launches no job of a project that has `failed`.
         prefix: Where the API is. Automation Platform 2.5 has it below `/api/controller/`.
     """
 
@@ -46,6 +51,7 @@ class Awx(WebServer):
         self.launches: dict[str, set[tuple[str, ...]]] = {}
         self.prefix = f"{prefix}v2/"
         self.is_system_administrator = True
+        self.missing_branches: set[str] = set()
         self._next_id = 0
         for kind, there in names.items():
             for name in there:
@@ -127,6 +133,9 @@ class Awx(WebServer):
         if method == "DELETE":
             del self.items[kind][item["id"]]
             return HTTPStatus.NO_CONTENT, None
+        if kind == "execution_environments" and sent.get("organization") not in (None, item.get("organization")):
+            refusal = "Cannot change the organization of an execution environment"
+            return HTTPStatus.BAD_REQUEST, {"organization": [refusal]}
         item.update(_of_an_approval(sent) if kind == "workflow_approval_templates" else sent)
         return HTTPStatus.OK, item
 
@@ -136,6 +145,7 @@ class Awx(WebServer):
         url = f"{self.prefix}{kind}/{self._next_id}/"
         made = {
             "scm_revision": "",
+            **_DEFAULTS.get(kind, {}),
             **fields,
             "id": self._next_id,
             "type": kind.removesuffix("s"),
@@ -190,7 +200,9 @@ class Awx(WebServer):
             item["unified_job_template"], item["related"]["unified_job_template"] = made["id"], made["url"]
             return HTTPStatus.CREATED, made
         if name == "update":
-            done = {"status": "successful", "finished": True, "failed": False, "started": "", "elapsed": 0}
+            has_failed = item["scm_branch"] in self.missing_branches
+            item["status"] = "failed" if has_failed else "successful"
+            done = {"status": item["status"], "finished": True, "failed": has_failed, "started": "", "elapsed": 0}
             return HTTPStatus.ACCEPTED, self.make("project_updates", done)
         return self._related(method, self.belonging.setdefault((url, name), []), name, sent)
 

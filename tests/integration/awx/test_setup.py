@@ -24,6 +24,7 @@ NAME = "Redis and Valkey under Sentinel"
 WINDOW, ROLLING = "Sentinel maintenance window", "Sentinel rolling maintenance"
 ON_HOSTS = {ROLLING, "Sentinel drill"}
 ON_DEPLOYMENTS = {"Sentinel deployments", "Sentinel deployments report"}
+ONLY_THE_PROJECT: dict[str, Any] = {"job_templates": [], "deployments_job_templates": [], "workflows": []}
 
 
 @pytest.fixture
@@ -211,6 +212,54 @@ def test_a_refusal_names_its_cause_and_changes_nothing(
     awx.is_system_administrator, before = False, json.dumps(awx.items)
     run = try_to_set_up(workspace, awx, **more)
     assert (run.succeeded, cause in run.stdout, json.dumps(awx.items)) == (False, True, before), run.stdout
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("more", "cause"),
+    [
+        ({"organization": "Defualt"}, "has no organization Defualt"),
+        ({"credentials": ["Rot"], "project_credential": "Gti"}, "has no credential Rot"),
+        ({"credentials": "Root"}, "are lists"),
+        ({"credentials": ["Root", "Admin"]}, "Root and Admin have the same type"),
+        ({"project_credential": "Git"}, "more than one credential named Git"),
+        ({"hosts_inventory": "Host"}, "has no inventory Host"),
+        ({"approval_timeout_s": "4h"}, "a number of seconds, not 4h"),
+        ({"deployments_inventory": "Deployments", "slices": "two"}, "a number of jobs, not two"),
+        ({"name": "Taken"}, "Choose another awx_setup_name"),
+    ],
+)
+def test_bad_input_gets_one_error_before_any_change(
+    more: dict[str, Any], cause: str, awx: Awx, workspace: Workspace
+) -> None:
+    awx.make("credentials", {"name": "Git", "credential_type": "SCM"})
+    awx.make("inventories", {"name": "Taken", "organization": awx.make("organizations", {"name": "Other"})["id"]})
+    before = json.dumps(awx.items)
+    run = try_to_set_up(workspace, awx, **more)
+    assert (run.stdout.count("fatal:"), cause in run.stdout, json.dumps(awx.items)) == (1, True, before), run.stdout
+
+
+@pytest.mark.exhaustive
+def test_ids_vaults_and_unused_names_are_not_refused(awx: Awx, workspace: Workspace) -> None:
+    for name in ("Vault 1", "Vault 2"):
+        awx.make("credentials", {"name": name, "credential_type": "Vault", "kind": "vault"})
+    git = awx.named("credentials")["Git"]["id"]
+    more = {"credentials": ["Vault 1", "Vault 2"], "hosts_credentials": ["Unused"], "deployments_inventory": NAME}
+    set_up(workspace, awx, **more, project_credential=str(git), **ONLY_THE_PROJECT)
+    assert awx.named("projects")[NAME]["credential"] == git
+
+
+@pytest.mark.exhaustive
+def test_a_failed_project_update_is_undone_so_that_jobs_still_start(awx: Awx, workspace: Workspace) -> None:
+    awx.missing_branches = {""}
+    assert "No job can start" in try_to_set_up(workspace, awx).stdout
+    assert "No job can start" in try_to_set_up(workspace, awx).stdout, "the earlier settings fail, too"
+
+    awx.missing_branches = {"mian"}
+    run = try_to_set_up(workspace, awx, project_branch="mian")
+    project = awx.named("projects")[NAME]
+    assert (run.succeeded, project["scm_branch"], project["status"]) == (False, "", "successful")
+    assert "keeps its earlier repository and branch" in run.stdout
 
 
 @pytest.mark.exhaustive
