@@ -63,8 +63,6 @@ PLAYS = (
     "tests/integration/awx/test_jobs.py",
 )
 """The tests that run playbooks and commands as users do. The oldest and the newest case run them too."""
-NEED_OUR_TOOLS = ("artifact", "docs_site", "reference_pages", "release")
-"""These contract tests import tools that only the environment of the set-up has, so no case runs them."""
 
 
 def _files_of_parts() -> Iterator[tuple[str, list[str]]]:
@@ -79,7 +77,9 @@ FILES = dict(_files_of_parts())
 
 
 def _core_of(case: Case) -> list[Pytest]:
-    ignored = [f"--ignore=tests/contract/test_{name}.py" for name in NEED_OUR_TOOLS]
+    of_tools = ("artifact", "docs_site", "reference_pages", "release")
+    # These files import packages that only the environment of the set-up has.
+    ignored = [f"--ignore=tests/contract/test_{name}.py" for name in of_tools]
     return [
         replace(suites.UNIT, case=case),
         replace(suites.CONTRACT.only("not tooling"), options=ignored, case=case),

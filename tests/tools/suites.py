@@ -117,6 +117,7 @@ def on_further_servers(tests: Pytest) -> Pytest:
 
 SUITES: Mapping[str, Sequence[Step]] = {
     "unit": [UNIT.only(MAIN)],
+    # `make test` runs the files that this one leaves out.
     "unit-quick": [replace(UNIT.only(MAIN), options=["-q", *(f"--ignore={path}" for path in NOT_QUICK)])],
     "coverage": [COVERAGE.only(MAIN)],
     # `make test` runs the smoke half of the next four suites, and `make test-rest` the other half.
