@@ -779,3 +779,131 @@ releases:
     fragments:
       - 1.3.0.yml
     release_date: '2026-12-30'
+  1.4.0:
+    changes:
+      breaking_changes:
+        - recover - it replaces an unreachable master only if a replica is shown to
+          be current and the master is shown to be gone. It used to promote a replica
+          that had lost its link earlier, and to replace a master whose name did not
+          resolve or whose firewall rejected connections, which lost acknowledged
+          writes. It now refuses with ``loss_not_accepted`` or ``master_heard``, and
+          prints the command that gives consent. Runs with ``target`` or ``accept_loss``
+          are not affected.
+      bugfixes:
+        - A switchover prefers a replica that is not rewriting its append-only file,
+          and warns if it promotes one that is. A crash of that replica could lose
+          earlier writes.
+        - AWX - ``setup.yml`` explains a refusal to create credential types, and warns
+          if there is no Galaxy credential.
+        - AWX - ``setup.yml`` refuses an unknown organization, inventory or credential
+          before it changes anything.
+        - AWX - a refused recovery warns before it names answers that can give up
+          writes.
+        - AWX - a second run of ``setup.yml`` reports no change.
+        - AWX - a waiting approval no longer blocks the workflow for other deployments.
+        - AWX - if the project update fails, ``setup.yml`` puts the earlier repository
+          and branch back, so that jobs still start.
+        - Older replicas are no longer assumed to read the data of Redis 8.10, which
+          has a new RDB format. A master that is newer than Redis 8.10 or Valkey 9.1
+          gets a warning if a replica runs an older version.
+        - The ACL roles of Valkey 9.2 are compared as roles. They were read as disabled
+          users.
+        - The example ``configure.yml`` refuses a misspelled setting on Redis 8 too.
+          The node could not start with it.
+        - cordon - after lifting a cordon that could not be saved, a dry run no longer
+          reports a change.
+        - drain, failover, cordon - an inventory name in ``hosts``, ``avoid`` or ``prefer``
+          now also covers the node on its ``ansible_host`` if its ``redis_ha_address``
+          has only a Sentinel. A drain used to leave the master on such a host.
+        - failover - a run that only saves the roles no longer says that it has repaired
+          something.
+        - failover - if nodes cannot rewrite ``redis.conf``, the headline says so.
+          If none can, the printed failback has ``rewrite_config=false``, and succeeds.
+        - failover - if the new master refuses writes because no replica can connect
+          to it, the run says so within seconds, instead of after ``timeout``.
+        - failover - the forecast says that a proxy adds its own delay, and the summary
+          names the clients that were not seen on the new master.
+        - failover role - a dry run that would save the roles no longer says that
+          there was nothing to do.
+        - master lookup - a list of Sentinels no longer causes deprecation warnings
+          on ansible-core 2.22.
+        - modules - the first refusal by servers that accept only TLS names ``tls``,
+          the CA and the client certificate.
+        - move_back - the failback command names a master that has moved within one
+          host.
+        - one_address check - the remedy keeps the address at which the old master
+          was monitored, so that the printed failback works afterwards.
+        - playbooks - ``status`` and the summary of ``failover`` no longer repeat
+          warnings, and the refusal for protected mode has no advice on variables.
+        - precheck - after an interrupted run has left no master, the replicas' idle
+          links no longer block the run that repairs it.
+        - recover - a function library counts as data. A node without keys is no longer
+          said to have nothing to lose.
+        - recover - if the Sentinels ignore the announcement of the new master, the
+          remedy now says how to finish with documented commands, and keep their settings.
+          It used to advise a rerun, which could not help.
+        - recover - if the ``target`` lacks writes that another node has, the first
+          printed command names that node.
+        - recover - it answers within seconds if a firewall rejects its connections
+          to a master that other servers reach.
+        - recover - it holds the replicas of a master that has restarted empty, also
+          if they notice the closed link only after the master has started. It used
+          to report that no recovery was needed, and the replicas then lost their
+          data.
+        - recover - with ``target`` or ``accept_loss``, it replaces a dead master
+          behind a forwarded TLS port, instead of blaming the client certificate.
+        - recover - without a quorum, its wait for a dead master fits into a short
+          ``timeout``, so that it still promotes.
+        - roles - if a hook sets a fact, and delegates another value to some hosts,
+          the remaining hosts get the fact again.
+        - rolling - a resumed run no longer stops at a replica that could not take
+          over before the maintenance began. The state file now lists such replicas.
+        - rolling - the master now leaves a host whose ``ansible_host`` is also the
+          address of another inventory host. If the host had a ``redis_ha_address``,
+          1.3.0 could maintain it with the master still on it.
+        - rolling - waits until a node has written its append-only file before it
+          restarts or promotes that node, and stops before the host after ``rolling_timeout``.
+          After a full resync, such a node ignores the signal to stop.
+        - status - it advises starting an unreachable master if the replicas have
+          missed writes, and adding ``replicaof`` before a replaced master is started.
+          It says "No node takes writes" only if the master's port is closed, and
+          does not call a Sentinel dead that the others still hear.
+        - takeover_replication check - a replica that announces a host name no longer
+          causes a false warning of a second listing.
+      minor_changes:
+        - AWX - ``setup.yml`` can grant their roles to a team of operators and a team
+          of approvers.
+        - AWX - a job gives its failback as survey answers, and names the artifact
+          that has its report.
+        - AWX - a missing master name or a wrong password names the question or the
+          field of the credential.
+        - AWX - the workflow ``Sentinel switchover`` moves a master after an approval,
+          with a survey of eight questions.
+        - The check ``module_arguments`` warns if a node gets ``--loadmodule`` on
+          its command line, as in the official Redis 8 image. Such a node cannot start
+          again once a switchover or a failover has rewritten its file. The warning
+          does not trigger ``fail_on``.
+        - failover - the module warns, also in a dry run, if the old master would
+          be listed at a second address, so that the failback would be refused. That
+          was only a note.
+        - failover role - ``failover_save_roles`` saves the roles after a killed run,
+          so that AWX can finish a cancelled job.
+        - recover - while it waits, it says why and for how long, at growing intervals.
+          It states an error that all nodes share only once. With ``brief``, ``notes``
+          repeats the cause of a refusal, so that it is on the last screen.
+        - topology_info - ``aof_rewriting`` says whether a node is writing its append-only
+          file anew.
+      release_summary: '``recover`` replaces an unreachable master only on proof,
+        and otherwise asks for your decision. A team can run a switchover from AWX
+        without a shell. Rolling maintenance waits for append-only files. ``docs/guides/upgrade.md``
+        lists what to check when you upgrade.'
+    fragments:
+      - awx.yml
+      - earlier-plays.yml
+      - failback-warning.yml
+      - ignored-hellos.yml
+      - maintenance-windows.yml
+      - outages.yml
+      - restarts.yml
+      - summary.yml
+    release_date: '2026-12-31'
