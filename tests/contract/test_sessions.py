@@ -11,6 +11,7 @@ import sys
 
 import pytest
 
+from lab.engine import lacking
 from lab.errors import SKIPPED_FILE
 
 pytestmark = pytest.mark.tooling
@@ -47,3 +48,11 @@ def test_a_session_reports_how_its_steps_ended(line, ci, result, reason, tmp_pat
     why = f"nox > first was skipped {reason}\n" if reason else ""
     assert ran.stderr.endswith(f"nox > * first: {result}\nnox > * next: success\n{why}")
     assert (ran.returncode, ran.stdout) == (int(result == "failed"), "second step\n")
+
+
+def test_an_ordinary_user_is_not_told_that_dockerd_is_missing(monkeypatch):
+    """Debian has it in /usr/sbin, which is only in the PATH of root."""
+    monkeypatch.setenv("DOCKER_HOST", "unix://missing.sock")
+    monkeypatch.setenv("PATH", "/usr/bin:/bin")
+    monkeypatch.setattr(os, "geteuid", lambda: 1000)
+    assert lacking().endswith("install and start Docker, and join the group docker")

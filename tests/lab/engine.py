@@ -49,11 +49,11 @@ def lacking() -> str:
     """Return what this machine lacks to run containers, and how to install it. The text is empty if it lacks nothing."""
     if answers(os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")):
         return ""
+    if os.geteuid() != 0:
+        return "no Docker engine answers this user: install and start Docker, and join the group docker"
     missing = [program for program in ("dockerd", "docker", "ip", "mmdebstrap") if not shutil.which(program)]
     if missing:
         return f"no Docker engine answers, and {', '.join(missing)} is missing: sudo apt-get install docker.io iproute2 mmdebstrap"
-    if os.geteuid() != 0:
-        return "no Docker engine answers, and only root can start one: start Docker, or become root"
     try:
         subprocess.run(["unshare", "--mount", "--net", "true"], check=True, capture_output=True)
     except (OSError, subprocess.CalledProcessError):
