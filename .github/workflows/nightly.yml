@@ -33,6 +33,7 @@ jobs:
           - variables
           - playbooks
           - roles
+          - awx-setup
           - commands
           - pages
           - releases

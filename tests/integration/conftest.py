@@ -19,6 +19,7 @@ FOR_ANY_PROCESS = tuple(
     HERE + beginning
     for beginning in (
         "ad_hoc/test_progress.py",
+        "awx/test_setup.py",
         "bench/",
         "lab/test_demo.py::test_interrupted",
         "lab/test_deployment.py",

@@ -33,6 +33,7 @@ INTEGRATION = {
     "variables": ("roles/test_variable*", "roles/test_words.py", "roles/test_site.py"),
     "playbooks": ("roles/test_failover*", "roles/test_dr*", "roles/test_fleet.py", "roles/test_window.py"),
     "roles": ("roles/*",),
+    "awx-setup": ("awx/test_setup.py",),
     "commands": ("ad_hoc/*", "awx/*", "inventory/*", "lookup/*"),
     "pages": ("pages/*", "report/*"),
     "releases": ("releases/*",),
