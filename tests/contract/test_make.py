@@ -174,7 +174,7 @@ def test_ci_installs_everything_and_runs_each_linter_and_both_halves_of_every_su
     assert sorted(sessions_in(calls)) == sorted([*LINTERS, "coverage", *halves])
 
 
-@pytest.mark.parametrize("failing", ["timed-smoke", "timed-rest", "sanity"])
+@pytest.mark.parametrize("failing", ["timed-smoke", "timed-rest", "integration-rest", "sanity"])
 def test_ci_fails_if_one_session_fails_and_still_runs_the_others(failing: str, tmp_path: Path) -> None:
     code, calls = run_ci(tmp_path, f'case "$*" in *{failing}*) exit 1; esac')
     assert code == 1
