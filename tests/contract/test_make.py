@@ -151,13 +151,17 @@ def test_make_test_takes_the_set_up_without_system_packages(typed: Mapping[str, 
 
 
 def run_ci(folder: Path, then: str = "") -> tuple[int, list[list[str]]]:
-    """Run `.ci/run` with stand-ins, which end with the shell command `then`. Return its exit code and the calls."""
+    """Run `.ci/run` with stand-ins, which end with the shell command `then`. Return its exit code and the calls.
+
+    What it printed is in `folder / "output"`.
+    """
     programs = dict(recording(folder / "calls", "python"))
     programs[".cache/venv/bin/python"] += f"\n{then}"
     checkout = checkout_for_make(folder, {**programs, ".ci/run": "", "bin/apt-get": "true"})
     (checkout / ".ci/run").write_text((CHECKOUT / ".ci/run").read_text())
     environment = environment_of_make(PATH=f"{checkout / 'bin'}:{os.environ['PATH']}")
     ran = subprocess.run([checkout / ".ci/run"], env=environment, check=False, capture_output=True)
+    (folder / "output").write_bytes(ran.stdout)
     return ran.returncode, recorded(folder / "calls")
 
 
@@ -179,6 +183,18 @@ def test_ci_fails_if_one_session_fails_and_still_runs_the_others(failing: str, t
     code, calls = run_ci(tmp_path, f'case "$*" in *{failing}*) exit 1; esac')
     assert code == 1
     assert {"timed-smoke", "timed-rest", *LINTERS} <= set(sessions_in(calls))
+
+
+@pytest.mark.parametrize(
+    ("failing", "line"),
+    [
+        ("integration-rest", "FAILED tests/test_a.py::test_b - assert 1 == 2"),
+        ("sanity", "nox > Session sanity failed."),
+    ],
+)
+def test_the_last_lines_of_ci_name_what_failed(failing: str, line: str, tmp_path: Path) -> None:
+    run_ci(tmp_path, f'seq 100; case "$*" in *{failing}*) echo "{line}" >&2; exit 1; esac')
+    assert line in (tmp_path / "output").read_text().splitlines()[-5:]
 
 
 def test_what_the_quick_tests_leave_out_is_there() -> None:
