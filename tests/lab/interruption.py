@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import signal
+import time
 from collections.abc import Iterator
 
 _ENDS = (signal.SIGINT, signal.SIGTERM)
@@ -36,10 +37,12 @@ def interruptible() -> Iterator[None]:
 def wait_until_told_to_end() -> None:
     """Wait for Ctrl-C or SIGTERM. After that, neither of them is heard any more, so nothing disturbs the clean-up.
 
-    `signal.pause` would not do: it sleeps on if the signal comes right before it.
+    `signal.pause` and `signal.sigwait` would not do: they sleep on if the kernel gives the signal to another thread.
     """
-    signal.pthread_sigmask(signal.SIG_BLOCK, _ENDS)
-    signal.sigwait(_ENDS)
+    for number in _ENDS:
+        signal.signal(number, _hear)
+    while not _asked:
+        time.sleep(0.1)
 
 
 def _hear(number: int, _frame: object) -> None:

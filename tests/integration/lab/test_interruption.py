@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""`make lab` ends on a signal, whichever of its threads the kernel gives it to."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+PROGRAM = """
+import signal, sys, threading
+from lab.interruption import wait_until_told_to_end
+
+number = signal.Signals[sys.argv[1]]
+ended = threading.Event()
+
+def take_signals():
+    while not ended.wait(0.05):
+        signal.pthread_kill(threading.get_ident(), number)
+
+signal.signal(number, lambda *_: None)
+taker = threading.Thread(target=take_signals)
+taker.start()
+wait_until_told_to_end()
+ended.set()
+taker.join()
+signal.raise_signal(number)
+print("cleaned up")
+"""
+
+
+@pytest.mark.parametrize("name", ["SIGINT", "SIGTERM"])
+def test_a_signal_to_another_thread_ends_the_wait_and_a_second_one_spares_the_clean_up(name):
+    tests = Path(__file__).resolve().parents[2]
+    said = subprocess.check_output([sys.executable, "-c", PROGRAM, name], cwd=tests, text=True, timeout=60)
+    assert said == "cleaned up\n"
