@@ -30,6 +30,8 @@ from lab.servers import Server, find_server
 
 FOLDER_VARIABLE = "REDIS_HA_LAB_FOLDER"
 """The environment variable that says where deployments keep their files. By default that is the folder for temporary files."""
+TEMPORARY_VARIABLES = ("TMPDIR", FOLDER_VARIABLE)
+"""Set all of these to keep every file of a program in one folder."""
 if TYPE_CHECKING:
     from lab.certificates import Certificates
 

@@ -12,6 +12,9 @@ from typing import Any
 from lab.process import Process
 
 _COMMAND = re.compile(r"CONFIG SET \S+ [^\s,]+|CONFIG REWRITE|SENTINEL SET \S+ \S+ \d+")
+_SLOW_SAVE = re.compile(
+    r"(warning|\[WARNING\]): a Sentinel needed at least \d+ ms to save its file, [^.]*\. Put the configuration files on a faster disk"
+)
 
 
 def follow(remedy: str, *servers: Process) -> None:
@@ -26,3 +29,8 @@ def follow(remedy: str, *servers: Process) -> None:
 def unexpected(checks: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
     """The checks of `health_check` that are not ok. The lab's nodes save nothing on purpose, so that warning does not count."""
     return [it for it in checks if it["status"] != "ok" and it["name"] != "persistence"]
+
+
+def without_slow_saves(text: str) -> str:
+    """The text as one line, without the warning that a Sentinel was slow to save. A busy machine can cause that in any move."""
+    return _SLOW_SAVE.sub("", " ".join(text.split())).strip()

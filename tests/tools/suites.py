@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
@@ -92,15 +93,17 @@ NOT_QUICK = (
 """The unit tests that `make quick` leaves out. Together they take longer than all others."""
 # Sentinel writes its file during a switchover. On a slow disk, that alone can take longer than the module waits.
 _IN_MEMORY = {FOLDER_VARIABLE: "/dev/shm"} if os.access("/dev/shm", os.W_OK) else {}
+# A container's /dev/shm has 64 MB by default, which is enough only for the timed tests.
+_IN_AMPLE_MEMORY = _IN_MEMORY if _IN_MEMORY and shutil.disk_usage("/dev/shm").free > 2**31 else {}
 
 MAIN = "not exhaustive"
 SCENARIOS = "python tests/tools/scenarios.py"
 UNIT = Pytest(["tests/unit"])
 # From Python 3.14 on, measuring coverage costs hardly anything. With an older Python, it doubles the time.
 COVERAGE = replace(UNIT, options=["--cov", "--cov-report="], case=ENDS[1])
-CONTRACT = Pytest(["tests/contract"])
+CONTRACT = Pytest(["tests/contract"], variables=_IN_AMPLE_MEMORY)
 # These tests often wait for servers. tests/integration/conftest.py says which of them share a process.
-INTEGRATION = Pytest(["tests/integration"], processes=6)
+INTEGRATION = Pytest(["tests/integration"], processes=6, variables=_IN_AMPLE_MEMORY)
 # One at a time: the module promotes a replica itself only if it is not held up for a twentieth of a second.
 TIMED = Pytest(["tests/integration"], "timed", processes=0, variables=_IN_MEMORY)
 

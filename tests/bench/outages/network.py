@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import TypeVar
 
+from lab.deployment import TEMPORARY_VARIABLES
 from lab.errors import LabError, NotAvailableError
 
 ADDRESSES = ("127.0.0.11", "127.0.0.12", "127.0.0.13")
@@ -41,7 +42,8 @@ def in_own_network(call: Callable[[], _Result]) -> _Result:
         exchange.write_bytes(pickle.dumps(call))
         program = f"import sys; from {__name__} import _serve; _serve(sys.argv[1])"
         words = ("setpriv", "--pdeathsig", "KILL", "--", *_UNSHARE, sys.executable, "-c", program, str(exchange))
-        _run(*words, PYTHONPATH=os.pathsep.join(sys.path), TMPDIR=folder, XTABLES_LOCKFILE=f"{folder}/lock")
+        temporary = dict.fromkeys(TEMPORARY_VARIABLES, folder)
+        _run(*words, PYTHONPATH=os.pathsep.join(sys.path), XTABLES_LOCKFILE=f"{folder}/lock", **temporary)
         result: _Result = pickle.loads(exchange.read_bytes())
     return result
 

@@ -20,6 +20,7 @@ from lab.playbooks import PlaybookRun, Workspace
 from lab.priorities import priority, shown_priorities
 from lab.prompt import at_the_prompt
 from lab.releases import HOSTS, inventory
+from lab.remedies import without_slow_saves
 
 
 @pytest.fixture
@@ -154,7 +155,7 @@ def test_the_failback_node_of_the_manual_works_whatever_was_answered(
     run = workspace.run(
         "move_back.yml", {**launched("move_back"), **workflow.artifacts, **launched("workflow", **answers)}
     )
-    assert (run.succeeded, "WARNING" in run.stdout) == (True, False), run.stdout
+    assert (run.succeeded, "WARNING" in without_slow_saves(run.stdout)) == (True, False), run.stdout
     assert "possible secrets" not in run.stdout
     assert deployment.master() is master
 

@@ -21,6 +21,7 @@ from lab import Deployment, LabError, find_server
 from lab.clients.application import Application
 from lab.clients.libraries import CLUSTER_CLIENTS
 from lab.cluster import Cluster
+from lab.deployment import TEMPORARY_VARIABLES
 from lab.make import REAL, checkout_for_make, environment_of_make
 from lab.modules import CHECKOUT, COLLECTIONS
 from lab.pages import command_of_a_page
@@ -41,7 +42,7 @@ def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) ->
         "docs/internals/benchmarks.md", f"{page} --cases proxy-1 --runs 1 --baseline= --out {out}"
     )
 
-    environment = {**environment_of_make(), "TMPDIR": str(temporary)}
+    environment = {**environment_of_make(), **dict.fromkeys(TEMPORARY_VARIABLES, str(temporary))}
     subprocess.run(["bash", "-c", briefly], cwd=checkout, env=environment, check=True)
 
     made = [json.loads(line) for line in out.read_text().splitlines()]

@@ -17,6 +17,7 @@ from typing import Any
 import pytest
 
 from lab.demo import WIDTH, find_troubles
+from lab.deployment import TEMPORARY_VARIABLES
 from lab.machine import times_slower
 from lab.make import REAL, checkout_for_make, environment_of_make
 from lab.recorder import Recording
@@ -77,7 +78,7 @@ def shown(temporary: Path, tmp_path_factory: pytest.TempPathFactory) -> subproce
     return subprocess.run(
         ["make", "demo"],
         cwd=checkout_for_make(tmp_path_factory.mktemp("checkout"), REAL),
-        env=environment_of_make(TMPDIR=str(temporary)),
+        env=environment_of_make(**dict.fromkeys(TEMPORARY_VARIABLES, str(temporary))),
         capture_output=True,
         text=True,
         timeout=800,
@@ -133,7 +134,8 @@ def test_it_leaves_nothing_behind(temporary: Path) -> None:
 def test_interrupted_while_ansible_runs_it_leaves_nothing_behind(tmp_path: Path) -> None:
     process = subprocess.Popen(
         [sys.executable, "-m", "lab.demo"],
-        env=os.environ | {"PYTHONPATH": str(Path(__file__).resolve().parents[2]), "TMPDIR": str(tmp_path)},
+        env=os.environ
+        | {"PYTHONPATH": str(Path(__file__).resolve().parents[2]), **dict.fromkeys(TEMPORARY_VARIABLES, str(tmp_path))},
         stdout=subprocess.PIPE,
         text=True,
     )

@@ -17,6 +17,7 @@ import pytest
 
 from lab import Deployment
 from lab.certificates import make_certificates
+from lab.deployment import TEMPORARY_VARIABLES
 from lab.process import Process
 from lab.recorder import (
     Access,
@@ -316,7 +317,7 @@ def test_the_writers_end_with_the_process_that_started_them(shared: Deployment, 
     writer_program(client)
     argv = [sys.executable, "-c", program, client, *shared.sentinel_addresses]
     tests = str(Path(__file__).parents[2])
-    environment = os.environ | {"TMPDIR": str(tmp_path), "PYTHONPATH": tests}
+    environment = os.environ | {**dict.fromkeys(TEMPORARY_VARIABLES, str(tmp_path)), "PYTHONPATH": tests}
     with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment) as caller:
         assert caller.stdout is not None
         assert caller.stdout.readline() == "writing\n"

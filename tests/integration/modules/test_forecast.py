@@ -16,6 +16,7 @@ import pytest
 from lab import Deployment
 from lab.disturbed_run import run_with
 from lab.errors import NotAvailableError
+from lab.remedies import without_slow_saves
 from lab.servers import Server, find_server
 
 SLOW_FSYNC = """
@@ -53,6 +54,7 @@ def test_a_slow_disk_is_named_and_corrects_the_forecast(tmp_path: Path, delay_ms
     (note,) = (it for it in result["notes"] if "its disk is slow" in it)
     assert result["plan"]["expected_write_stop_ms"] >= 5 * delay_ms
     assert note.startswith("warning: ") or delay_ms < 300
+    assert without_slow_saves(note) == ("" if note.startswith("warning: ") else note)
 
 
 def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> None:

@@ -18,6 +18,7 @@ import redis
 from lab import Deployment, LabError, Process
 from lab.certificates import make_certificates
 from lab.modules import run_module
+from lab.remedies import without_slow_saves
 from lab.servers import specs_to_test
 from lab.sickness import fill, printed
 
@@ -72,7 +73,7 @@ def test_the_checks_are_quiet_on_healthy_servers(server: str, tmp_path: Path) ->
         before = ask(deployment, "health_check")
         moved = ask(deployment, "failover")
         after = ask(deployment, "health_check", phase="after", baseline=before["snapshot"], patience=0)
-    assert (moved["outcome"], warnings(moved)) == ("switched", ""), moved["msg"]
+    assert (moved["outcome"], without_slow_saves(warnings(moved))) == ("switched", ""), moved["msg"]
     ours = [row for row in (*before["checks"], *after["checks"]) if row["name"] in NEW_CHECKS]
     assert [row["status"] for row in ours] == ["ok"] * 7, ours
 

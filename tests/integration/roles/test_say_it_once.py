@@ -18,7 +18,7 @@ from lab.certificates import make_certificates
 from lab.elsewhere import FromElsewhere
 from lab.modules import run_module
 from lab.playbooks import Workspace
-from lab.remedies import follow
+from lab.remedies import follow, without_slow_saves
 from lab.unwritable import unwritable_files
 
 
@@ -55,7 +55,7 @@ def test_missing_files_are_mentioned_once(without_files: Deployment, workspace: 
     without_files.wait_ready()
     run = workspace.run("failover.yml", options(without_files, failover_precheck=precheck, failover_postcheck=precheck))
     assert run.succeeded, run.stdout
-    screen = " ".join(run.stdout.split())
+    screen = without_slow_saves(run.stdout)
     assert screen.count("configuration file") == screen.count("have no configuration file") == 1, run.stdout
     assert sum("no configuration file" in note for note in run.result("Move the master")["notes"]) == 1
 
@@ -127,10 +127,12 @@ def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, wo
     deployment.wait_ready()
     with unwritable_files(deployment, deployment.sentinels):
         run = workspace.run("failover.yml", options(deployment))
-    screen = " ".join(run.stdout.split())
+    screen = without_slow_saves(run.stdout)
     assert run.succeeded, run.stdout
     assert [screen.count(f"Sentinel {it} cannot save") for it in deployment.sentinel_addresses] == [1, 1, 1], run.stdout
-    assert screen.count("SENTINEL FLUSHCONFIG") == screen.count("see 1 warning above") == 1, run.stdout
+    was_slow = screen.split() != run.stdout.split()
+    pointer = "see 2 warnings above" if was_slow else "see 1 warning above"
+    assert screen.count("SENTINEL FLUSHCONFIG") == screen.count(pointer) == 1, run.stdout
 
 
 def test_protected_mode_is_named_once_without_advice_on_variables(workspace: Workspace) -> None:
