@@ -9,6 +9,7 @@ import select
 import socket
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+from io import RawIOBase
 from typing import Self
 
 from lab.deployment import Deployment
@@ -25,11 +26,23 @@ def connection(node: Process, *setup: str) -> Iterator[socket.socket]:
 
 
 def ask(opened: socket.socket, command: str) -> bytes:
-    """Send a command, and return its reply, which must be short. It is empty if the server has closed the connection."""
+    """Send a command, and return its whole reply. It is empty if the server has closed the connection."""
     with suppress(ConnectionError):
         opened.sendall(f"{command}\r\n".encode())
-        return opened.recv(65_536)
+        with opened.makefile("rb", buffering=0) as stream:
+            return _reply(stream)
     return b""
+
+
+def _reply(stream: RawIOBase) -> bytes:
+    """Read one reply, and no byte more. Before Redis 7.0, even a short one may arrive in several pieces."""
+    head = stream.readline()
+    if head.startswith((b"*", b"%", b">")):
+        items = int(head[1:]) * (2 if head.startswith(b"%") else 1)
+        return head + b"".join(_reply(stream) for _item in range(items))
+    if head.startswith(b"$") and int(head[1:]) >= 0:
+        return head + b"".join(stream.read(1) or b"" for _byte in range(int(head[1:]) + 2))
+    return head
 
 
 def block(deployment: Deployment, node: Process, opened: socket.socket, command: str) -> None:
