@@ -817,6 +817,9 @@ releases:
           has only a Sentinel. A drain used to leave the master on such a host.
         - failover - a run that only saves the roles no longer says that it has repaired
           something.
+        - failover - if Sentinel replaces the new master before it has reached it,
+          the run reports ``moved_on``. It used to report success. This can happen
+          if ``down-after-milliseconds`` is 1000 or less.
         - failover - if nodes cannot rewrite ``redis.conf``, the headline says so.
           If none can, the printed failback has ``rewrite_config=false``, and succeeds.
         - failover - if the new master refuses writes because no replica can connect

@@ -164,7 +164,7 @@ def replace_master(deployment: Deployment, master: Process) -> Process:
     """Kill the master, and return the one that the Sentinels promote."""
     master.kill()
     for sentinel in deployment.sentinels:
-        sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 1000, "failover-timeout", 5000)
+        sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 2000, "failover-timeout", 5000)
 
     def has_ended() -> bool:
         is_idle = not any("failover_in_progress" in broken.entry(it)["flags"] for it in deployment.sentinels)

@@ -74,7 +74,8 @@ def _writes_by_itself(context: CheckContext, node: NodeView, module: str) -> boo
 
 @CheckSpec(
     "pause_budget",
-    "`down-after-milliseconds` is at least 2000. A lower value leaves little time for the write pause.",
+    "`down-after-milliseconds` is at least 2000. A lower value leaves little time for the write pause. "
+    "At 1000 or less, Sentinel may also replace a new master before it has connected to it.",
     before=360,
     statuses=(WARNING,),
 )

@@ -103,7 +103,7 @@ def test_configuration_can_be_rewritten(shared: Deployment) -> None:
 
 def test_the_oldest_server_fails_over_by_itself() -> None:
     oldest = known_specs()[0]
-    with Deployment(oldest, down_after_ms=1000) as deployment:
+    with Deployment(oldest, down_after_ms=2000) as deployment:
         assert deployment.server.name.startswith(oldest)
         old = deployment.master()
         old.kill()

@@ -45,7 +45,7 @@ def shared() -> Iterator[Deployment]:
 @pytest.fixture
 def own() -> Iterator[Deployment]:
     """A deployment for one test, which may move, stop or kill the master."""
-    with Deployment(down_after_ms=1000) as deployment:
+    with Deployment(down_after_ms=2000) as deployment:
         yield deployment
 
 

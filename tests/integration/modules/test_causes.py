@@ -138,7 +138,7 @@ def test_a_sentinel_that_came_back_with_another_run_id_before_redis_7() -> None:
 
 
 def test_a_sentinel_that_does_not_get_into_the_master(server: str) -> None:
-    with Deployment(server, down_after_ms=1000, **PASSWORDS) as deployment:
+    with Deployment(server, down_after_ms=2000, **PASSWORDS) as deployment:
         wrong = deployment.sentinels[2]
         wrong.stop()
         text = wrong.config_path.read_text()

@@ -23,7 +23,7 @@ from lab.modules import COLLECTIONS, run_module
 
 @pytest.fixture
 def deployment() -> Iterator[Deployment]:
-    with Deployment(replicas=2, sentinels=3, down_after_ms=1000) as running:
+    with Deployment(replicas=2, sentinels=3, down_after_ms=2000) as running:
         yield running
 
 
@@ -174,7 +174,7 @@ def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_c
 
 def test_a_master_that_is_down_and_that_sentinel_does_not_move_is_moved_plainly() -> None:
     """After a failover that came to nothing, Sentinel begins none for two minutes (twice failover-timeout)."""
-    with Deployment(replicas=2, sentinels=1, down_after_ms=1000, node_config=["replica-priority 0"]) as stuck:
+    with Deployment(replicas=2, sentinels=1, down_after_ms=2000, node_config=["replica-priority 0"]) as stuck:
         sentinel, old_master = stuck.sentinels[0], stuck.master()
         old_master.kill()
         stuck.wait_for(lambda: "-failover-abort-no-good-slave" in sentinel.log_text(), 30, "Sentinel to give up")

@@ -21,7 +21,7 @@ KEYS = 100
 
 @pytest.fixture
 def deployment() -> Iterator[Deployment]:
-    with Deployment(replicas=2, sentinels=3, down_after_ms=1000, failover_timeout_ms=5000) as running:
+    with Deployment(replicas=2, sentinels=3, down_after_ms=2000, failover_timeout_ms=5000) as running:
         running.ask_every_second()
         yield running
 

@@ -29,27 +29,33 @@ It waits longer only if it has connected within the last second.
 """
 
 
-def wait_for_answers(run: Run, master: Address, meanwhile: Callable[[], None]) -> None:
+def wait_for_answers(run: Run, master: Address, meanwhile: Callable[[], None]) -> bool:
     """Wait until every Sentinel that reports the new master has reached it. Record a timeout as unfinished work.
 
     A Sentinel reconnects when it switches masters, so connection and login problems show only now. Sentinels that saw
     this node as down before the switchover are skipped. ``meanwhile`` is called repeatedly during the wait.
+
+    Returns:
+        Whether a Sentinel has begun or finished another failover meanwhile. False after a timeout.
     """
     excused = {view.address for view, row in run.snapshot.rows(master) if row.flags & CALLED_DOWN}
     sentinels = [address for address in run.sentinels if address not in excused]
     waiting: dict[Address, MasterEntry] = {}
+    has_moved_on = False
     for wait in run.polling_loop(_poll_interval_s, DEAD_SERVER_WAIT_S):
         entries = {address: reply.entry for address, reply in poll_sentinels(run, of=sentinels).replies.items()}
         waiting = {
             at: entry for at, entry in entries.items() if run.same_now(entry.address, master) and not entry.has_answered
         }
+        has_moved_on |= any(it.failover_in_progress or not run.same_now(it.address, master) for it in entries.values())
         if not waiting:
-            return
+            return has_moved_on
         sentinels = list(waiting)
         wait.pending = unanswered(run.snapshot, master, waiting).detail
         meanwhile()
     check = unanswered(run.snapshot, master, waiting)
     run.record.new_master_unseen(check.detail, check.remedy)
+    return False
 
 
 def _poll_interval_s(waited_s: float) -> float:

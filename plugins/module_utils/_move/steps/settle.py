@@ -121,13 +121,13 @@ def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadli
         while True:
             waiting = _waiting(run, plan, master)
             ended = _wait_for_servers_and_clients(run, plan, master, waiting, latest_s)
+            if ended is None:
+                _save_roles(run, plan, master, waiting)
+                ended = _verify_sentinels(run, plan, master, waiting, latest_s)
             if not isinstance(ended, Address):
                 break
             master = ended
             run.record.sentinel_prevailed(master)
-        if ended is None:
-            _save_roles(run, plan, master, waiting)
-            _verify_sentinels(run, master, waiting)
         record_replicas(run, master, waiting)
         _notice_restart(run, plan, master, waiting)
         if ended is not None:
@@ -136,11 +136,18 @@ def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadli
         run.timeline.add(EntryKind.NOT_SETTLED if unsettled else EntryKind.SETTLED, master, unsettled)
 
 
-def _verify_sentinels(run: Run, master: Address, waiting: _Settling) -> None:
+def _verify_sentinels(
+    run: Run, plan: Plan, master: Address, waiting: _Settling, deadline_s: float
+) -> FailoverError | Address | None:
+    """Check that the Sentinels have saved and reached ``master``. Return the same as :func:`_wait_settled`."""
     notice_unsaved_sentinels(run)
     # A dead or demoted new master has already been recorded as unfinished work.
-    if master not in waiting.unsettled(master):
-        wait_for_answers(run, master, lambda: disconnect_stranded_if_due(run))
+    if master in waiting.unsettled(master):
+        return None
+    if wait_for_answers(run, master, lambda: disconnect_stranded_if_due(run)) and not waiting.gave_up:
+        # Sentinel may need a second to connect. With a down-after that short, it replaces a healthy master.
+        return _wait_settled(run, plan, master, waiting, max(deadline_s, run.clock.now_s() + DEAD_SERVER_WAIT_S))
+    return None
 
 
 def _save_roles(run: Run, plan: Plan, master: Address, waiting: _Settling) -> None:

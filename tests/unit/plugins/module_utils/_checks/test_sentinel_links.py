@@ -12,6 +12,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosi
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_master_entry
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import everything, missing
 from unit.builders import OM, R, S, master_entry, master_node, replica_entry, snapshot
+from unit.faults import Fault
 from unit.runs import run
 from unit.situations import Case, after, before, case_after, nodes, unreachable, views, views_after, with_view
 from unit.world import World
@@ -112,3 +113,21 @@ def test_a_move_warns_of_a_sentinel_that_cannot_save(rewrite_config: bool, warni
     result = run(world, rewrite_config=rewrite_config)
     assert result["outcome"] == "switched"
     assert sum(note.startswith("warning: Sentinel") for note in result["notes"]) == warnings
+
+
+@pytest.mark.parametrize("promotion", ["program", "sentinel"])
+@pytest.mark.parametrize("head_start_s", [0.0, 4.0], ids=["in progress", "finished"])
+def test_a_move_reports_a_failover_that_begins_while_it_waits_for_answers(promotion: str, head_start_s: float) -> None:
+    world = World(1)
+    sentinel = next(iter(world.sentinels.values()))
+
+    def fail_over_again() -> None:
+        world.advance(1.5)
+        world.start_failover(sentinel)
+        world.advance(head_start_s)
+
+    world.faults.append(Fault("run", "SENTINEL FLUSHCONFIG", sentinel.address, action=fail_over_again))
+    result = run(world, target=R, promotion=promotion)
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "moved_on", False)
+    (master,) = (address for address, node in world.nodes.items() if node.is_master)
+    assert result["new_master"] == master.as_result() != R.as_result()
