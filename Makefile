@@ -26,7 +26,8 @@ ROLLING_ARGS ?=
 VERSION ?=
 
 NOX := python -m nox --noxfile tests/tools/noxfile.py
-IN_PAIRS := --jobs=2 --keep-going --no-print-directory
+# A linter uses one core, so make runs two at a time. The longest ones stand first.
+IN_PAIRS := --jobs=2 --output-sync --keep-going --no-print-directory
 OTHER_LINTERS := sanity lint artifact docs floor changelog licences
 LINTERS := $(OTHER_LINTERS) types style
 HALVED := contract timed integration molecule
@@ -61,14 +62,7 @@ test: setup-test  ## Run ruff, mypy, the unit and contract tests, and the smoke 
 
 .PHONY: test-rest
 test-rest: setup  ## Run what else a pull request must pass: the other linters, and the main tests of each suite
-	@$(MAKE) $(IN_PAIRS) rest-suites rest-linters; status=$$?; cat .cache/linters.log; $(NOX) -s timed-rest && exit $$status
-
-# The linters use the processor while the first integration tests wait for servers. Nothing may run beside the timed tests.
-.PHONY: rest-suites rest-linters
-rest-suites:
-	@MAKEFLAGS= $(NOX) -s integration-rest contract-rest molecule-rest
-rest-linters:
-	@$(NOX) -s $(OTHER_LINTERS) >.cache/linters.log 2>&1
+	@$(NOX) -s $(HALVED:=-rest); tests=$$?; $(MAKE) $(IN_PAIRS) $(OTHER_LINTERS) && exit $$tests
 
 .PHONY: test-all
 test-all: setup  ## Run all parts, one after the other; takes many hours
@@ -84,7 +78,7 @@ mutants: setup-quick  ## List the conditions of the safety rules that no unit te
 
 .PHONY: linters
 linters: setup  ## Run all linters in parallel
-	@$(MAKE) $(IN_PAIRS) --output-sync $(LINTERS)
+	@$(MAKE) $(IN_PAIRS) $(LINTERS)
 
 # These install no system package.
 $(BY_PIP_ALONE): setup-quick

@@ -115,7 +115,7 @@ def mark_further_versions(items: list[pytest.Item]) -> None:
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Sort the tests: first the single tests of modules, then the units with the longest time limits, then those with the most tests.
 
-    Those single tests mostly wait. In `make test-rest`, the linters use the processor meanwhile.
+    Those single tests mostly wait for Sentinel's timers, so they run before the playbooks keep the processor busy.
     """
     mark_further_versions(items)
     sizes = Counter(unit_of(item.nodeid) for item in items)
