@@ -340,8 +340,10 @@ class Stage:
     def kill_master(self) -> None:
         """The next ordinary event. The Sentinels react quickly, so that the trial is short."""
         master = self.serving()
-        for sentinel in (sentinel for sentinel in self._sentinels if sentinel.alive):
-            sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 3000, "failover-timeout", 4000)
+        living = (sentinel for sentinel in self._sentinels if sentinel.alive)
+        # If all notice at once, each may vote for itself. That costs eight seconds, which the control would not lose.
+        for sentinel, after_ms in zip(living, (2700, 3000, 3300), strict=False):
+            sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", after_ms, "failover-timeout", 4000)
         if master is not None:
             master.kill()
 
