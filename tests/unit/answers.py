@@ -157,7 +157,7 @@ class NodeAnswers:
             f"sync_full:{node.sync_full}",
             f"sync_partial_ok:{node.sync_partial}",
             f"rdb_changes_since_last_save:{int(node.changes)}",
-            "rdb_last_save_time:1700000000",
+            f"rdb_last_save_time:{node.saved_at_s}",
             "# Replication",
             f"role:{'master' if node.is_master else 'slave'}",
         ]

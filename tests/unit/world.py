@@ -86,6 +86,7 @@ class Node:
     sync_partial: int = 0
     changes: float = 0.0
     """How much clients have written since the data were last saved."""
+    saved_at_s: int = 1_700_000_000
 
     @property
     def is_master(self) -> bool:

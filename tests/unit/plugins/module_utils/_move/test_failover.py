@@ -612,6 +612,40 @@ def test_a_failover_that_begins_while_a_replica_does_not_catch_up_leaves_one_mas
     assert len(masters(world)) == 1
 
 
+def test_the_master_is_not_demoted_while_another_replica_that_sentinel_may_choose_is_behind() -> None:
+    world = World(1)
+
+    def fall_behind() -> None:
+        world.nodes[S].stuck = True
+        world.advance(0.01)
+        prefer(world, S)
+
+    world.faults.append(Fault("run", PAUSE, OM, action=fall_behind))
+    result = run(world, promotion="sentinel", catch_up_timeout_s=0.5)
+    assert world.lost() == 0
+    assert (result["outcome"], result["error"]) == ("aborted", "catch_up_timeout")
+    assert list(result["seen"]["behind"]) == [str(S)]
+    assert not world.sent(DEMOTE)
+
+
+def test_a_save_does_not_hide_what_a_script_writes_behind_the_fence() -> None:
+    """The save resets the counter of changes, so it is 0 both before and after the write."""
+    world = World(1, modern=False)
+    world.bytes_per_s = 0
+    om = world.nodes[OM]
+    om.changes = 0
+
+    def evaluate_and_save() -> None:
+        om.set_offset(om.offset + 500)
+        om.saved_at_s += 1
+        world.acknowledged[om.replid] = om.offset
+
+    world.faults.append(Fault("run", DEMOTE, OM, action=evaluate_and_save))
+    result = run(world)
+    assert world.lost() == 0
+    assert any(line["kind"] == "rolled_back" for line in result["timeline"])
+
+
 def test_a_replica_that_does_not_catch_up_under_the_fence() -> None:
     world = World(1)
 

@@ -12,6 +12,7 @@ from unit.plugins.module_utils._recover.test_choice import EMPTY, LINKED, PROMOT
 
 WRITABLE = node(B, A, config={"replica-read-only": "no"})
 UNWRITTEN = {"rdb_changes_since_last_save": 0, "rdb_saves": 0, **PROMOTED}
+PROMOTED_NEXT = {"master_replid": "third", "master_replid2": PROMOTED["master_replid"], "second_repl_offset": 201}
 BEHIND, AHEAD = node(A, GONE), node(B, GONE, offset=200, **PROMOTED)
 LACKING = {
     "a master behind the fork": ([node(A, offset=50), node(B, **PROMOTED)], "has 50 bytes"),
@@ -27,6 +28,10 @@ LACKING = {
         "has 100 bytes",
     ),
     "nor does another master": ([BEHIND, AHEAD, node(C, **UNWRITTEN | {"master_replid": "third"})], "has 100 bytes"),
+    "two promotions later, the earlier fork counts": (
+        [node(A, offset=500), node(B, offset=200, **PROMOTED_NEXT), node(C, GONE, offset=200, **PROMOTED)],
+        "has 100 bytes",
+    ),
     "promoted": ([BEHIND, node(B, **PROMOTED)], ""),
     "promoted without a backlog": ([BEHIND, node(B, **PROMOTED, **JUST_STARTED)], "without a replication backlog"),
     "a replica without a backlog": ([BEHIND, node(B, GONE, **JUST_STARTED)], ""),
