@@ -160,13 +160,17 @@ def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_c
         old_master.kill()
         refused = fail_over(patient)
         assert (refused["outcome"], refused["error"]) == ("refused", "node_unreachable"), str(refused)
-        assert f"expected_master={old_master.address} strategy=plain" in refused["remedy"]
         assert "accept_loss" not in refused["remedy"], "the command is refused while a Sentinel hears the master"
         patient.wait_for(
             lambda: all(int(row(it, "MASTER", "mymaster")["last-ok-ping-reply"]) > 3000 for it in patient.sentinels),
             20,
             "all Sentinels to have heard nothing for three seconds",
         )
+        # Until now, a Sentinel that was just reconnecting could count as reaching the master.
+        refused = fail_over(patient)
+        assert (refused["outcome"], refused["error"]) == ("refused", "node_unreachable"), str(refused)
+        assert f"expected_master={old_master.address} strategy=plain" in refused["remedy"]
+        assert "accept_loss" not in refused["remedy"]
         result = fail_over(patient, strategy="plain", expected_master=old_master.address)
         assert (result["outcome"], result["strategy"], result["lossless"]) == ("switched", "plain", False), str(result)
         assert patient.master() is not old_master
