@@ -119,10 +119,10 @@ def test_a_move_warns_of_a_sentinel_that_cannot_save(rewrite_config: bool, warni
 @pytest.mark.parametrize("head_start_s", [0.0, 4.0], ids=["in progress", "finished"])
 def test_a_move_reports_a_failover_that_begins_while_it_waits_for_answers(promotion: str, head_start_s: float) -> None:
     world = World(1)
-    sentinel = next(iter(world.sentinels.values()))
+    *_others, sentinel = world.sentinels.values()
 
     def fail_over_again() -> None:
-        world.advance(1.5)
+        world.advance(0.2)
         world.start_failover(sentinel)
         world.advance(head_start_s)
 
