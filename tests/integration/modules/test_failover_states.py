@@ -166,7 +166,7 @@ def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_c
             20,
             "all Sentinels to have heard nothing for three seconds",
         )
-        # Until now, a Sentinel that was just reconnecting could count as reaching the master.
+        # During those three seconds, a Sentinel that is just reconnecting can count as reaching the master.
         refused = fail_over(patient)
         assert (refused["outcome"], refused["error"]) == ("refused", "node_unreachable"), str(refused)
         assert f"expected_master={old_master.address} strategy=plain" in refused["remedy"]
