@@ -113,7 +113,10 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
 
         module, options = printed(result["remedy"])
         finished = run_module(module, **{**options, **login})
-    assert (finished["outcome"], finished["new_master"]["port"]) == ("unchanged", b.port), finished["msg"]
+    # The new master is held if it was ahead of its replica at the end, if only by a hello. The rerun ends that hold.
+    outcome = {(): "unchanged", (b.address,): "switched"}[tuple(result["held"])]
+    assert (finished["outcome"], finished["new_master"]["port"]) == (outcome, b.port), finished["msg"]
+    assert finished["held"] == []
     assert f"Add `replicaof {b.host} {b.port}` to its configuration" in result["remedy"]
     start_as(a, b)
     for sentinel in absent:
