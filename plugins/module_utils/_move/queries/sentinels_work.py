@@ -36,7 +36,8 @@ def wait_for_answers(run: Run, master: Address, meanwhile: Callable[[], None]) -
     this node as down before the switchover are skipped. ``meanwhile`` is called repeatedly during the wait.
 
     Returns:
-        Whether a Sentinel has begun or finished another failover meanwhile. False after a timeout.
+        Whether a Sentinel may have begun another failover meanwhile. True after a timeout, because the Sentinels that
+        had their answer were not asked again.
     """
     excused = {view.address for view, row in run.snapshot.rows(master) if row.flags & CALLED_DOWN}
     sentinels = [address for address in run.sentinels if address not in excused]
@@ -55,7 +56,7 @@ def wait_for_answers(run: Run, master: Address, meanwhile: Callable[[], None]) -
         meanwhile()
     check = unanswered(run.snapshot, master, waiting)
     run.record.new_master_unseen(check.detail, check.remedy)
-    return False
+    return True
 
 
 def _poll_interval_s(waited_s: float) -> float:

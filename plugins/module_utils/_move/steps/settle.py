@@ -25,7 +25,7 @@ from ..commands.disconnect_clients import disconnect_stranded_if_due, wait_until
 from ..commands.replica_priority import PriorityOverrides
 from ..commands.replicaof import repoint_if_safe
 from ..context import Run, each
-from ..faults.later_failover import epoch_of_move, later_failover, moved_on_error
+from ..faults.later_failover import epoch_of_move, later_failover, moved_on_error, moved_on_since
 from ..faults.no_master import restore_reported_master
 from ..faults.second_master import demote_again, notice_second_master
 from ..faults.split_brain import (
@@ -144,10 +144,13 @@ def _verify_sentinels(
     # A dead or demoted new master has already been recorded as unfinished work.
     if master in waiting.unsettled(master):
         return None
-    if wait_for_answers(run, master, lambda: disconnect_stranded_if_due(run)) and not waiting.gave_up:
-        # Sentinel may need a second to connect. With a down-after that short, it replaces a healthy master.
-        return _wait_settled(run, plan, master, waiting, max(deadline_s, run.clock.now_s() + DEAD_SERVER_WAIT_S))
-    return None
+    if not wait_for_answers(run, master, lambda: disconnect_stranded_if_due(run)):
+        return None
+    if waiting.gave_up or run.record.unseen_remedy:
+        # The time for waiting is over, but the result must still name the right master.
+        return moved_on_since(run, master)
+    # Sentinel may need a second to connect. With a down-after that short, it replaces a healthy master.
+    return _wait_settled(run, plan, master, waiting, max(deadline_s, run.clock.now_s() + DEAD_SERVER_WAIT_S))
 
 
 def _save_roles(run: Run, plan: Plan, master: Address, waiting: _Settling) -> None:

@@ -131,3 +131,27 @@ def test_a_move_reports_a_failover_that_begins_while_it_waits_for_answers(promot
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "moved_on", False)
     (master,) = (address for address, node in world.nodes.items() if node.is_master)
     assert result["new_master"] == master.as_result() != R.as_result()
+
+
+@pytest.mark.parametrize("is_replaced", [True, False])
+@pytest.mark.parametrize("awaited", ["replica", "sentinel"])
+def test_a_move_that_has_timed_out_reports_the_master_of_its_last_moment(awaited: str, is_replaced: bool) -> None:
+    world = World(1)
+    deaf, _other, leader = world.sentinels.values()
+    if awaited == "replica":
+        world.faults.append(Fault("die_before", f"REPLICAOF {R.host}", S))
+    else:
+        deaf.reconnection = "silent"
+
+    def fail_over_again() -> None:
+        deaf.drops_hellos = True
+        world.at(world.now_s + 0.2, lambda: world.start_failover(leader))
+        world.advance(4.0 if awaited == "replica" else 0.0)
+
+    if is_replaced:
+        world.faults.append(Fault("run", "SENTINEL FLUSHCONFIG", leader.address, action=fail_over_again))
+    result = run(world, target=R, promotion="program")
+    error = "moved_on" if is_replaced else {"replica": "left_to_do", "sentinel": "new_master_unseen"}[awaited]
+    assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", error, not is_replaced)
+    (master,) = (address for address, node in world.nodes.items() if node.is_master)
+    assert (result["new_master"], master != R) == (master.as_result(), is_replaced)
