@@ -82,14 +82,15 @@ def test_the_next_run_sends_away_the_writers_that_a_killed_one_has_left(deployme
     def kill(_run: object) -> None:
         raise SystemExit
 
-    options = {"target": deployment.replicas()[0].address}
+    old = deployment.master()
     with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port) as writer:
         wait_for_success(deployment, writer)
         with pytest.raises(SystemExit):
-            run_with(
-                {"disconnect": kill}, {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
-            )
+            run_with({"disconnect": kill}, {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"})
         deployment.wait_ready()
+        assert deployment.master() is not old
+        # On a busy machine Sentinel is faster than the run, and may promote either replica.
+        options = {"target": deployment.master().address}
         result = ask(deployment, **options)
         wait_for_success(deployment, writer)
         again = ask(deployment, **options)
