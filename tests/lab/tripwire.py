@@ -8,12 +8,19 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
+import socket
+import struct
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from lab.distance import Distance, Link, Tap
 from lab.errors import LabError
 from lab.orders import Transactions, changes
+
+_NETLINK_SOCK_DIAG, _SOCK_DIAG_BY_FAMILY, _NLM_F_REQUEST = 4, 20, 1
+_HEADER = struct.Struct("=IHH8x")
+_REQUEST = struct.Struct("!BB2xiHH16s16s4xq")
+_REPLY = struct.Struct("=68xI")
 
 
 class Tripwire(Distance, Tap):
@@ -59,7 +66,7 @@ class Tripwire(Distance, Tap):
         if self._instead:
             self._instead()
             return True
-        # On a busy machine the module may have given up this link, or /proc/net/tcp may skip its row.
+        # On a busy machine the module may have given up this link.
         pid = _sender([link]) or _sender(self._links)
         if pid is None:
             raise LabError("the module has closed its connections before it could be killed")
@@ -73,18 +80,30 @@ class Tripwire(Distance, Tap):
 
 def _sender(links: Iterable[Link]) -> int | None:
     """The id of a process at the client's end of one of the links."""
-    ports = []
-    for near in (link.to_client.sink for link in links):
+    names = set()
+    for link in links:
         # A link that was closed or reset has no peer.
         with contextlib.suppress(OSError):
-            ports.append([f"{near.getpeername()[1]:04X}", f"{near.getsockname()[1]:04X}"])
-    rows = (line.split() for line in Path("/proc/net/tcp").read_text().splitlines()[1:])
-    names = {f"socket:[{row[9]}]" for row in rows if [end[-4:] for end in row[1:3]] in ports}
-    # The module is one of the youngest processes.
-    for pid in sorted((int(name) for name in os.listdir("/proc") if name.isdecimal()), reverse=True):
-        if names & _open_files(pid):
-            return pid
-    return None
+            names.add(f"socket:[{_inode_of_peer(link.to_client.sink)}]")
+    # The module gives up within seconds, so begin with the youngest process. Process ids wrap around.
+    newest = int(Path("/proc/loadavg").read_text().split()[-1])
+    pids = [int(name) for name in os.listdir("/proc") if name.isdecimal()]
+    return next((pid for pid in sorted(pids, key=lambda it: (it > newest, -it)) if names & _open_files(pid)), None)
+
+
+def _inode_of_peer(near: socket.socket) -> int:
+    """The inode of the other end of a connection on loopback, or 0 if that is closed. See sock_diag(7).
+
+    /proc/net/tcp has it too, but on a busy machine it takes seconds to read, and skips rows.
+    """
+    (peer_host, peer_port), (host, port) = near.getpeername(), near.getsockname()
+    ends = (peer_port, port, socket.inet_aton(peer_host), socket.inet_aton(host))
+    request = _REQUEST.pack(socket.AF_INET, socket.IPPROTO_TCP, -1, *ends, -1)
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, _NETLINK_SOCK_DIAG) as kernel:
+        kernel.send(_HEADER.pack(_HEADER.size + len(request), _SOCK_DIAG_BY_FAMILY, _NLM_F_REQUEST) + request)
+        reply = kernel.recv(4096)
+    is_found = _HEADER.unpack_from(reply)[1] == _SOCK_DIAG_BY_FAMILY
+    return _REPLY.unpack_from(reply, _HEADER.size)[0] if is_found else 0
 
 
 def _open_files(pid: int) -> set[str]:
