@@ -98,9 +98,10 @@ class ScriptWriter(Background):
     SCRIPT = "redis.call('SADD', KEYS[1], ARGV[1]) return 1"
     KEY = "written by scripts"
 
-    def __init__(self, deployment: Deployment) -> None:
+    def __init__(self, deployment: Deployment, reconnects: bool = False) -> None:
         super().__init__()
         self._sentinels = [(sentinel.host, sentinel.port) for sentinel in deployment.sentinels]
+        self._reconnects = reconnects
         self.acknowledged: list[int] = []
         self.refused: set[str] = set()
 
@@ -116,6 +117,8 @@ class ScriptWriter(Background):
                 self.acknowledged.append(number)
             except redis.RedisError as error:
                 self.refused.add(str(error).split(" ", 1)[0])
+                if self._reconnects and "-READONLY" in str(error):
+                    master.connection_pool.disconnect()
 
     def lost(self, master: Process) -> int:
         with master.client(timeout_s=30) as client:
@@ -124,6 +127,7 @@ class ScriptWriter(Background):
 
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0"))
 @pytest.mark.smoke
+@pytest.mark.timed
 def test_what_a_script_has_written_is_not_lost_either(server: str) -> None:
     """Redis 6.0 has no pause of writes. It is fenced by settings, which do not stop a script.
 
@@ -141,3 +145,15 @@ def test_what_a_script_has_written_is_not_lost_either(server: str) -> None:
     )
     assert given_back or (result["outcome"], result["lossless"]) == ("switched", True), str(result)
     assert lost == 0
+
+
+@pytest.mark.exhaustive
+def test_a_script_that_reconnects_as_the_manual_says_follows_a_promotion_by_sentinel_on_redis_6_0() -> None:
+    with Deployment("redis-6.0") as deployment, ScriptWriter(deployment, reconnects=True) as writer:
+        options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "promotion": "sentinel"}
+        deployment.wait_for(lambda: len(writer.acknowledged) > 500, 20, "the script to write")
+        # A run gives the master back if the script has written at the moment of the demotion.
+        deployment.wait_for(lambda: run_in_subprocess("failover", **options)["outcome"] == "switched", 90, "a move")
+        before = len(writer.acknowledged)
+        deployment.wait_for(lambda: len(writer.acknowledged) > before + 200, 20, "the script to write again")
+        assert writer.lost(deployment.master()) == 0
