@@ -214,7 +214,7 @@ def test_where_the_leader_was_left_alone_and_prefers_another_replica_everybody_f
         result = run_module("failover", **options(deployment))
         # The run joins the failover of the leader, or begins after its end.
         assert result["outcome"] in ("switched", "unchanged"), str(result)
-        assert deployment.master() is preferred
+        assert deployment.master() is preferred, str(result)
         followed = dict(zip(("role", "host", "port"), old_master.command("ROLE")[:3], strict=True))
         assert (followed["role"], followed["port"]) == ("slave", preferred.port)
         assert result["phases_ms"].get("settle", 0) < FAILOVER_TIMEOUT_MS, "it did not wait for Sentinel to do it"
@@ -234,6 +234,8 @@ def test_suspended_at_the_trigger_until_sentinel_has_chosen_another_replica_it_m
             {"step": "triggered", "signal": "STOP"},
             target=target.address,
             expected_master=old_master.address,
+            # With `auto`, a busy host would make Sentinel choose the target.
+            promotion="program",
         ) as process:
             deployment.wait_for(lambda: _is_stopped(process.pid), 60, "the run to suspend itself")
             deployment.wait_for(lambda: deployment.master() is preferred, 30, "Sentinel to promote")
@@ -377,7 +379,10 @@ def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment
         announced = any(entry["kind"] == "announced" for entry in result["timeline"])
         # A host that is too slow for the hello triggers another Sentinel in place of one that has ended.
         triggers = [entry for entry in result["timeline"] if entry["kind"] == "triggered"]
-        assert (announced or len(triggers) == 2) == (name == "KILL")
+        # On a still slower host the leader has promoted before it is lost, and then anybody may tell the others.
+        events = {entry["kind"] for entry in result["timeline"] if entry["who"] == f"sentinel {leader.address}"}
+        if "+failover-state-wait-promotion" not in events:
+            assert (announced or len(triggers) == 2) == (name == "KILL"), str(result)
         if name == "KILL":
             leader.start()
         else:

@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment
+from lab.deployment import Place
 from lab.disturbed_run import run_with
 from lab.errors import NotAvailableError
 from lab.remedies import without_slow_saves
@@ -76,7 +77,11 @@ def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> N
 
 
 def test_a_full_sync_is_in_the_notes() -> None:
-    with Deployment("redis-7.0", node_config=["repl-diskless-sync-delay 0"]) as deployment:
+    def lines(place: Place) -> list[str]:
+        # If Sentinel is faster than the run, it must choose the target too.
+        return ["repl-diskless-sync-delay 0", f"replica-priority {10 if place.index == 1 else 100}"]
+
+    with Deployment("redis-7.0", node_config=lines) as deployment:
         target, other = deployment.replicas()
 
         def lose_history(_run: object) -> None:

@@ -58,7 +58,8 @@ def test_only_recover_ends_a_hold(server: str) -> None:
         module, options = printed(remedy_of_all_modules(deployment, b, "critical"))
         assert run(deployment, "failover", target=c.address)["error"] == "node_held"
         assert run_module(module, **options, target=a.address, keep_diverged=True)["kept"] == [b.address]
-        unleash(deployment)
+        # If Sentinel is faster than the move, its failover waits this long for the held node.
+        unleash(deployment, "failover-timeout", 15_000)
 
         def is_known() -> bool:
             rows = [row for sentinel in deployment.sentinels for row in sentinel.client().sentinel_slaves(NAME)]

@@ -71,6 +71,7 @@ def ranked(place: Any) -> list[str]:
 
 
 @pytest.mark.timeout(300)
+@pytest.mark.timed
 def test_after_a_killed_switchover_sentinel_does_not_promote_a_stale_second_choice() -> None:
     with acting(node_config=ranked, down_after_ms=10_000, failover_timeout_ms=15_000) as deployment:
         _a, _b, c = deployment.nodes()

@@ -40,7 +40,9 @@ def by_name(folder: Path, server: str = "redis-7.0", *, announce: bool = False, 
     def config(place: Place) -> list[str]:
         ports.append(place.port)
         announced = [f"replica-announce-ip {NAMES[place.index]}"] if announce else []
-        return [f"replicaof {NAMES[0]} {ports[0]}", *announced] if place.index else []
+        # The tests move the master between the first two nodes, also if Sentinel is faster than the module.
+        priority = f"replica-priority {100 * place.index}"
+        return [f"replicaof {NAMES[0]} {ports[0]}", priority, *announced] if place.index else []
 
     options.setdefault("sentinel_config", ["sentinel resolve-hostnames yes"])
     with Deployment(looking_up_in(find_server(server), hosts), host=HOSTS, node_config=config, **options) as deployment:

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
+
 from lab import Deployment
 from lab import sickness as sick
 from lab.deployment import Place
@@ -44,6 +46,7 @@ def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -
         deployment.wait_for(lambda: remote.command("EXISTS", "after"), 30, "the write on the remote replica")
 
 
+@pytest.mark.timed
 def test_a_replica_that_is_loading_shows_progress_and_is_told_when_it_has_loaded() -> None:
     with Deployment("redis-7.0", down_after_ms=30_000, failover_timeout_ms=600_000) as deployment:
         _old, new, late = deployment.nodes()
