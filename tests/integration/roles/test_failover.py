@@ -514,6 +514,7 @@ def test_a_replica_killed_half_way_is_named_with_what_to_do(deployment: Deployme
         deployment.wait_ready(60)
 
 
+@pytest.mark.timed
 def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     deployment: Deployment, workspace: Workspace
 ) -> None:

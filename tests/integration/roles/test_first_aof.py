@@ -63,6 +63,7 @@ def writing_its_first_file(deployment: Deployment, node: Process) -> Iterator[No
     "server",
     [it if it == "redis-7.0" else pytest.param(it, marks=pytest.mark.exhaustive) for it in specs_to_test(*MAIN_SPECS)],
 )
+@pytest.mark.timed
 def test_a_switchover_prefers_another_replica_or_warns(server: str) -> None:
     with started(server) as three:
 
