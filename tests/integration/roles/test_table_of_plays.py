@@ -17,7 +17,15 @@ from lab.release_plays import CHECKING, MOVING, OPTIONS, OTHER_ROWS, PATCHING_RO
 
 pytestmark = pytest.mark.timeout(900)
 SHORT_FORM = {("drain", "ignore_errors"), ("drain", "run_once"), ("postcheck", "rescue"), ("failover", "when")}
-ROWS = [pytest.param(*row, marks=[] if row[:2] in SHORT_FORM else pytest.mark.exhaustive) for row in PATCHING_ROWS]
+
+
+def marks_of(role, keyword):
+    # With `when`, two replicas may take over. The preferred one does so only if the module is faster than Sentinel.
+    timed = [pytest.mark.timed] if keyword == "when" and role in MOVING else []
+    return timed if (role, keyword) in SHORT_FORM else [*timed, pytest.mark.exhaustive]
+
+
+ROWS = [pytest.param(*row, marks=marks_of(*row[:2])) for row in PATCHING_ROWS]
 
 
 def test_the_table_has_every_pair():
