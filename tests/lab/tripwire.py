@@ -94,7 +94,7 @@ def _sender(links: Iterable[Link]) -> int | None:
 def _inode_of_peer(near: socket.socket) -> int:
     """The inode of the other end of a connection on loopback, or 0 if that is closed. See sock_diag(7).
 
-    /proc/net/tcp has it too, but on a busy machine it takes seconds to read, and skips rows.
+    /proc/net/tcp has it too, but on a busy machine that has thousands of rows, and may skip some.
     """
     (peer_host, peer_port), (host, port) = near.getpeername(), near.getsockname()
     ends = (peer_port, port, socket.inet_aton(peer_host), socket.inet_aton(host))
