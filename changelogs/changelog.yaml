@@ -815,6 +815,8 @@ releases:
         - drain, failover, cordon - an inventory name in ``hosts``, ``avoid`` or ``prefer``
           now also covers the node on its ``ansible_host`` if its ``redis_ha_address``
           has only a Sentinel. A drain used to leave the master on such a host.
+        - failover - a run that is killed just after it has repointed a replica no
+          longer leaves the old master in that replica's ``redis.conf``.
         - failover - a run that only saves the roles no longer says that it has repaired
           something.
         - failover - if Sentinel replaces the new master before it has reached it,

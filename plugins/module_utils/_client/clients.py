@@ -67,6 +67,15 @@ def kill_blocked_commands(client: Client, is_master: bool) -> list[tuple[object,
     return kill_commands(workers)
 
 
+def commands_to_follow(client: Client, master: Address, is_master: bool) -> list[tuple[object, ...]]:
+    """Return the pipeline of :func:`point_to`.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    return [*kill_blocked_commands(client, is_master), ("REPLICAOF", master.host, master.port)]
+
+
 def point_to(client: Client, master: Address, is_master: bool) -> None:
     """Disconnect a node's clients in blocking reads and send ``REPLICAOF``, in one pipeline that is never retried.
 
@@ -76,4 +85,4 @@ def point_to(client: Client, master: Address, is_master: bool) -> None:
     Raises:
         ServerError: The command failed, or it is unknown whether it ran.
     """
-    client.execute_many_once([*kill_blocked_commands(client, is_master), ("REPLICAOF", master.host, master.port)])
+    client.execute_many_once(commands_to_follow(client, master, is_master))

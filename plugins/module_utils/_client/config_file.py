@@ -15,19 +15,20 @@ from .._model.role_changes import RoleChanges, parse_role_changes
 from .connection import NO_FILE, Client, raise_first_error
 
 
-def rewrite_config(client: Client, *first: tuple[object, ...]) -> ReplyError | None:
+def rewrite_config(client: Client, *first: tuple[object, ...], once: bool = False) -> ReplyError | None:
     """Send ``CONFIG REWRITE``, and return the node's error reply, or ``None`` if the node has written its file.
 
     Args:
         client: The node's client.
         first: Commands whose effect is to be saved. All go out in one write, so that a killed run cannot leave them
             unsaved.
+        once: Never send the commands again, even if the server has closed the connection.
 
     Raises:
         LinkError: The node cannot be asked.
         ReplyError: It refuses one of ``first``.
     """
-    *replies, rewritten = client.query_many([*first, ("CONFIG", "REWRITE")], keep_errors=True)
+    *replies, rewritten = client.send([*first, ("CONFIG", "REWRITE")], None, once)()
     raise_first_error(replies)
     return rewritten if isinstance(rewritten, ReplyError) else None
 

@@ -12,7 +12,7 @@ from collections.abc import Iterable
 
 from ..._checks.config_files import nodes_without_file
 from ..._client.config_file import has_no_file, rewrite_config
-from ..._client.connection import Client
+from ..._client.connection import Client, raise_first_error
 from ..._model.address import Address
 from ..._model.errors import LinkError, ServerError
 from ..._model.notes import ROLE_SAVED, no_config_file, roles_not_saved, warning
@@ -25,11 +25,12 @@ NOT_REWRITTEN = (
 )
 
 
-def rewrite(run: Run, client: Client, *first: tuple[object, ...]) -> None:
+def rewrite(run: Run, client: Client, *first: tuple[object, ...], once: bool = False) -> None:
     """Send ``CONFIG REWRITE`` to a node, unless the ``rewrite_config`` option is false.
 
-    ``first`` are extra commands that are always sent, ahead of the rewrite in the same pipeline. A rejected rewrite is
-    recorded as unfinished work for the operator. A server without a configuration file only causes a note.
+    ``first`` are extra commands that are always sent, ahead of the rewrite in the same pipeline. With ``once``, they
+    are not sent again if the connection closes. A rejected rewrite is recorded as unfinished work for the operator. A
+    server without a configuration file only causes a note.
 
     Raises:
         LinkError: The node cannot be queried.
@@ -37,11 +38,11 @@ def rewrite(run: Run, client: Client, *first: tuple[object, ...]) -> None:
     """
     if not run.request.rewrite_config:
         if first:
-            client.query_many(list(first))
+            raise_first_error(client.send(list(first), None, once)())
         run.note(NOT_REWRITTEN)
         return
     record, address = run.record, client.address
-    refusal = rewrite_config(client, *first)
+    refusal = rewrite_config(client, *first, once=once)
     if refusal is None:
         record.file_rewritten()
     elif has_no_file(refusal):

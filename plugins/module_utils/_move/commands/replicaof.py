@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ..._client.clients import kill_blocked_commands, point_to
+from ..._client.clients import commands_to_follow, kill_blocked_commands
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
@@ -23,7 +23,7 @@ from ..queries.crashes import why_data_are_in_doubt
 from ..queries.nodes import FAST_ANSWER_S, replication, replications, role
 from ..queries.sentinels import poll_sentinels
 from ..record import why_two_masters
-from .config_files import save_role
+from .config_files import rewrite, save_role
 
 OWN_TRANSACTION_BYTES = (15, 38)
 """The bytes that Redis 6.0 replicates for INFO inside a transaction: MULTI, with or without a SELECT before it.
@@ -60,14 +60,15 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
     try:
         if before.is_master:
             _demote_stray(run, address, master)
+            save_role(run, address)
         else:
-            point_to(client, master, is_master=False)
+            # In one write: after a kill in between, the next run would see nothing wrong, and leave the old file.
+            rewrite(run, client, *commands_to_follow(client, master, is_master=False), once=True)
     except ServerError as error:
         run.note(
             f"{address} could not be told to follow {master} ({error.message}); Sentinel will reconfigure it later"
         )
         return
-    save_role(run, address)
     run.timeline.add(EntryKind.FOLLOWING, address, f"{address} was told to follow {master}")
 
 

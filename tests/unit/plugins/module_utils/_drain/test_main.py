@@ -374,7 +374,7 @@ def test_a_replica_that_was_to_follow_is_left_alone_if_the_master_was_moved_to_i
         world.start_failover(world.sentinels[L0])
         world.advance(15.0)
 
-    told = Fault("run", "REPLICAOF 10.", S, alone=True)
+    told = Fault("run", "REPLICAOF 10.", S)
     world.faults += [Fault("run", "CLIENT SETNAME", action=operator), told]
     _plan, results, _ended = drained(world, (OM.host,))
     assert told.struck == 0

@@ -758,6 +758,25 @@ def test_a_replica_that_a_killed_run_had_not_yet_told_is_told_by_the_next_at_onc
     assert run_again_after_a_kill(OTHER_FOLLOWS) <= 5.0
 
 
+@pytest.mark.parametrize(("rewrite_config", "saved"), [(True, R), (False, OM)])
+def test_a_kill_cannot_come_between_repointing_a_replica_and_saving_that(rewrite_config: bool, saved: Address) -> None:
+    """The next run would find nothing to repair, and cannot read the file."""
+    world = World(1)
+    world.faults.append(Fault("kill_after", f"REPLICAOF {R.host}", S))
+    killed(world, rewrite_config=rewrite_config)
+    assert (world.nodes[S].master, world.nodes[S].rewritten_master) == (R, saved)
+
+
+@pytest.mark.parametrize("rewrite_config", [True, False])
+@pytest.mark.parametrize("kind", ["lose_after", "hang_after"])
+def test_replicaof_is_not_repeated_blindly_if_its_reply_is_lost(kind: str, rewrite_config: bool) -> None:
+    """Sentinel closes the connections of a replica that it promotes, and a second REPLICAOF would demote it."""
+    world, order = World(1), f"REPLICAOF {R.host} {R.port}"
+    world.faults.append(Fault(kind, order, S))
+    assert_moved(world, run(world, rewrite_config=rewrite_config), "program")
+    assert [text(it) for _s, to, commands in world.exchanges if to == S for it in commands].count(order) == 1
+
+
 @pytest.mark.parametrize("seed", range(20))
 def test_two_faults_anywhere(seed: int) -> None:
     """The faults are drawn at random, but they are the same in each run of the test."""

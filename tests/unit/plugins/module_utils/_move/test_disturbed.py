@@ -86,8 +86,9 @@ def test_a_replica_that_dies_before_it_has_its_copy_is_left_to_sentinel(when: st
     world = World(1)
     without_replid(world, S)
     kind = "die_before" if when == "before it is told" else "die_after"
-    world.faults.append(Fault(kind, f"REPLICAOF {R.host}", S, alone=True))
+    world.faults.append(Fault(kind, f"REPLICAOF {R.host}", S))
     result = run(world, timeout_s=8.0)
+    assert not world.nodes[S].alive
     assert masters(world) == [R]
     assert (result["outcome"], result["lossless"]) == ("incomplete", True)
     assert str(S) in result["msg"]

@@ -1302,7 +1302,7 @@ def test_nobody_is_told_to_follow_a_master_that_was_moved_on_while_a_replica_got
         world.at(world.now_s + 0.05, lambda: world.start_failover(world.sentinels[L1]))
         world.advance(4.0)
 
-    world.faults.append(Fault("run", "REPLICAOF 10.0.0.", alone=True, action=move_on))
+    world.faults.append(Fault("run", "REPLICAOF 10.0.0.", skip=1, action=move_on))
     result = run(world, target=R, timeout_s=30.0)
     assert R not in {sentinel.named for sentinel in world.sentinels.values()}
     assert len(world.sent("REPLICAOF 10.", S) + world.sent("REPLICAOF 10.", S2)) == 1

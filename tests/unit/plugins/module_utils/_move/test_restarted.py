@@ -94,9 +94,7 @@ def test_a_new_master_that_restarts_during_the_run_is_not_made_a_master_again(
 
 def test_a_run_fails_if_the_new_master_came_back_with_old_data() -> None:
     world = World()
-    world.faults.append(
-        Fault("run", "CONFIG REWRITE", S, alone=True, action=lambda: world.restart(world.nodes[R], None, OLD))
-    )
+    world.faults.append(Fault("run", f"REPLICAOF {R.host}", S, action=lambda: world.restart(world.nodes[R], None, OLD)))
     result = run(world)
     assert world.lost() > 0
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)

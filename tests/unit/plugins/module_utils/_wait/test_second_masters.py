@@ -67,6 +67,9 @@ class Node:
         self.told += [command[1] for command in commands]
         return ["OK"] * len(commands)
 
+    def send(self, commands, timeout_s, once):
+        return lambda: self.query_many(commands, keep_errors=True)
+
 
 @pytest.mark.parametrize(
     ("statistics", "rewrite", "told"),
