@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import state_result
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_master_entry
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries.sentinels import DEAD_SERVER_WAIT_S
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._wait.servers import everything, missing
 from unit.builders import OM, R, S, master_entry, master_node, replica_entry, snapshot
 from unit.faults import Fault
@@ -155,3 +157,19 @@ def test_a_move_that_has_timed_out_reports_the_master_of_its_last_moment(awaited
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", error, not is_replaced)
     (master,) = (address for address, node in world.nodes.items() if node.is_master)
     assert (result["new_master"], master != R) == (master.as_result(), is_replaced)
+
+
+@pytest.mark.parametrize("awaited", ["replica", "sentinel"])
+def test_a_move_that_has_timed_out_does_not_wait_again(awaited: str) -> None:
+    world = World(1)
+    deaf, _other, leader = world.sentinels.values()
+    if awaited == "replica":
+        world.faults.append(Fault("die_before", f"REPLICAOF {R.host}", S))
+        unsettle = partial(world.start_failover, leader)
+    else:
+        deaf.reconnection = "silent"
+        unsettle = partial(setattr, world.nodes[S], "alive", False)
+    world.faults.append(fault := Fault("run", "SENTINEL FLUSHCONFIG", leader.address, action=unsettle))
+    began_s = world.now_s
+    assert (run(world, target=R, promotion="program")["outcome"], fault.struck) == ("incomplete", 1)
+    assert world.now_s - began_s == pytest.approx(DEAD_SERVER_WAIT_S, abs=0.2)

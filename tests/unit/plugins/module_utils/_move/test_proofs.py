@@ -17,8 +17,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import Snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.strategy import PromotedBy
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.queries import lossless
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps import demote, recheck
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.steps import catch_up, demote, recheck
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.values import Demotion, SentinelPoll
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.fence import FenceKind
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 
 FENCED = Position("old", 100)
@@ -83,6 +84,7 @@ DEMOTIONS = {
     "another id without a restart": ({"final": Position("new", 100), "held": False}, ROLLED_BACK),
     "a ping came after the fence": ({"final": LATER}, GOES_ON),
     "and the chosen replica is silent": ({"final": LATER, "afterwards": {R: SILENT, S: at(100)}}, ROLLED_BACK),
+    "and only the other lacks the ping": ({"final": LATER, "afterwards": {R: at(114), S: at(100)}}, GOES_ON),
     "and the other has fallen back": ({"final": LATER, "afterwards": {R: at(100), S: at(0)}}, ROLLED_BACK),
     "writes may have come after the fence": (LATE_WRITES, ROLLED_BACK),
     "only the chosen replica has them": (
@@ -116,6 +118,24 @@ def test_whether_a_demotion_stands(run, monkeypatch, changes, expected):
     demotion = demote.demote(run, PLAN, fence, Mock(), Mock(workers_left=0, closed=0))
     assert (ROLLED_BACK if demotion is None else GOES_ON if demotion.proof else RESTARTED) == expected
     assert (roll_back.called, run.record.may_have_lost.called) == (expected == ROLLED_BACK, expected == RESTARTED)
+    assert demotion is None or demotion.caught_up == (R, S)
+
+
+def test_a_fence_that_lets_pings_through_waits_for_every_candidate_before_the_demotion(run, monkeypatch):
+    plan = Mock(old_master=OM, replica_to_promote=R, other_candidates=(S,), fence=FenceKind.MIN_REPLICAS)
+    monkeypatch.setattr(demote, "replication", Mock(return_value=Mock(position=LATER)))
+    monkeypatch.setattr(demote, "wait_applied", wait := Mock())
+    with pytest.raises(RuntimeError, match="demoted"):
+        demote.demote(run, plan, Mock(demote=Mock(side_effect=RuntimeError("demoted"))), Mock(), Mock())
+    assert wait.call_args.args[1:3] == ((R, S), LATER)
+
+
+@pytest.mark.parametrize(("budget_ms", "timeout_s"), [(200, 0.1), (5000, 0.25)])
+def test_a_silent_candidate_cannot_use_up_the_write_pause_with_one_question(run, monkeypatch, budget_ms, timeout_s):
+    plan = Mock(old_master=OM, replica_to_promote=R, other_candidates=(S,), fence_budget_ms=budget_ms)
+    monkeypatch.setattr(catch_up, "poll_and_query", ask := Mock(return_value=(Mock(), {})))
+    catch_up._poll_and_ask_candidates(run, plan, Mock(), None)
+    assert {address: it.timeout_s for address, it in ask.call_args.args[2].items()} == {R: timeout_s, S: timeout_s}
 
 
 @pytest.mark.parametrize(
