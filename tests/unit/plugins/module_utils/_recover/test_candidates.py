@@ -14,10 +14,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice 
 from unit.plugins.module_utils._recover.scenes import GONE, addresses, scene, with_silent_servers, without_uptime
 from unit.plugins.module_utils._recover.test_choice import (
     EMPTY,
+    HELD,
     KEPT,
     LINKED,
     LOADING,
     MARKED,
+    PROMOTED,
     UNRELATED,
     A,
     B,
@@ -173,3 +175,46 @@ ENDANGERED = {
 @pytest.mark.parametrize(("known", "expected"), ENDANGERED.values(), ids=ENDANGERED)
 def test_endangered(known, expected):
     assert addresses(choice.endangered(known)) == expected
+
+
+PRECEDENCE = {
+    "proved before likely": (node(C, A), node(B, A), {"lacks": {B: [C]}, "likely": B}),
+    "lacks the writes of fewer nodes": (node(C, A), node(B, A), {"lacks": {B: [A, C], C: [B]}}),
+    "not cordoned": (node(C, A), node(B, A, config={"replica-priority": "0"}), {}),
+    "not given up": (node(C, A), node(B, A), {"ignored": [B]}),
+    "a master already": (node(C), node(B, A), {}),
+    "reported by Sentinel": (node(C, A), node(B, A), {"reports": C}),
+    "the older version": (node(C, A, redis_version="6.2.14"), node(B, A), {}),
+    "else the lower address": (node(B, A), node(C, A), {}),
+}
+
+
+@pytest.mark.parametrize(("better", "worse", "given"), PRECEDENCE.values(), ids=PRECEDENCE)
+def test_which_of_two_candidates_comes_first(better, worse, given):
+    known = scene(worse, better, node(A, GONE), reports=given.get("reports", GONE))
+
+    def key(candidate):
+        lacking = dict.fromkeys(given.get("lacks", {}).get(candidate.address, ()), "has other writes")
+        likely = "has more keys" if candidate.address == given.get("likely") else ""
+        proposed = Choice(candidate, known.nodes, lacking, frozenset(), likely)
+        return choice._candidate_sort_key(
+            known.snapshot, proposed, RecoverRequest("mymaster"), given.get("ignored", ())
+        )
+
+    assert key(better) < key(worse)
+
+
+ONLY_PINGED = {"rdb_changes_since_last_save": 0, "rdb_saves": 0, **PROMOTED}
+EQUAL = {
+    "held by an earlier run": (node(C, A, config=HELD), node(B, A)),
+    "a master": (node(C, **PROMOTED), node(B, A)),
+    "the higher offset": (node(C, A, offset=114, **ONLY_PINGED), node(B, A)),
+    "the lower run id": (node(C, A, run_id="0"), node(B, A)),
+}
+
+
+@pytest.mark.parametrize(("kept", "other"), EQUAL.values(), ids=EQUAL)
+def test_which_of_two_nodes_with_the_same_writes_is_kept(kept, other):
+    known = scene(other, kept)
+    assert known.covers(other, kept)
+    assert choice.fewest_nodes_with_all_writes(known, known.nodes) == [kept]

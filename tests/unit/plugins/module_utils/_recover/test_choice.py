@@ -167,6 +167,7 @@ def test_a_link_that_a_hold_has_broken_excuses_no_other_replica(config, expected
         (node(A, run_id="restarted"), node(B), False),
         (node(A), node(B, rdb_changes_since_last_save=1), False),
         (node(A), node(B, rdb_last_save_time=1), False),
+        (node(A), node(B, rdb_saves=1), False),
     ],
 )
 def test_how_long_equal_data_are_a_proof(holder, other, expected):

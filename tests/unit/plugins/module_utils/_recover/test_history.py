@@ -47,3 +47,14 @@ def test_why_the_first_node_may_lack_writes_of_the_second(nodes, why):
 
 def test_a_node_has_all_its_own_writes():
     assert Histories([WRITABLE]).why_lacking(WRITABLE, WRITABLE) == ""
+
+
+def test_a_fork_still_counts_after_a_promotion_has_overwritten_it():
+    master = node(B, offset=200, **PROMOTED_NEXT)
+    assert "cannot be compared" in Histories([master, BEHIND]).why_lacking(master, BEHIND)
+    assert Histories([master, BEHIND], earlier=[AHEAD]).why_lacking(master, BEHIND) == ""
+
+
+def test_a_replica_behind_its_masters_fork_has_no_write_beyond_its_own_offset():
+    nodes = [node(A, GONE, offset=80), node(B, C, offset=80, master_replid="new"), node(C, **UNWRITTEN)]
+    assert Histories(nodes).why_lacking(*nodes[:2]) == ""

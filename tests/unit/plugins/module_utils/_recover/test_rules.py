@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover import rules
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import evaluate_candidate
@@ -274,3 +276,11 @@ CONTESTED = {
 @pytest.mark.parametrize(("known", "expected"), CONTESTED.values(), ids=CONTESTED)
 def test_is_contested_by_evidence(known, expected):
     assert rules.is_contested_by_evidence(known, known.nodes[0]) is expected
+
+
+@pytest.mark.parametrize(("read", "expected"), [([A, B], True), ([A], False), ([B], False)])
+def test_a_resync_is_harmless_only_if_the_keys_of_both_nodes_were_read(read, expected):
+    master, replica = node(A), node(B, A, **UNRELATED, **JUST_STARTED)
+    known = scene(master, replica, keys=[{"same": 3}], complete=False)
+    known = replace(known, compared=replace(known.compared, before={it: known.compared.before[it] for it in read}))
+    assert bool(rules._why_it_is_harmless(known, master, replica, keeps_all=False)) is expected

@@ -213,11 +213,12 @@ def test_why_sentinel_does_not_replace_the_master(seen, why):
     [
         (outage(ErrorKind.NO_REPLY, entry={"flags": NOT_DOWN}), OM, True, True),
         (outage(TIMEOUT, entry={"flags": NOT_DOWN}), OM, True, False),
+        (outage(ErrorKind.NO_ROUTE, entry={"flags": NOT_DOWN}), OM, True, False),
         (outage(entry={"flags": NOT_DOWN}), OM, False, False),
         (outage(ErrorKind.NO_REPLY), OM, False, False),
         (outage(ErrorKind.NO_REPLY), GONE, False, False),
     ],
-    ids=["no reply", "no contact", "refused", "seen down", "not queried"],
+    ids=["no reply", "no contact", "no route", "refused", "seen down", "not queried"],
 )
 def test_whether_a_master_may_be_stalled_or_cut_off(seen, address, may_write, stalls):
     assert (may_still_take_writes(seen, address), is_stalled(seen, address)) == (may_write, stalls)

@@ -132,6 +132,11 @@ def test_can_key_counts_show_loss(master, node, expected):
         "flushed on purpose": (after(loaded(), "flushall"), orphan(), False),
         "loaded keys have expired": (loaded(expired_keys="199"), orphan(), False),
         "kept running": (loaded(link=SAME_ID), orphan(), False),
+        "kept running beside a promoted node": (
+            loaded(link=SAME_ID),
+            orphan(replid="c" * 40, replid2=SAME_ID["replid"]),
+            False,
+        ),
         "same id, but no key": (restarted(link=SAME_ID), orphan(), True),
         "same id after a promotion": (loaded(link={**SAME_ID, "second_offset": 9}), orphan(), True),
         "replica's file may be older": (loaded(), FROM_ITS_FILE, False),
