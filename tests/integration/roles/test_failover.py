@@ -500,7 +500,8 @@ def test_a_replica_killed_half_way_is_named_with_what_to_do(deployment: Deployme
         assert run.result("Wait until every replica")["error"] == "replicas_stalled"
         assert f"the master is {target.address}; left to do: {victim.address}: " in told
         assert f"FAILED replica_in_sync: replica {victim.address} does not answer (Connection refused)" in told
-        assert "What to do: Start it. If it is gone for good" in told
+        assert f"What to do: Add `replicaof {target.host} {target.port}` to its configuration, and only then" in told
+        assert "If it is gone for good" in told
         assert deployment.master() is target
         found = summary(run)
         assert (found["outcome"], found["error"], found["changed"]) == ("incomplete", "left_to_do", True)
