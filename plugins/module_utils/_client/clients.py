@@ -68,7 +68,7 @@ def kill_blocked_commands(client: Client, is_master: bool) -> list[tuple[object,
 
 
 def commands_to_follow(client: Client, master: Address, is_master: bool) -> list[tuple[object, ...]]:
-    """Return the pipeline of :func:`point_to`.
+    """Return the commands that repoint a node: ``CLIENT KILL`` for clients in blocking reads, then ``REPLICAOF``.
 
     Raises:
         LinkError: The node cannot be asked.

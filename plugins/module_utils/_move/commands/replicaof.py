@@ -65,8 +65,10 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
             # In one write: after a kill in between, the next run would see nothing wrong, and leave the old file.
             rewrite(run, client, *commands_to_follow(client, master, is_master=False), once=True)
     except ServerError as error:
+        # Perhaps only the reply is lost.
         run.note(
-            f"{address} could not be told to follow {master} ({error.message}); Sentinel will reconfigure it later"
+            f"{address} did not confirm that it follows {master} ({error.message});"
+            " Sentinel will reconfigure it later if necessary"
         )
         return
     run.timeline.add(EntryKind.FOLLOWING, address, f"{address} was told to follow {master}")

@@ -94,7 +94,7 @@ def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
     except ServerError as error:
         # Perhaps only the answer is lost.
         if role(run, master) != "replica":
-            run.note(f"{master} was a second master, and could not be told to follow {other} ({error.message})")
+            run.note(f"{master} was a second master, and did not confirm that it follows {other} ({error.message})")
             return isinstance(error, ReplyError)
     run.note(f"{master} was a second master; this run made it follow {other}")
     _save_role_and_disconnect(run, master)

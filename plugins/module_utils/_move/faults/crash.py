@@ -168,7 +168,7 @@ def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None
         try:
             run.pool.node(replica).execute_once("REPLICAOF", old_master.host, old_master.port)
         except ServerError as error:
-            run.note(f"{replica} could not be told to follow {old_master}: {error.message}")
+            run.note(f"{replica} did not confirm that it follows {old_master}: {error.message}")
 
 
 def has_certainly_crashed(run: Run, plan: Plan) -> bool:

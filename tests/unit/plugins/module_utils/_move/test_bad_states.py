@@ -777,6 +777,14 @@ def test_replicaof_is_not_repeated_blindly_if_its_reply_is_lost(kind: str, rewri
     assert [text(it) for _s, to, commands in world.exchanges if to == S for it in commands].count(order) == 1
 
 
+def test_a_lost_reply_to_replicaof_is_noted_as_unconfirmed() -> None:
+    world = World(1)
+    world.faults.append(Fault("lose_after", f"REPLICAOF {R.host}", S))
+    notes = run(world)["notes"]
+    assert world.nodes[S].master == R
+    assert any(note.startswith(f"{S} did not confirm that it follows {R} (") for note in notes)
+
+
 @pytest.mark.parametrize("seed", range(20))
 def test_two_faults_anywhere(seed: int) -> None:
     """The faults are drawn at random, but they are the same in each run of the test."""

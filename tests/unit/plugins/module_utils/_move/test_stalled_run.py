@@ -150,7 +150,7 @@ def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:
     )
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("unknown", False)
-    assert any("could not be told to follow" in note for note in result["notes"])
+    assert any("did not confirm that it follows" in note for note in result["notes"])
 
 
 def test_a_link_from_before_the_promotion_does_not_count_as_following() -> None:

@@ -22,6 +22,8 @@ GONE = Address("192.0.2.9", 6379)
 LOADED = {"rdb_last_load_keys_loaded": 5}
 RESUMED = PROMOTED | LOADED
 """A master that has restarted from a snapshot of offset 100, and so has a new replication id."""
+UNWRITTEN = {"rdb_changes_since_last_save": 0, "rdb_saves": 0, **PROMOTED}
+"""A node with the replication id of a promoted master, which has had no write."""
 JUST_STARTED = {"repl_backlog_active": 0}
 """A node that has had no replication link since it started."""
 JUST_CUT_OFF = {"master_link_down_since_seconds": 10}

@@ -11,7 +11,14 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover import choice
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.choice import Choice, RecoverRequest
-from unit.plugins.module_utils._recover.scenes import GONE, addresses, scene, with_silent_servers, without_uptime
+from unit.plugins.module_utils._recover.scenes import (
+    GONE,
+    UNWRITTEN,
+    addresses,
+    scene,
+    with_silent_servers,
+    without_uptime,
+)
 from unit.plugins.module_utils._recover.test_choice import (
     EMPTY,
     HELD,
@@ -204,11 +211,10 @@ def test_which_of_two_candidates_comes_first(better, worse, given):
     assert key(better) < key(worse)
 
 
-ONLY_PINGED = {"rdb_changes_since_last_save": 0, "rdb_saves": 0, **PROMOTED}
 EQUAL = {
     "held by an earlier run": (node(C, A, config=HELD), node(B, A)),
     "a master": (node(C, **PROMOTED), node(B, A)),
-    "the higher offset": (node(C, A, offset=114, **ONLY_PINGED), node(B, A)),
+    "the higher offset": (node(C, A, offset=114, **UNWRITTEN), node(B, A)),
     "the lower run id": (node(C, A, run_id="0"), node(B, A)),
 }
 

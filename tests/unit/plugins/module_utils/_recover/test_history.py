@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.history import Histories
-from unit.plugins.module_utils._recover.scenes import GONE, JUST_STARTED
+from unit.plugins.module_utils._recover.scenes import GONE, JUST_STARTED, UNWRITTEN
 from unit.plugins.module_utils._recover.test_choice import EMPTY, LINKED, PROMOTED, UNRELATED, A, B, C, node
 
 WRITABLE = node(B, A, config={"replica-read-only": "no"})
-UNWRITTEN = {"rdb_changes_since_last_save": 0, "rdb_saves": 0, **PROMOTED}
 PROMOTED_NEXT = {"master_replid": "third", "master_replid2": PROMOTED["master_replid"], "second_repl_offset": 201}
 BEHIND, AHEAD = node(A, GONE), node(B, GONE, offset=200, **PROMOTED)
 LACKING = {
