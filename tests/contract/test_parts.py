@@ -6,6 +6,8 @@
 from __future__ import annotations
 
 import re
+import subprocess
+import sys
 from itertools import pairwise
 from typing import Any
 
@@ -14,7 +16,7 @@ import yaml
 from tools import parts, scenarios
 from tools.matrix import CASES, ENDS
 from tools.parts import PARTS
-from tools.suites import LINTERS, SUITES, Pytest
+from tools.suites import LINTERS, SUITES, UNIT, Pytest
 
 from lab.modules import CHECKOUT
 from lab.tracked import tracked_files
@@ -59,6 +61,18 @@ def test_every_scenario_is_in_one_part() -> None:
 
 def test_every_case_of_the_matrix_is_in_a_part() -> None:
     assert set(CASES) <= {step.case for step in STEPS}
+
+
+def test_each_python_runs_all_unit_tests() -> None:
+    whole = [step.case for step in STEPS if step.words() == UNIT.words()]
+    assert {case.python for case in whole} == {case.python for case in CASES}
+
+
+def test_the_unit_tests_that_run_once_for_each_python_do_not_import_ansible() -> None:
+    code = "import sys, pytest; sys.modules['ansible'] = None; sys.exit(pytest.main())"
+    words = [sys.executable, "-c", code, "--collect-only", "-qq", *parts.WITHOUT_ANSIBLE]
+    collected = subprocess.run(words, cwd=CHECKOUT, capture_output=True, text=True, check=False)
+    assert collected.returncode == 0, collected.stdout + collected.stderr
 
 
 @pytest.mark.parametrize("end", [case.name for case in ENDS])

@@ -64,6 +64,12 @@ PLAYS = (
     "tests/integration/awx/test_jobs.py",
 )
 """The tests that run playbooks and commands as users do. The oldest and the newest case run them too."""
+WITHOUT_ANSIBLE = (
+    "tests/unit/plugins/module_utils/_move",
+    "tests/unit/plugins/module_utils/_recover",
+    "tests/unit/specification",
+)
+"""Long unit tests that never import Ansible. They would run the same code in all cases that share a Python."""
 
 
 def _files_of_parts() -> Iterator[tuple[str, list[str]]]:
@@ -77,12 +83,18 @@ def _files_of_parts() -> Iterator[tuple[str, list[str]]]:
 FILES = dict(_files_of_parts())
 
 
+def _unit_tests_of(case: Case) -> Pytest:
+    """The unit tests of a case. One case for each Python runs all of them, and that is an end if possible."""
+    runs_all = case == next(it for it in (*ENDS, *CASES) if it.python == case.python)
+    return replace(suites.UNIT, options=[] if runs_all else [f"--ignore={it}" for it in WITHOUT_ANSIBLE], case=case)
+
+
 def _core_of(case: Case) -> list[Pytest]:
     of_tools = ("artifact", "docs_site", "reference_pages", "release")
     # These files import packages that only the environment of the set-up has.
     ignored = [f"--ignore=tests/contract/test_{name}.py" for name in of_tools]
     return [
-        replace(suites.UNIT, case=case),
+        _unit_tests_of(case),
         replace(suites.CONTRACT.only("not tooling"), options=ignored, case=case),
         replace(suites.INTEGRATION, paths=CORE, processes=4, case=case),
         replace(suites.TIMED, paths=CORE, case=case),
