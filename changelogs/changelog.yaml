@@ -830,6 +830,8 @@ releases:
           names the clients that were not seen on the new master.
         - failover role - a dry run that would save the roles no longer says that
           there was nothing to do.
+        - fleet - a blank answer for ``report_formats`` stands for the default. It
+          used to fail the run when the report was due.
         - master lookup - a list of Sentinels no longer causes deprecation warnings
           on ansible-core 2.22.
         - modules - the first refusal by servers that accept only TLS names ``tls``,

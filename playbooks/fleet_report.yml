@@ -35,6 +35,7 @@
       ansible.builtin.import_role:
         name: redis_ha.sentinel.report
         tasks_from: fleet
+        rolespec_validate: false # The task that writes the report checks the variables.
       vars:
         __report_instead: "{{ __fleet_guard.report }}"
         report_fleet_entries: "{{ query('ansible.builtin.vars', *__fleet_names) }}"

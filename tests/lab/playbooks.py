@@ -42,17 +42,13 @@ def as_awx_writes(variables: Mapping[str, Any]) -> str:
 
 
 def refuse_deprecations(output: str) -> None:
-    """In the version matrix, fail if Ansible warns of a deprecation.
-
-    Two warnings are not ours. One is about Mitogen's strategy. With the other, ansible-core 2.16.20 objects to its own
-    task that validates a role's arguments. Newer versions word that differently, so they still catch such a task of ours.
+    """In the version matrix, fail if Ansible warns of a deprecation. Its warning about Mitogen's strategy is not ours.
 
     Raises:
         LabError: It does.
     """
     if os.environ.get("REDIS_HA_LAB_NO_DEPRECATIONS") and re.search(
-        r"\[DEPRECATION WARNING\]: (?!Use of strategy|Using a mapping for `action` is deprecated\. Use a string)",
-        output,
+        r"\[DEPRECATION WARNING\]: (?!Use of strategy)", output
     ):
         raise LabError(f"Ansible warns of a deprecation:\n{output}")
 

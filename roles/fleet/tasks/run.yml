@@ -42,6 +42,7 @@
   ansible.builtin.include_role:
     name: redis_ha.sentinel.report
     tasks_from: fleet
+    rolespec_validate: false # The task that writes the report checks the variables.
   vars:
     report_fleet_entries: "{{ __fleet_entries }}"
     report_fleet_expected: "{{ ansible_play_hosts_all }}"
@@ -99,6 +100,7 @@
   ansible.builtin.include_role:
     name: redis_ha.sentinel.report
     tasks_from: fleet
+    rolespec_validate: false # The task that writes the report checks the variables.
   vars:
     report_fleet_entries: "{{ __fleet_entries }}"
     report_fleet_expected: "{{ ansible_play_hosts_all }}"

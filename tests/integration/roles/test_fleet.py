@@ -196,3 +196,15 @@ def test_a_deployment_whose_hook_is_unreachable_has_failed_and_its_batch_is_the_
     assert moved == {"shop", "search"}
     assert "left no result" in stopped.artifacts["redis_ha_fleet_of_search"]["failure"]
     assert not stopped.artifacts["redis_ha_fleet_of_shop"]["failure"]
+
+
+@pytest.mark.exhaustive
+def test_a_blank_answer_for_the_formats_stands_for_the_default(fleet: Fleet, workspace: Workspace) -> None:
+    """The second batch also writes the report before it begins."""
+    hosts, blank = inventory(fleet, ("shop", "chat")), {"report_formats": ""}
+    checked = run(workspace, hosts, fleet_role="precheck", fleet_serial="1", report_name="all", **blank)
+    assert checked.status == "successful", checked.message
+    given = {**checked.artifacts, **blank, "report_name": "whole"}
+    whole = workspace.run("fleet_report.yml", given, inventory=hosts)
+    assert whole.status == "successful", whole.message
+    assert {"all.html", "all.md", "whole.html", "whole.md"} <= {path.name for path in workspace.reports.iterdir()}
