@@ -86,6 +86,7 @@ FILES = dict(_files_of_parts())
 def _unit_tests_of(case: Case) -> Pytest:
     """The unit tests of a case. One case for each Python runs all of them, and that is an end if possible."""
     runs_all = case == next(it for it in (*ENDS, *CASES) if it.python == case.python)
+    # The case that runs all tests covers the ignored ones, which do not depend on the version of Ansible.
     return replace(suites.UNIT, options=[] if runs_all else [f"--ignore={it}" for it in WITHOUT_ANSIBLE], case=case)
 
 
