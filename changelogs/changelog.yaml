@@ -863,6 +863,9 @@ releases:
           ``timeout``, so that it still promotes.
         - roles - if a hook sets a fact, and delegates another value to some hosts,
           the remaining hosts get the fact again.
+        - roles - with ansible-core 2.18 or older, a play no longer fails if it asks
+          whether ``precheck_result`` or ``postcheck_result`` is defined before that
+          check has run.
         - rolling - a resumed run no longer stops at a replica that could not take
           over before the maintenance began. The state file now lists such replicas.
         - rolling - the master now leaves a host whose ``ansible_host`` is also the

@@ -19,6 +19,8 @@ import yaml
 from lab import Deployment
 from lab.interpreters import interpreter, make_environment
 from lab.modules import CHECKOUT
+from lab.own_plays import role_task
+from lab.release_plays import OPTIONS, RESULTS, read
 
 CACHE = CHECKOUT / ".cache" / "floor-playbook"
 PYTHONS = ("3.10", "3.11")
@@ -92,6 +94,19 @@ def test_the_playbook_of_the_archive_moves_a_master_without_loss(programs: Path,
     assert (told["old_master"], told["new_master"]) == (old.address, new.address)
     for report in told["report_files"].values():
         assert new.address in (tmp_path / report).read_text()
+
+
+@pytest.mark.timeout(1200)
+def test_every_result_is_undefined_until_its_role_has_run(programs: Path, tmp_path: Path) -> None:
+    """An import gives the play a role's variables at once. The oldest ansible-core evaluates them differently."""
+    namespace = tmp_path / "installed/ansible_collections/redis_ha"
+    namespace.mkdir(parents=True)
+    (namespace / "sentinel").symlink_to(CHECKOUT)
+    imports = [role_task(name, when=False) for name in (*OPTIONS, "rolling", "fleet", "report")]
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [read(), *imports]}
+    (tmp_path / "site.yml").write_text(json.dumps([play]))
+    shown = run(["ansible-playbook", "site.yml"], programs, tmp_path)
+    assert [name for name in RESULTS if f" {name}=undefined" not in shown] == [], shown
 
 
 def test_it_is_what_was_asked_for_and_nothing_else(programs: Path) -> None:
