@@ -6,8 +6,11 @@
 - name: Remove the hosts
   hosts: all:!masters
   tasks:
-    - name: Remove the containers
-      ansible.builtin.raw: docker rm --force --volumes {{ ansible_play_hosts_all | map('extract', hostvars, 'container') | join(' ') }} >/dev/null
+    # Docker 20.10 can deadlock if two containers leave a network at once. The lock covers all scenarios of this run.
+    - name: Remove the containers, one at a time
+      ansible.builtin.raw: >-
+        echo {{ ansible_play_hosts_all | map('extract', hostvars, 'container') | join(' ') }}
+        | flock "$LAB_RESULTS" xargs -n 1 docker rm --force --volumes >/dev/null
       changed_when: true
       when: run | length > 0
       run_once: true
