@@ -6,7 +6,7 @@
 - name: Remove the hosts
   hosts: all:!masters
   tasks:
-    # Docker 20.10 can deadlock if two containers leave a network at once. The lock covers all scenarios of this run.
+    # Docker 20.10 can deadlock if two containers leave a network at once. The clean-ups of one run share this lock.
     - name: Remove the containers, one at a time
       ansible.builtin.raw: >-
         echo {{ ansible_play_hosts_all | map('extract', hostvars, 'container') | join(' ') }}
