@@ -39,7 +39,8 @@ jobs:
           - releases
           - lab
           - scenario-default
-          - scenarios-ssh
+          - scenario-site
+          - scenario-examples
           - scenarios-faults
           - scenarios-hosts
           - scenarios-set-ups

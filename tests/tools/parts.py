@@ -41,7 +41,8 @@ INTEGRATION = {
 }
 """The files of tests/integration in each part. A file belongs to the first part that matches it."""
 SCENARIOS = {
-    "scenarios-ssh": ("site", "examples"),
+    "scenario-site": ("site",),
+    "scenario-examples": ("examples",),
     "scenarios-faults": ("failover", "partition", "power_cut", "precheck_refuses"),
     "scenarios-hosts": ("drain", "on_sentinel_host", "replace_host", "rolling_maintenance"),
     "scenarios-set-ups": ("acl", "differing", "hostnames", "nat", "passwords", "tls"),
