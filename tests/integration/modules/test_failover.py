@@ -18,6 +18,7 @@ from lab.background import Background
 from lab.machine import times_slower
 from lab.modules import run_in_subprocess, run_module
 from lab.recorder import Recorder
+from lab.resyncs import assert_no_needless_full_sync, expected_full_syncs
 from lab.servers import known_specs, specs_to_test
 
 LONGEST_GAP_S = 0.4
@@ -47,8 +48,8 @@ def test_no_acknowledged_write_is_lost(server: str) -> None:
         assert (recording.writes_lost, recording.unknown, recording.denied_but_present) == (0, 0, 0)
         assert recorder.stopped_s(result) < LONGEST_GAP_S * times_slower()
         assert recording.resynchronizations is not None
-        assert recording.resynchronizations.full == 0
-        assert [replica["resync"] for replica in result["replicas"]] == ["partial", "partial"]
+        assert recording.resynchronizations.full == expected_full_syncs(result)
+        assert_no_needless_full_sync(result)
         assert result["old_master"] == {"host": old_master.host, "port": old_master.port}
         assert result["new_master"]["port"] == deployment.master().port
         assert (result["promotion"], result["leader"]) == ("program", deployment.sentinel_addresses[0]), (

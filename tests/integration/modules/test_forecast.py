@@ -18,6 +18,7 @@ from lab.deployment import Place
 from lab.disturbed_run import run_with
 from lab.errors import NotAvailableError
 from lab.remedies import without_slow_saves
+from lab.resyncs import assert_no_needless_full_sync
 from lab.servers import Server, find_server
 
 SLOW_FSYNC = """
@@ -62,18 +63,18 @@ def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> N
     """The replica has turned it away, since it had no master itself. By its own timer it would retry a second later."""
     with Deployment("redis-6.2") as deployment:
         old = deployment.master()
-        links: list[str] = []
 
         def turned_away(_run: object) -> None:
             deployment.wait_for(lambda: "NOMASTERLINK" in old.log_text(), 30, "the replica to refuse the sync")
+            # Otherwise its timer could connect it just before the module looks.
+            old.command("CONFIG", "SET", "masterauth", "wrong")
 
-        def linked_or_told(_run: object) -> None:
-            with old.client() as client:
-                links.append(client.info("replication")["master_link_status"])
+        def let_in(_run: object) -> None:
+            old.command("CONFIG", "SET", "masterauth", "")
 
-        result = move(deployment, {"demoted": turned_away, "disconnect": linked_or_told})
-        assert f"REPLICAOF {old.address} enabled" in old.log_text() or links == ["up"]
-    assert [it["resync"] for it in result["replicas"]] == ["partial", "partial"]
+        result = move(deployment, {"demoted": turned_away, "disconnected": let_in})
+        assert f"REPLICAOF {old.address} enabled" in old.log_text()
+    assert_no_needless_full_sync(result)
 
 
 def test_a_full_sync_is_in_the_notes() -> None:

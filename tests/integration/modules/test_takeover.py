@@ -27,6 +27,7 @@ from lab.certificates import Certificates, make_certificates
 from lab.deployment import Place
 from lab.modules import CHECKOUT, run_module
 from lab.remedies import unexpected
+from lab.resyncs import assert_no_needless_full_sync
 from lab.servers import find_server, known_specs, specs_to_test
 
 Result = dict[str, Any]
@@ -405,7 +406,7 @@ def test_a_replica_that_serves_no_stale_data(server: str) -> None:
             result = refused(deployment, "takeover_replication")
             assert "replica-serve-stale-data" in result["msg"]
             follow(deployment, result["remedy"])
-        assert [it["resync"] for it in moved(deployment)["replicas"]] == ["partial", "partial"]
+        assert_no_needless_full_sync(moved(deployment))
 
 
 def tls_options(certificates: Certificates) -> Result:
