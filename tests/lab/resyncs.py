@@ -18,7 +18,7 @@ def expected_full_syncs(result: dict[str, Any]) -> int:
 
 
 def assert_no_needless_full_sync(result: dict[str, Any]) -> None:
-    """Check the result of a move with two replicas."""
+    """Assert that both replicas resynced partially, apart from an expected full sync of the old master."""
     by_port = {row["port"]: row["resync"] for row in result["replicas"]}
     old_master_first = [by_port.pop(result["old_master"]["port"]), *by_port.values()]
     if expected_full_syncs(result):

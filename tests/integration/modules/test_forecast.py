@@ -66,7 +66,7 @@ def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> N
 
         def turned_away(_run: object) -> None:
             deployment.wait_for(lambda: "NOMASTERLINK" in old.log_text(), 30, "the replica to refuse the sync")
-            # Otherwise its timer could connect it just before the module looks.
+            # A wrong password keeps the link down. Otherwise the node could reconnect before the module looks.
             old.command("CONFIG", "SET", "masterauth", "wrong")
 
         def let_in(_run: object) -> None:
