@@ -20,8 +20,8 @@ import pytest
 # pyproject.toml puts this folder on the path, but ansible-test does not read pyproject.toml.
 sys.path.insert(0, str(Path(__file__).parent))
 
+from lab.checkout import CHECKOUT, COLLECTIONS
 from lab.errors import NotAvailableError, may_skip
-from lab.modules import CHECKOUT, COLLECTIONS
 
 
 def link_collection() -> None:

@@ -41,7 +41,7 @@
 
     - name: Build the image from tests/images/Dockerfile
       ansible.builtin.command:
-        argv: ["{{ ansible_playbook_python }}", -m, lab.images, redis-7.0]
+        argv: ["{{ ansible_playbook_python }}", -m, lab.containers.images, redis-7.0]
       environment:
         PYTHONPATH: "{{ checkout }}/tests"
       register: built

@@ -7,7 +7,8 @@
   tasks:
     - name: Copy the writers
       ansible.builtin.raw: >-
-        tar -C {{ lookup('ansible.builtin.env', 'LAB_ROOT') }}/tests -c lab/errors.py lab/load.py lab/machine.py lab/recorder.py lab/recorder_writer.py
+        tar -C {{ lookup('ansible.builtin.env', 'LAB_ROOT') }}/tests -c lab/checkout.py lab/errors.py lab/machine_load.py
+        lab/clients/write_load.py lab/clients/recorder.py lab/clients/recorder_writer.py
         | docker exec --interactive {{ container }} tar -C /opt -x
       changed_when: true
       delegate_to: localhost
@@ -26,7 +27,7 @@
   tasks:
     - name: Cut, fix, run again
       ansible.builtin.command:
-        argv: ["{{ ansible_playbook_python }}", -m, lab.cut_run]
+        argv: ["{{ ansible_playbook_python }}", -m, lab.faults.partitions]
         stdin: "{{ {'lab': lab, 'cases': cases | map(attribute='case')} | to_json }}"
       register: ran
       changed_when: true

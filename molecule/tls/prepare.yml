@@ -17,12 +17,12 @@
   tasks:
     - name: Make a CA and what it signs, good and bad
       ansible.builtin.command:
-        argv: "{{ [ansible_playbook_python, '-m', 'lab.certificates', certificates] + names + ['127.0.0.1'] }}"
+        argv: "{{ [ansible_playbook_python, '-m', 'lab.servers.certificates', certificates] + names + ['127.0.0.1'] }}"
         creates: "{{ certificates }}"
 
     - name: Make another deployment's, which nobody here has reason to trust
       ansible.builtin.command:
-        argv: "{{ [ansible_playbook_python, '-m', 'lab.certificates', certificates ~ '-foreign'] + names }}"
+        argv: "{{ [ansible_playbook_python, '-m', 'lab.servers.certificates', certificates ~ '-foreign'] + names }}"
         creates: "{{ certificates }}-foreign"
 
 - name: Make the deployment

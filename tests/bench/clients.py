@@ -33,7 +33,7 @@ from lab.clients.libraries import AT_THEIR_DEFAULTS, LIBRARIES, USUAL_WORKS, WOR
 from lab.clients.runtimes import runtime
 from lab.clients.works import Pace
 from lab.errors import NotAvailableError
-from lab.modules import run_in_subprocess
+from lab.runners.modules import run_in_subprocess
 
 _READY_S = 90.0
 _AFTER_A_JOB_S = 0.3

@@ -18,8 +18,8 @@ import time
 from collections.abc import Sequence
 
 from lab import Deployment, LabError
-from lab.haproxy import AS_IN_CHARTS, Haproxy, StayingClient
-from lab.modules import run_in_subprocess
+from lab.clients.haproxy import AS_IN_CHARTS, Haproxy, StayingClient
+from lab.runners.modules import run_in_subprocess
 
 LIMIT_S = 2.5
 WATCHED_S = 15.0

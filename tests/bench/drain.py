@@ -25,10 +25,10 @@ from typing import Any
 from bench.light_writers import KEY, LightWriters, Written
 from bench.scale import LIGHT
 from lab import Deployment
-from lab.machine import Used
-from lab.modules import RunningModule, run_in_subprocess
-from lab.process import Process
-from lab.tripwire import Tripwire
+from lab.faults.command_proxy import Tripwire
+from lab.machine_load import Used
+from lab.runners.modules import RunningModule, run_in_subprocess
+from lab.servers.process import Process
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 """The masters begin on the first host, and their replicas on the second. Each host has a Sentinel."""

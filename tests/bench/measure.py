@@ -30,12 +30,12 @@ import redis
 from bench.cases import Turn
 from bench.strategies import DOWN_AFTER_MS, MASTER, SWITCHED, Stage, stage
 from lab import LabError
+from lab.checkout import CHECKOUT
 from lab.clients.application import Application
 from lab.clients.libraries import CLUSTER_CLIENTS, find
+from lab.clients.recorder import Recorder, resynchronizations
+from lab.clients.recorder_writer import parse_address
 from lab.clients.works import Pace
-from lab.modules import CHECKOUT
-from lab.recorder import Recorder, resynchronizations
-from lab.recorder_writer import parse_address
 
 PAUSE_MS, BACKOFF_MS = 1.0, 2.0
 """How long a writer waits after a write, and after an error."""

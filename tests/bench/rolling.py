@@ -23,9 +23,10 @@ from bench.drain import lost_writes, percentile
 from bench.light_writers import LightWriters
 from bench.scale import LIGHT
 from lab import Deployment
-from lab.maintenance import RESTART, Away, Restarter, look_often
-from lab.modules import CHECKOUT, PYTHON
-from lab.playbooks import Workspace
+from lab.checkout import CHECKOUT
+from lab.runners.modules import PYTHON
+from lab.runners.playbooks import Workspace
+from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often
 
 HOSTS = tuple(f"127.0.0.{number}" for number in range(1, 6))
 INVENTORY = "".join(

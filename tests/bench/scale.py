@@ -21,7 +21,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from lab import Deployment
-from lab.modules import COLLECTIONS, MODULES
+from lab.checkout import COLLECTIONS
+from lab.runners.modules import MODULES
 
 # Four hundred idle servers may share two cores. So each does as little as possible by itself.
 LIGHT = ("hz 1", "activerehashing no", "repl-ping-replica-period 60", "repl-backlog-size 16kb", "io-threads 1")

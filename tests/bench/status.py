@@ -22,9 +22,10 @@ from typing import Any
 
 from bench.scale import LIGHT, Taken
 from lab import Deployment
+from lab.checkout import COLLECTIONS
 from lab.errors import LabError
-from lab.modules import COLLECTIONS, MODULES
-from lab.playbooks import Workspace
+from lab.runners.modules import MODULES
+from lab.runners.playbooks import Workspace
 
 USAGE = Path(__file__).with_name("usage.py")
 OF_REPLICAS: dict[str, tuple[str, dict[str, Any]]] = {

@@ -17,11 +17,11 @@ from typing import Any
 
 from bench.cases import Case
 from lab import Deployment, LabError
-from lab.adhoc import run_ad_hoc
-from lab.cluster import Cluster, role_of
-from lab.distance import Distance
-from lab.modules import MODULES, PYTHON, environment_of_modules
-from lab.process import Process
+from lab.faults.latency import Distance
+from lab.runners.ad_hoc import run_ad_hoc
+from lab.runners.modules import MODULES, PYTHON, environment_of_modules
+from lab.servers.cluster import Cluster, role_of
+from lab.servers.process import Process
 
 MASTER = "mymaster"
 DOWN_AFTER_MS = 5000

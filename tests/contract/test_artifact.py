@@ -25,7 +25,7 @@ from tools.artifact import (
     judge_import,
 )
 
-from lab.modules import CHECKOUT
+from lab.checkout import CHECKOUT
 
 pytestmark = pytest.mark.tooling
 

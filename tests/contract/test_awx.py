@@ -14,10 +14,10 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import CHANGING, followed
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
-from lab.awx_rules import accepts, credential_type_faults, survey_faults
-from lab.jobs import CREDENTIAL_TYPES, TEMPLATES, WORKFLOWS, launched, survey_answers
-from lab.pages import blocks
-from lab.playbooks import AWX, as_awx_writes
+from lab.awx.jobs import CREDENTIAL_TYPES, TEMPLATES, WORKFLOWS, launched, survey_answers
+from lab.awx.validation import accepts, credential_type_faults, survey_faults
+from lab.runners.manual_pages import blocks
+from lab.runners.playbooks import AWX, as_awx_writes
 
 SURVEYS = {path.stem: json.loads(path.read_text()) for path in sorted(AWX.glob("surveys/*.json"))}
 DECIDED_AT_EACH_LAUNCH = {"accept_loss": "false", "drill_allowed": "false", "fleet_role": "precheck"}

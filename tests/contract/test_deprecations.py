@@ -11,7 +11,7 @@ import pytest
 from tools.matrix import variables
 
 from lab.errors import LabError
-from lab.playbooks import refuse_deprecations
+from lab.runners.playbooks import refuse_deprecations
 
 
 def test_a_deprecation_fails_a_playbook_in_the_matrix(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -13,8 +13,9 @@ from threading import Barrier, BrokenBarrierError
 
 import pytest
 
-from lab import interpreters, servers
 from lab.errors import NotAvailableError
+from lab.runners import interpreters
+from lab.servers import binaries
 
 pytestmark = pytest.mark.tooling
 
@@ -34,7 +35,7 @@ def test_tools_that_two_want_at_once_are_made_once(tmp_path: Path, monkeypatch: 
         both_want_it.wait(60)
         return interpreters.pip_for_others(tmp_path / "log")
 
-    monkeypatch.setenv(servers.CACHE_VARIABLE, str(tmp_path / "servers"))
+    monkeypatch.setenv(binaries.CACHE_VARIABLE, str(tmp_path / "servers"))
     monkeypatch.setattr(interpreters, "CACHE", tmp_path)
     monkeypatch.setattr(interpreters, "_install", install)
     with ThreadPoolExecutor(max_workers=2) as pool:
@@ -49,7 +50,7 @@ def test_a_python_of_the_machine_is_not_taken_and_both_sources_are_named(
 ) -> None:
     (tmp_path / f"python{version}").symlink_to(sys.executable)
     monkeypatch.setenv("PATH", str(tmp_path))
-    monkeypatch.setenv(servers.CACHE_VARIABLE, str(tmp_path / "servers"))
+    monkeypatch.setenv(binaries.CACHE_VARIABLE, str(tmp_path / "servers"))
     monkeypatch.setattr(interpreters, "CACHE", tmp_path)
     with pytest.raises(NotAvailableError, match=f"{of_debian}.*; python={version} of conda-forge needs .*micromamba"):
         interpreters.interpreter(version, tmp_path / "log")

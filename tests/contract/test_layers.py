@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.modules import COLLECTIONS
+from lab.checkout import COLLECTIONS
 
 ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"

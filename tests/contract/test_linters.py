@@ -16,7 +16,7 @@ from tools.matrix import CASES, Case
 from tools.sanity import Core, ends
 
 from lab.errors import SKIPPED_FILE, NotAvailableError
-from lab.interpreters import FLOOR
+from lab.runners.interpreters import FLOOR
 
 pytestmark = pytest.mark.tooling
 

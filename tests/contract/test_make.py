@@ -25,9 +25,9 @@ from bench.__main__ import _parser as bench_parser
 from bench.chaos.__main__ import _parser as chaos_parser
 from bench.clients import _parser as clients_parser
 from lab.__main__ import _parser as lab_parser
-from lab.make import checkout_for_make, environment_of_make, recorded, recording
-from lab.modules import CHECKOUT
-from lab.pages import PAGES, blocks
+from lab.checkout import CHECKOUT
+from lab.runners.make import checkout_for_make, environment_of_make, recorded, recording
+from lab.runners.manual_pages import PAGES, blocks
 
 pytestmark = pytest.mark.tooling
 

@@ -12,9 +12,8 @@ from collections.abc import Iterator
 import pytest
 from tools.manual_menu import INDEX, reference_entries, sections
 
-from lab.modules import CHECKOUT
-from lab.pages import PAGES
-from lab.tracked import tracked_files
+from lab.checkout import CHECKOUT, tracked_files
+from lab.runners.manual_pages import PAGES
 
 
 def read(page: str) -> str:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.servers import MIRROR_VARIABLE, debian_mirrors, mirror_with, mirrors_in
+from lab.servers.binaries import MIRROR_VARIABLE, debian_mirrors, mirror_with, mirrors_in
 
 pytestmark = pytest.mark.tooling
 

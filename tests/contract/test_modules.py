@@ -25,7 +25,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.redis_py
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.command_line import COMMANDS
 
 from lab import Deployment
-from lab.modules import modules_that_run, run_module
+from lab.runners.modules import modules_that_run, run_module
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = modules_that_run()

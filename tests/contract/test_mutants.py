@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from tools import mutants
 
-from lab.modules import CHECKOUT
+from lab.checkout import CHECKOUT
 
 pytestmark = pytest.mark.tooling
 

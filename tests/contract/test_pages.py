@@ -26,8 +26,8 @@ from ansible_collections.redis_ha.sentinel.plugins.doc_fragments.connection impo
 from ansible_collections.redis_ha.sentinel.plugins.inventory import sentinel as inventory
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import SHARED, short_names
 
-from lab.modules import CHECKOUT, COLLECTIONS, modules_that_run
-from lab.pages import (
+from lab.checkout import CHECKOUT, COLLECTIONS
+from lab.runners.manual_pages import (
     NOT_RUN,
     PAGES,
     RUN_AS_A_WHOLE,
@@ -40,6 +40,7 @@ from lab.pages import (
     run_elsewhere,
     why_not_run,
 )
+from lab.runners.modules import modules_that_run
 
 BLOCKS = tuple(blocks())
 COMMANDS = tuple((block, command) for block in BLOCKS for command in block.commands)
@@ -49,8 +50,8 @@ LANGUAGES = SHELL | {"yaml", "jinja", "json", "text", "python"}
 CLIENTS = "docs/reference/clients.md"
 GIVEN = frozenset({"sentinels"})
 """Names that a Python block may use without defining them, because the text above the block says what they are."""
-# tests/integration/pages/test_commands.py runs the commands of these programs, except those that lab/pages.py names. `make` is missing here because
-# some of its targets take hours. So lab/pages.py must name every `make` command.
+# tests/integration/pages/test_commands.py runs the commands of these programs, except those that lab/runners/manual_pages.py names. `make` is missing here because
+# some of its targets take hours. So lab/runners/manual_pages.py must name every `make` command.
 PROGRAMS = frozenset({"ansible", "ansible-galaxy", "ansible-inventory", "ansible-playbook", "export", "unset"})
 # Variables that a role sets for the tasks after it.
 HANDED_ON = frozenset({"redis_ha_failover", "report_files"})

@@ -18,8 +18,7 @@ from tools.matrix import CASES, ENDS
 from tools.parts import PARTS
 from tools.suites import LINTERS, SUITES, UNIT, Pytest
 
-from lab.modules import CHECKOUT
-from lab.tracked import tracked_files
+from lab.checkout import CHECKOUT, tracked_files
 
 pytestmark = pytest.mark.tooling
 

@@ -25,7 +25,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.group
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.server_rows import server_rows
 from unit.builders import L0, NAME, snapshot
 
-from lab.modules import COLLECTIONS, modules_that_run
+from lab.checkout import COLLECTIONS
+from lab.runners.modules import modules_that_run
 
 ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = {"inventory": "sentinel", "lookup": "master"}

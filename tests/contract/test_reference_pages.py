@@ -18,7 +18,7 @@ from tools.generate_reference_pages import PAGES
 from tools.reference.markdown import NESTED, SHARED_PAGES, flatten, page_of
 from tools.reference.sources import COLLECTION, ROOT, Plugin, paragraphs, playbook, plugins
 
-from lab.modules import modules_that_run
+from lab.runners.modules import modules_that_run
 
 REFERENCE = ROOT / "docs/reference"
 

@@ -27,8 +27,7 @@ from tools.release import (
     with_absolute_links,
 )
 
-from lab.modules import CHECKOUT
-from lab.tracked import copy_tracked, git, tracked_files
+from lab.checkout import CHECKOUT, copy_tracked, git, tracked_files
 
 pytestmark = pytest.mark.tooling
 

@@ -17,7 +17,7 @@ import yaml
 from tools import scenarios
 from tools.scenarios import SCENARIO_NUMBERS
 
-from lab.machine import HOST_TOO_SLOW
+from lab.machine_load import HOST_TOO_SLOW
 
 pytestmark = pytest.mark.tooling
 

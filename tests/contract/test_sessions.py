@@ -11,7 +11,7 @@ import sys
 
 import pytest
 
-from lab.engine import lacking
+from lab.containers.engine import lacking
 from lab.errors import SKIPPED_FILE
 
 pytestmark = pytest.mark.tooling

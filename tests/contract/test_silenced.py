@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 import yaml
 
-from lab.tracked import tracked_files
+from lab.checkout import tracked_files
 
 ROOT = Path(__file__).resolve().parents[2]
 # The words are split in two, so that this line does not match itself.

@@ -14,8 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from lab.modules import CHECKOUT
-from lab.tracked import copy_tracked, tracked_files
+from lab.checkout import CHECKOUT, copy_tracked, tracked_files
 
 pytestmark = pytest.mark.tooling
 

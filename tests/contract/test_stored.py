@@ -22,8 +22,8 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
     resume_or_begin,
 )
 
-from lab.modules import CHECKOUT
-from lab.releases import HOSTS, RELEASES, having, kept
+from lab.checkout import CHECKOUT
+from lab.releases.records import HOSTS, RELEASES, having, kept
 
 HISTORY = kept("1d81442", "history.jsonl")
 STOPPED = kept("1d81442", "state-stopped.json")

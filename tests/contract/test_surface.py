@@ -13,7 +13,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec imp
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import CRITICAL, WARNING
 from tools.surface import ROOT, surface
 
-from lab.releases import LAST_RELEASE, RELEASES, names
+from lab.releases.records import LAST_RELEASE, RELEASES, names
 
 MAY_GO = (" internal", " required")
 """An internal plugin may become public, and a required option optional."""

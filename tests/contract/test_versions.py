@@ -10,8 +10,8 @@ import yaml
 from tools import units
 from tools.matrix import CASES, ENDS, NEWEST
 
-from lab.interpreters import SUITES
-from lab.modules import CHECKOUT
+from lab.checkout import CHECKOUT
+from lab.runners.interpreters import SUITES
 
 pytestmark = pytest.mark.tooling
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 
 # The images that the scenarios use, by the server in them, and where that server comes from. If no Debian suite has a package of it, `programs` names
-# a server of tests/lab/servers.py, whose program is copied into the image.
+# a server of tests/lab/servers/binaries.py, whose program is copied into the image.
 ---
 redis-6.0: {suite: bullseye, packages: redis-server}
 redis-7.0: {suite: bookworm, packages: redis-server}

@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from lab.playbooks import Workspace
-from lab.servers import MAIN_SPECS, known_specs
+from lab.runners.playbooks import Workspace
+from lab.servers.binaries import MAIN_SPECS, known_specs
 
 HERE = "tests/integration/"
 FOR_ANY_PROCESS = tuple(

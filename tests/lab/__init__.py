@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from lab.deployment import Deployment, NotReadyError
 from lab.errors import LabError
-from lab.process import Process
-from lab.servers import Server, find_server
+from lab.servers.binaries import Server, find_server
+from lab.servers.deployment import Deployment, NotReadyError
+from lab.servers.process import Process
 
 __all__ = ["Deployment", "LabError", "NotReadyError", "Process", "Server", "find_server"]

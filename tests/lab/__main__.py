@@ -12,10 +12,10 @@ import sys
 from collections.abc import Sequence
 from types import FrameType
 
-from lab.deployment import Deployment
 from lab.errors import LabError
-from lab.interruption import wait_until_told_to_end
-from lab.servers import find_server, further_specs, known_specs, verify
+from lab.servers.binaries import find_server, further_specs, known_specs, verify
+from lab.servers.deployment import Deployment
+from lab.signals import wait_until_told_to_end
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -23,10 +23,10 @@ from typing import Any, Self
 import redis
 
 from lab import Deployment, LabError, Process
-from lab.adhoc import ad_hoc_command, run_ad_hoc
-from lab.interruption import wait_until_told_to_end
-from lab.recorder import Recorder, Recording, moment_of
-from lab.servers import server_environment
+from lab.clients.recorder import Recorder, Recording, moment_of
+from lab.runners.ad_hoc import ad_hoc_command, run_ad_hoc
+from lab.servers.binaries import server_environment
+from lab.signals import wait_until_told_to_end
 
 MASTER = "mymaster"
 WIDTH = 100

@@ -26,10 +26,10 @@ from typing import Literal
 from playwright.sync_api import Browser, sync_playwright
 from unit.report_shapes import PAGES, shape_pages
 
-from lab.deployment import Deployment
+from lab.clients.recorder import Recorder
 from lab.errors import LabError, NotAvailableError
-from lab.playbooks import Workspace
-from lab.recorder import Recorder
+from lab.runners.playbooks import Workspace
+from lab.servers.deployment import Deployment
 
 # These flags keep the browser from contacting anybody.
 CHROMIUM_FLAGS = (

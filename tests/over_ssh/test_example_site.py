@@ -12,9 +12,9 @@ import ssl
 import pytest
 import redis
 
-from lab.example_site import ExampleSite
-from lab.playbooks import Workspace, files_with
-from lab.ssh_site import SECRET
+from lab.runners.playbooks import Workspace, files_with
+from lab.sites.example_site import ExampleSite
+from lab.sites.ssh_site import SECRET
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(3600)]
 GIGABYTE = 2**30

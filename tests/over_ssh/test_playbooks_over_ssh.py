@@ -14,8 +14,8 @@ import subprocess
 
 import pytest
 
-from lab.playbooks import Workspace, files_with
-from lab.ssh_site import PLAYBOOK, SECRET, SPARE, STAGING, Site, wait_until
+from lab.runners.playbooks import Workspace, files_with
+from lab.sites.ssh_site import PLAYBOOK, SECRET, SPARE, STAGING, Site, wait_until
 
 exhaustive = pytest.mark.exhaustive
 pytestmark = pytest.mark.timeout(1800)

@@ -12,9 +12,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from lab.engine import answers, lacking, own_engine
+from lab.containers.engine import answers, lacking, own_engine
+from lab.containers.leftovers import sweep_run
 from lab.errors import NotAvailableError
-from lab.leftovers import sweep_run
 
 
 @pytest.fixture(scope="session")

@@ -14,10 +14,10 @@ from http import HTTPStatus
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from lab.awx import need_modules
-from lab.modules import CHECKOUT, COLLECTIONS
-from lab.pages import command_of_a_page
-from lab.web import Answer, Asked, WebServer
+from lab.awx.fake_api import need_modules
+from lab.checkout import CHECKOUT, COLLECTIONS
+from lab.runners.manual_pages import command_of_a_page
+from lab.servers.web_server import Answer, Asked, WebServer
 
 
 class Galaxy(WebServer):

@@ -18,16 +18,15 @@ import pytest
 import yaml
 
 from lab import Deployment
+from lab.awx.jobs import survey_answers
+from lab.checkout import CHECKOUT, copy_tracked, git
+from lab.containers.images import CERTIFICATES, REPOSITORY, Image, build, ensure_base, pulled
+from lab.containers.leftovers import RUN_LABEL, docker
 from lab.errors import NotAvailableError, may_skip
-from lab.images import CERTIFICATES, REPOSITORY, Image, build, ensure_base, pulled
-from lab.jobs import survey_answers
-from lab.leftovers import RUN_LABEL, docker
-from lab.modules import CHECKOUT
-from lab.pages import command_of_a_page
-from lab.playbooks import AWX
-from lab.ports import PortReservation
-from lab.tracked import copy_tracked, git
-from lab.web import Answer, Asked, WebServer
+from lab.runners.manual_pages import command_of_a_page
+from lab.runners.playbooks import AWX
+from lab.servers.ports import PortReservation
+from lab.servers.web_server import Answer, Asked, WebServer
 
 STAND_IN = f"{REPOSITORY}:for-awx"
 REGISTRY = Image("registry", "bookworm", "docker-registry")

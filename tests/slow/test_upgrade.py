@@ -10,13 +10,13 @@ from collections.abc import Iterator
 import pytest
 import redis
 
-from lab.images import Image, build
-from lab.leftovers import RUN_LABEL, docker
-from lab.modules import run_module
-from lab.pages import command_of_a_page
-from lab.playbooks import Workspace
-from lab.ports import PortReservation
-from lab.recorder import Recorder
+from lab.clients.recorder import Recorder
+from lab.containers.images import Image, build
+from lab.containers.leftovers import RUN_LABEL, docker
+from lab.runners.manual_pages import command_of_a_page
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
+from lab.servers.ports import PortReservation
 
 COMMAND = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=upgrade"
 IMAGE = Image("packages", "bookworm", "redis-server redis-sentinel python3-apt sudo")

@@ -13,7 +13,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from lab.tracked import copy_tracked
+from lab.checkout import copy_tracked
 
 
 def main() -> int:

@@ -19,7 +19,7 @@ from tools.matrix import ENDS, ROOT, environments_of, variables
 from tools.parts import PARTS, short_run_of
 from tools.suites import LINTERS, SCENARIOS, SUITES, Program, Step
 
-from lab.engine import lacking
+from lab.containers.engine import lacking
 from lab.errors import SKIPPED_FILE, NotAvailableError, may_skip
 
 # What runs if the command line selects nothing, as with a plain `make matrix`.

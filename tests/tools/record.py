@@ -4,7 +4,7 @@
 """Run a release on real servers, and keep what it returned and wrote: `record.py VERSION`, after `surface.py VERSION`.
 
 results.txt has the keys of the results of its examples. baseline.json, history.jsonl, pending.json and the state files are as the release wrote them.
-cordon.json has the `replica-priority` of a node before its cordon, and with it. plays.json has how the plays of lab/release_plays.py end.
+cordon.json has the `replica-priority` of a node before its cordon, and with it. plays.json has how the plays of lab/releases/plays.py end.
 cordon-unsaved.json has the settings of a node whose cordon was not saved. redis.conf.applied is from the example project.
 """
 
@@ -22,13 +22,10 @@ from pathlib import Path
 from tools.surface import unpacked
 
 from lab import Deployment
+from lab.checkout import CHECKOUT
 from lab.errors import LabError
-from lab.modules import CHECKOUT
-from lab.own_plays import two_deployments
-from lab.playbooks import PlaybookRun, Workspace
-from lab.priorities import priority
-from lab.release_plays import CASES, outcome, plays_of
-from lab.releases import (
+from lab.releases.plays import CASES, outcome, plays_of
+from lab.releases.records import (
     COMMITS,
     FOLDER,
     HOSTS,
@@ -39,6 +36,9 @@ from lab.releases import (
     run_examples,
     store_names,
 )
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.servers.replica_priority import priority
+from lab.sites.user_plays import two_deployments
 
 
 def _demand(run: PlaybookRun, status: str = "successful") -> None:
@@ -63,7 +63,7 @@ def record_pending(workspace: Workspace, environment: Mapping[str, str], folder:
     """Keep the pending file of a run that was killed after its move."""
     workspace.type(
         "exec ansible-playbook redis_ha.sentinel.failover -e master_name=mymaster -e history_file=killed.jsonl >killed.log 2>&1",
-        ANSIBLE_CALLBACK_PLUGINS=str(CHECKOUT / "tests/lab/callbacks"),
+        ANSIBLE_CALLBACK_PLUGINS=str(CHECKOUT / "tests/lab/runners/callbacks"),
         LAB_KILL_AT="Record the result of the move",
         LAB_KILL_COUNT="1",
         **environment,

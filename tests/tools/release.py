@@ -31,7 +31,7 @@ from typing import Any
 
 import yaml
 
-from lab.tracked import tracked_files
+from lab.checkout import tracked_files
 
 ROOT = Path(__file__).resolve().parents[2]
 RELEASES = ".cache/release"

@@ -11,7 +11,7 @@ The archive is made by `ansible-galaxy collection build`, as for Galaxy. It cont
 these. The tests `compile` and `import` also run with the oldest Python that a managed host may have.
 
 Environments are kept below .cache/sanity, which is also the home folder of ansible-test. If an ansible-core needs another Python than the one in use,
-Debian's is taken (see tests/lab/interpreters.py). If that cannot be had, this ansible-core is skipped, and a message says so. With CI=true, that is
+Debian's is taken (see tests/lab/runners/interpreters.py). If that cannot be had, this ansible-core is skipped, and a message says so. With CI=true, that is
 a failure.
 """
 
@@ -33,7 +33,7 @@ from pathlib import Path
 from tools.matrix import CASES, Case
 
 from lab.errors import NotAvailableError, may_skip
-from lab.interpreters import FLOOR, SUITES, interpreter, make_environment, pip_for_others
+from lab.runners.interpreters import FLOOR, SUITES, interpreter, make_environment, pip_for_others
 
 ROOT = Path(__file__).resolve().parents[2]
 HOME = ROOT / ".cache" / "sanity"

@@ -14,7 +14,7 @@
 The default scenario needs nothing from this program but an engine, and runs first, as a plain `molecule test`. The
 others are the lab scenarios. They share the images and one network, which this program creates.
 
-If no Docker engine answers, this program starts Debian's as root, and stops it at the end (lab.engine). That engine has its own socket and its
+If no Docker engine answers, this program starts Debian's as root, and stops it at the end (lab.containers.engine). That engine has its own socket and its
 own data folder, .cache/docker, which keeps the images. The engine and all programs that speak to its containers are in their own network
 namespace: no address, route or filter of the machine is touched, and no packet leaves it.
 
@@ -41,9 +41,8 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from lab.engine import EngineUnusableError, answers, end_with_parent, own_engine
-from lab.interruption import interruptible, listen
-from lab.leftovers import (
+from lab.containers.engine import EngineUnusableError, answers, end_with_parent, own_engine
+from lab.containers.leftovers import (
     RUN_LABEL,
     EngineTroubleError,
     Swept,
@@ -54,6 +53,7 @@ from lab.leftovers import (
     sweep_run,
     traces,
 )
+from lab.signals import interruptible, listen
 
 ROOT = Path(__file__).resolve().parents[2]
 IN_PARALLEL = ("--workers=3", "--continue-on-failure")
@@ -267,7 +267,9 @@ def _build(docker_host: str, inside: Sequence[str], run: Run, names: Sequence[st
         code = 1
         ended = False
         try:
-            code = _watch([*_together(inside), sys.executable, "-m", "lab.images", *names], environment, None)
+            code = _watch(
+                [*_together(inside), sys.executable, "-m", "lab.containers.images", *names], environment, None
+            )
             ended = True
         finally:
             # A rebuilt image leaves the previous one without a name, so something is removed even after a success.

@@ -12,8 +12,8 @@ from dataclasses import dataclass, field, replace
 
 from tools.matrix import ENDS, Case
 
-from lab.deployment import FOLDER_VARIABLE
-from lab.servers import SERVERS_VARIABLE, further_specs
+from lab.servers.binaries import SERVERS_VARIABLE, further_specs
+from lab.servers.deployment import FOLDER_VARIABLE
 
 
 @dataclass(frozen=True)

@@ -25,7 +25,7 @@ from typing import Any
 
 import yaml
 
-from lab.releases import COMMITS, FOLDER, RELEASES, store_names
+from lab.releases.records import COMMITS, FOLDER, RELEASES, store_names
 
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = "redis_ha.sentinel."
@@ -229,7 +229,9 @@ def unpacked(commit: str) -> Iterator[Path]:
 def main(arguments: Sequence[str]) -> None:
     """Write the files of one release."""
     parser = argparse.ArgumentParser(prog="surface.py", description="Writes down the public names of a release.")
-    parser.add_argument("release", choices=RELEASES, help="add a new one to COMMITS in tests/lab/releases.py first")
+    parser.add_argument(
+        "release", choices=RELEASES, help="add a new one to COMMITS in tests/lab/releases/records.py first"
+    )
     release = parser.parse_args(arguments).release
     with unpacked(COMMITS[release]) as tree:
         folder = FOLDER / release

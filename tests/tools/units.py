@@ -13,7 +13,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from lab.tracked import copy_tracked
+from lab.checkout import copy_tracked
 
 
 def main(words: Sequence[str]) -> int:

@@ -24,7 +24,7 @@ from unit.faults import Killed
 from unit.membership_model import Pool
 from unit.runs import assert_plain
 
-from lab.orders import changes
+from lab.faults.write_commands import changes
 
 NAME = "mymaster"
 NODES = [Address(f"10.0.0.{number}", 6379) for number in (1, 2, 3)]
@@ -84,7 +84,7 @@ class Sentinel:
 
 
 class Model(Clock):
-    """Implements `lab.mishaps.Stage`. With `modern`, a master that loads a snapshot keeps its history, as from Redis 7.0 on.
+    """Implements `lab.faults.random_outages.Stage`. With `modern`, a master that loads a snapshot keeps its history, as from Redis 7.0 on.
 
     Attributes:
         before_order: Called before each command that changes something, with the server and the command.

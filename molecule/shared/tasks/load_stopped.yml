@@ -23,7 +23,7 @@
     that:
       - recording.writes_lost == 0
       - recording.denied_but_present == 0
-      # lab.load waits for ten writes of each writer at the beginning, and for ten more at the end.
+      # lab.clients.write_load waits for ten writes of each writer at the beginning, and for ten more at the end.
       - recording.writes_acknowledged >= 20 * load_writers | default(4) | int
       - recording.resynchronizations.unread == []
       - not recording.timed_out

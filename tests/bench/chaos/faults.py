@@ -23,8 +23,8 @@ from bench.chaos.wire import answer
 from bench.chaos.writers import Writers, held_by
 from bench.strategies import MASTER
 from lab import LabError, Process
-from lab.distance import Distance, Link, Tap
-from lab.orders import Transactions, changes, commands_of
+from lab.faults.latency import Distance, Link, Tap
+from lab.faults.write_commands import Transactions, changes, commands_of
 
 _FENCES = ("CLIENT PAUSE", "CONFIG SET min-replicas-")
 _BETWEEN_STUTTERS_S = 0.25

@@ -21,9 +21,9 @@ from bench.chaos.servers import Servers, saved_master, servers_of
 from bench.chaos.writers import Writers, held_by
 from bench.strategies import MASTER
 from lab import LabError
-from lab.distance import Distance
-from lab.machine import times_slower
-from lab.modules import RunningModule
+from lab.faults.latency import Distance
+from lab.machine_load import times_slower
+from lab.runners.modules import RunningModule
 
 KILLED = "killed"
 _DONE = ("switched", "unchanged")

@@ -8,7 +8,7 @@ from __future__ import annotations
 import socket
 from typing import Any, Self
 
-from lab.recorder_writer import parse_address
+from lab.clients.recorder_writer import parse_address
 
 
 class RefusedError(OSError):

@@ -14,8 +14,8 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import TypeVar
 
-from lab.deployment import TEMPORARY_VARIABLES
 from lab.errors import LabError, NotAvailableError
+from lab.servers.deployment import TEMPORARY_VARIABLES
 
 ADDRESSES = ("127.0.0.11", "127.0.0.12", "127.0.0.13")
 """Those of the three hosts. The operator and the application connect from 127.0.0.1."""

@@ -20,7 +20,7 @@ from bench.outages.oracle import Record, Verdict, Writes, judge
 from bench.outages.plans import Plan
 from bench.outages.stage import Stage, deployment_of, overwrites_s
 from lab import LabError
-from lab.modules import run_module
+from lab.runners.modules import run_module
 
 REACTION_S = 0.5
 """A node that drops its data within this time after the operator's arrival could not have been held."""

@@ -11,9 +11,9 @@ import socket
 import pytest
 
 from lab import Deployment
-from lab.adhoc import read_results
-from lab.modules import RunningModule
-from lab.servers import known_specs
+from lab.runners.ad_hoc import read_results
+from lab.runners.modules import RunningModule
+from lab.servers.binaries import known_specs
 
 
 @pytest.mark.smoke

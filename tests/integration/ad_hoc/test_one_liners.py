@@ -16,9 +16,9 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.adhoc import read_results
-from lab.pages import is_as_shown, with_addresses
-from lab.playbooks import CommandLines, Workspace
+from lab.runners.ad_hoc import read_results
+from lab.runners.manual_pages import is_as_shown, with_addresses
+from lab.runners.playbooks import CommandLines, Workspace
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGE = "".join((ROOT / "docs/guides" / name).read_text() for name in ("switchover.md", "connecting.md"))

@@ -20,10 +20,10 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
 
 from lab import Deployment
-from lab.adhoc import ad_hoc_command
-from lab.machine import times_slower
-from lab.modules import PYTHON
-from lab.playbooks import Workspace
+from lab.machine_load import times_slower
+from lab.runners.ad_hoc import ad_hoc_command
+from lab.runners.modules import PYTHON
+from lab.runners.playbooks import Workspace
 
 MAX_SILENCE_S = 3.0
 TOLD = ("discover    Query", "discover    still running")

@@ -13,11 +13,12 @@ from collections.abc import Iterator
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.limits import MAX_REPLICAS
 
-from lab import Deployment, broken
-from lab.adhoc import ad_hoc_command, read_results
-from lab.modules import run_module
-from lab.playbooks import Workspace
-from lab.ports import PortReservation
+from lab import Deployment
+from lab.faults import broken_deployments
+from lab.runners.ad_hoc import ad_hoc_command, read_results
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
+from lab.servers.ports import PortReservation
 
 NAMES = ("cache", "queue", "{{7*7}}")
 
@@ -66,8 +67,8 @@ def test_healthy_masters_get_a_row_each_and_no_more(deployment: Deployment) -> N
 
 
 def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_pasted():
-    with broken.patient_deployment() as sick, Workspace() as workspace:
-        state = broken.master_and_two_sentinels_are_dead(sick)
+    with broken_deployments.patient_deployment() as sick, Workspace() as workspace:
+        state = broken_deployments.master_and_two_sentinels_are_dead(sick)
         sentinels = ",".join(sick.sentinel_addresses)
         sick.wait_for(
             lambda: (
@@ -83,8 +84,8 @@ def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_paste
         (offer,) = [row for row in output.splitlines() if row.lstrip().startswith("ansible-playbook")]
         code, output = workspace.type(offer)
         assert code == 0, output
-        assert broken.reported(sick.sentinels[0]) == state.master.address
-        assert broken.keys_of(state.master) == state.keys
+        assert broken_deployments.reported(sick.sentinels[0]) == state.master.address
+        assert broken_deployments.keys_of(state.master) == state.keys
 
 
 @pytest.mark.exhaustive

@@ -14,13 +14,13 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.jobs import Workflow, launched
-from lab.modules import run_module
-from lab.playbooks import PlaybookRun, Workspace
-from lab.priorities import priority, shown_priorities
-from lab.prompt import at_the_prompt
-from lab.releases import HOSTS, inventory
-from lab.remedies import without_slow_saves
+from lab.awx.jobs import Workflow, launched
+from lab.releases.records import HOSTS, inventory
+from lab.runners.modules import run_module
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.runners.prompt import at_the_prompt
+from lab.runners.remedies import without_slow_saves
+from lab.servers.replica_priority import priority, shown_priorities
 
 
 @pytest.fixture

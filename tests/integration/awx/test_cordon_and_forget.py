@@ -13,9 +13,9 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.jobs import launched
-from lab.playbooks import PlaybookRun, Workspace
-from lab.priorities import priority, reset_priorities
+from lab.awx.jobs import launched
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.servers.replica_priority import priority, reset_priorities
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 HOST = HOSTS[2]

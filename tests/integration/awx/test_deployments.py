@@ -10,9 +10,9 @@ from collections.abc import Iterator, Mapping
 import pytest
 
 from lab import Deployment, Process
-from lab.jobs import Workflow
-from lab.modules import run_module
-from lab.playbooks import Workspace
+from lab.awx.jobs import Workflow
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
 
 HOSTS = ("127.0.0.2", "127.0.0.3")
 QUICK = "[all:vars]\nfailover_precheck=false\nfailover_postcheck=false\nreport_name=window\n"

@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.certificates import make_certificates
-from lab.inventories import list_inventory, write_source
-from lab.jobs import injected
-from lab.playbooks import Workspace
+from lab.awx.jobs import injected
+from lab.runners.inventories import list_inventory, write_source
+from lab.runners.playbooks import Workspace
+from lab.servers.certificates import make_certificates
 
 PASSWORD = "of-the-nodes"
 

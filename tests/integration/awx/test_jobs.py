@@ -20,11 +20,12 @@ from typing import Any
 
 import pytest
 
-from lab import Deployment, Process, jobs
-from lab.jobs import Workflow, survey_answers
-from lab.playbooks import CommandLines, PlaybookRun, Workspace, files_with
-from lab.priorities import shown_priorities
-from lab.releases import HOSTS, inventory
+from lab import Deployment, Process
+from lab.awx import jobs
+from lab.awx.jobs import Workflow, survey_answers
+from lab.releases.records import HOSTS, inventory
+from lab.runners.playbooks import CommandLines, PlaybookRun, Workspace, files_with
+from lab.servers.replica_priority import shown_priorities
 
 NODE_PASSWORD = f"node-{secrets.token_hex(12)}"
 SENTINEL_PASSWORD = f"sentinel-{secrets.token_hex(12)}"

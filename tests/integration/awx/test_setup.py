@@ -12,11 +12,11 @@ from typing import Any
 
 import pytest
 
-from lab.awx import Awx, need_modules
-from lab.jobs import TEMPLATES
-from lab.modules import CHECKOUT
-from lab.pages import command_of_a_page
-from lab.playbooks import PlaybookRun, Workspace
+from lab.awx.fake_api import Awx, need_modules
+from lab.awx.jobs import TEMPLATES
+from lab.checkout import CHECKOUT
+from lab.runners.manual_pages import command_of_a_page
+from lab.runners.playbooks import PlaybookRun, Workspace
 
 # The playbook has many tasks, and each of them starts a module.
 pytestmark = pytest.mark.timeout(1200)

@@ -11,7 +11,7 @@ from bench.chaos.oracle import FALSE_LOSSLESS, LEFT_OVER, LOST, TWO_MASTERS, UNT
 from bench.chaos.plans import Fault, Plan
 from bench.chaos.trial import try_plan
 from lab import find_server
-from lab.modules import MODULES
+from lab.runners.modules import MODULES
 
 RECKLESS = '''
 """Promotes the target beside the master until both have taken writes, and then makes it a replica again."""

@@ -14,7 +14,7 @@ from bench.chaos.__main__ import said
 from bench.chaos.plans import Fault, Plan, plan_of
 from bench.chaos.trial import try_plan
 from lab import find_server
-from lab.modules import COLLECTIONS
+from lab.checkout import COLLECTIONS
 
 SEEDS = {
     4: "kill_module after order 6",

@@ -18,13 +18,13 @@ import pytest
 from bench.cases import CASES, Turn
 from bench.measure import moves
 from lab import Deployment, LabError, find_server
+from lab.checkout import CHECKOUT, COLLECTIONS
 from lab.clients.application import Application
 from lab.clients.libraries import CLUSTER_CLIENTS
-from lab.cluster import Cluster
-from lab.deployment import TEMPORARY_VARIABLES
-from lab.make import REAL, checkout_for_make, environment_of_make
-from lab.modules import CHECKOUT, COLLECTIONS
-from lab.pages import command_of_a_page
+from lab.runners.make import REAL, checkout_for_make, environment_of_make
+from lab.runners.manual_pages import command_of_a_page
+from lab.servers.cluster import Cluster
+from lab.servers.deployment import TEMPORARY_VARIABLES
 
 CASE = {case.name: case for case in CASES}
 

@@ -19,10 +19,10 @@ from lab import Deployment
 from lab.clients.application import Application
 from lab.clients.libraries import find
 from lab.clients.runtimes import runtime
-from lab.modules import run_module
-from lab.pages import blocks
-from lab.playbooks import Workspace
-from lab.servers import specs_to_test
+from lab.runners.manual_pages import blocks
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
+from lab.servers.binaries import specs_to_test
 
 _PATIENCE_S = 60
 _DOWN_AFTER_MS = 30_000

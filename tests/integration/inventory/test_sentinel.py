@@ -14,9 +14,9 @@ from typing import Any
 import pytest
 
 from lab import Deployment, LabError
-from lab.inventories import Listing, list_inventory, read_by_a_play, write_source
-from lab.modules import run_module
-from lab.playbooks import Workspace
+from lab.runners.inventories import Listing, list_inventory, read_by_a_play, write_source
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
 
 # A password may look like a template. It is none.
 PASSWORD, SENTINEL_PASSWORD = "a-very-secret-word", "another-{{secret}}-{%word"

@@ -16,11 +16,11 @@ from typing import Any
 
 import pytest
 
+from lab.clients.recorder import Recording
 from lab.demo import WIDTH, find_troubles
-from lab.deployment import TEMPORARY_VARIABLES
-from lab.machine import times_slower
-from lab.make import REAL, checkout_for_make, environment_of_make
-from lab.recorder import Recording
+from lab.machine_load import times_slower
+from lab.runners.make import REAL, checkout_for_make, environment_of_make
+from lab.servers.deployment import TEMPORARY_VARIABLES
 
 TOLD = "tells S1"
 """The timeline has these words if the module itself told a Sentinel of the new master."""

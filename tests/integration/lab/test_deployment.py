@@ -24,10 +24,10 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 from lab import Deployment, LabError, NotReadyError, Process, find_server
-from lab.certificates import make_certificates
-from lab.deployment import Place
-from lab.ports import PortReservation, row_for_a_lab
-from lab.servers import known_specs
+from lab.servers.binaries import known_specs
+from lab.servers.certificates import make_certificates
+from lab.servers.deployment import Place
+from lab.servers.ports import PortReservation, row_for_a_lab
 
 
 def runs(pid: int) -> bool:
@@ -250,7 +250,7 @@ def test_a_row_that_meets_a_reserved_port_leaves_it_reserved(monkeypatch: pytest
 def test_a_reserved_port_is_refused_to_another_process() -> None:
     with PortReservation() as ports:
         port = ports.take()
-        question = f"from lab.ports import PortReservation; PortReservation().take({port})"
+        question = f"from lab.servers.ports import PortReservation; PortReservation().take({port})"
         refused = subprocess.run([sys.executable, "-c", question], capture_output=True, text=True, check=False)
         assert f"port {port} is in use" in refused.stderr
     subprocess.run([sys.executable, "-c", question], check=True)

@@ -11,16 +11,16 @@ from pathlib import Path
 
 import pytest
 
-from lab import servers
 from lab.errors import NotAvailableError
-from lab.servers import cache_folder, find_server
+from lab.servers import binaries
+from lab.servers.binaries import cache_folder, find_server
 
 
-def offering(spec: str) -> servers._Source:
+def offering(spec: str) -> binaries._Source:
     """A place that has this server, under whatever name it is asked for."""
     find_server(spec)
     installed = cache_folder() / spec
-    return servers._Source(
+    return binaries._Source(
         "redis-6.2", spec, lambda to: shutil.copytree(installed, to, symlinks=True, dirs_exist_ok=True)
     )
 
@@ -29,7 +29,7 @@ def _fail(_folder: Path) -> None:
     raise NotAvailableError("it is gone")
 
 
-GONE = servers._Source("redis-6.2", "a suite that is gone", _fail)
+GONE = binaries._Source("redis-6.2", "a suite that is gone", _fail)
 
 
 @pytest.mark.parametrize(
@@ -41,14 +41,14 @@ def test_the_version_comes_first_and_then_its_successor(
     first: str, fallback: str, found: tuple[int, int], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     usual, other = (offering(spec) if spec else GONE for spec in (first, fallback))
-    monkeypatch.setattr(servers, "_SOURCES", (replace(usual, fallback=other),))
-    monkeypatch.setenv(servers.CACHE_VARIABLE, str(tmp_path))
+    monkeypatch.setattr(binaries, "_SOURCES", (replace(usual, fallback=other),))
+    monkeypatch.setenv(binaries.CACHE_VARIABLE, str(tmp_path))
     assert find_server("redis-6.2").version[:2] == found
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("spec", ["redis-7.0", "valkey-9.1"])
 def test_without_debian_conda_forge_has_the_server(spec: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv(servers.CACHE_VARIABLE, str(tmp_path))
-    monkeypatch.setenv(servers.MIRROR_VARIABLE, f"file:{tmp_path}/debian")
+    monkeypatch.setenv(binaries.CACHE_VARIABLE, str(tmp_path))
+    monkeypatch.setenv(binaries.MIRROR_VARIABLE, f"file:{tmp_path}/debian")
     assert find_server(spec).name.startswith(f"{spec}.")

@@ -13,7 +13,7 @@ import pytest
 
 PROGRAM = """
 import signal, sys, threading
-from lab.interruption import wait_until_told_to_end
+from lab.signals import wait_until_told_to_end
 
 number = signal.Signals[sys.argv[1]]
 ended = threading.Event()

@@ -16,10 +16,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.certificates import make_certificates
-from lab.deployment import TEMPORARY_VARIABLES
-from lab.process import Process
-from lab.recorder import (
+from lab.clients.recorder import (
     Access,
     Client,
     Recorder,
@@ -30,7 +27,10 @@ from lab.recorder import (
     resynchronizations,
     writer_program,
 )
-from lab.recorder_writer import format_address, parse_address, reachable
+from lab.clients.recorder_writer import format_address, parse_address, reachable
+from lab.servers.certificates import make_certificates
+from lab.servers.deployment import TEMPORARY_VARIABLES
+from lab.servers.process import Process
 
 CLIENTS: tuple[Client, ...] = ("redis-py", "ioredis", "node-redis")
 
@@ -309,8 +309,8 @@ def test_a_recorder_that_is_closed_before_its_end_writes_no_more(shared: Deploym
 def test_the_writers_end_with_the_process_that_started_them(shared: Deployment, tmp_path: Path, client: Client) -> None:
     master = shared.master()
     program = (
-        "import sys, lab.recorder\n"
-        "recorder = lab.recorder.Recorder(sys.argv[2:], 'mymaster', client=sys.argv[1])\n"
+        "import sys, lab.clients.recorder\n"
+        "recorder = lab.clients.recorder.Recorder(sys.argv[2:], 'mymaster', client=sys.argv[1])\n"
         "recorder.start(); recorder.wait_for_writes(100); print('writing', flush=True); sys.stdin.read()\n"
     )
     # If this machine lacks what the client needs, this call leaves out the test. The process below could only fail.

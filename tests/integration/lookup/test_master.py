@@ -15,8 +15,8 @@ import pytest
 import yaml
 
 from lab import Deployment, LabError
-from lab.modules import PYTHON
-from lab.playbooks import Workspace
+from lab.runners.modules import PYTHON
+from lab.runners.playbooks import Workspace
 
 PASSWORD = "a-very-secret-word"
 

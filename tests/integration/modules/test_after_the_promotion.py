@@ -13,10 +13,10 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.disturbed_run import run_with
-from lab.modules import run_in_subprocess, run_module
-from lab.sickness import fill, printed
-from lab.unwritable import unwritable_files
+from lab.faults.interrupted_run import run_with
+from lab.faults.node_faults import fill, printed
+from lab.faults.unwritable_config import unwritable_files
+from lab.runners.modules import run_in_subprocess, run_module
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 

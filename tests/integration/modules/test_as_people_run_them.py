@@ -14,12 +14,12 @@ from typing import Any
 import pytest
 
 from lab import Deployment, LabError, Process, find_server
-from lab.deployment import Place
 from lab.errors import NotAvailableError
-from lab.modules import run_module
-from lab.servers import MAIN_SPECS, known_specs, specs_to_test
-from lab.sickness import fill
-from lab.spares import Spares
+from lab.faults.node_faults import fill
+from lab.runners.modules import run_module
+from lab.servers.binaries import MAIN_SPECS, known_specs, specs_to_test
+from lab.servers.deployment import Place
+from lab.servers.spares import Spares
 
 A, B, C = HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 SAVING = ["save 3600 1"]

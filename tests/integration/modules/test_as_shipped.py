@@ -15,11 +15,12 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.deployment import Place
-from lab.elsewhere import FromElsewhere
-from lab.modules import CHECKOUT, run_module
-from lab.recorder import Access, Recorder
-from lab.remedies import unexpected
+from lab.checkout import CHECKOUT
+from lab.clients.recorder import Access, Recorder
+from lab.clients.remote_view import FromElsewhere
+from lab.runners.modules import run_module
+from lab.runners.remedies import unexpected
+from lab.servers.deployment import Place
 
 Result = dict[str, Any]
 PASSWORD = "not-a-secret"

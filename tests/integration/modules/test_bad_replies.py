@@ -20,8 +20,9 @@ from typing import Any
 
 import pytest
 
-from lab.certificates import make_certificates
-from lab.modules import COLLECTIONS, MODULES, PYTHON, environment_of_modules, run_module
+from lab.checkout import COLLECTIONS
+from lab.runners.modules import MODULES, PYTHON, environment_of_modules, run_module
+from lab.servers.certificates import make_certificates
 
 Reply = Callable[[], Iterable[bytes]]
 MOST_MEMORY_BYTES = 512 * 10**6

@@ -13,9 +13,9 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.modules import run_module
-from lab.remedies import unexpected
-from lab.servers import specs_to_test
+from lab.runners.modules import run_module
+from lab.runners.remedies import unexpected
+from lab.servers.binaries import specs_to_test
 
 SERVERS = specs_to_test("redis-7.0")
 """The versions to test. All of them report a cause alike, so one is usually enough."""

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.modules import run_module
-from lab.servers import download_packages
+from lab.runners.modules import run_module
+from lab.servers.binaries import download_packages
 
 
 @pytest.fixture

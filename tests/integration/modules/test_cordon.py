@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.modules import RunningModule, run_module
-from lab.priorities import priority, reset_priorities, shown_priorities
-from lab.unwritable import unwritable_files
+from lab.faults.unwritable_config import unwritable_files
+from lab.runners.modules import RunningModule, run_module
+from lab.servers.replica_priority import priority, reset_priorities, shown_priorities
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 NAME, OTHER = "mymaster", "other"

@@ -21,7 +21,7 @@ from ansible_collections.redis_ha.sentinel.plugins.modules.drain import drain_re
 
 from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.modules import RunningModule, run_module
+from lab.runners.modules import RunningModule, run_module
 
 A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 NAMES = [f"cache-{number}" for number in range(5)]

@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Any
 
 from lab import Deployment
-from lab.modules import run_module
-from lab.names import looking_up_in
-from lab.remedies import follow
-from lab.servers import find_server
+from lab.runners.modules import run_module
+from lab.runners.remedies import follow
+from lab.servers.binaries import find_server
+from lab.servers.host_names import looking_up_in
 
 NAME = "redis-master.invalid"
 

@@ -15,11 +15,11 @@ import redis.sentinel
 
 from lab import Deployment, Process
 from lab.background import Background
-from lab.machine import times_slower
-from lab.modules import run_in_subprocess, run_module
-from lab.recorder import Recorder
-from lab.resyncs import assert_no_needless_full_sync, expected_full_syncs
-from lab.servers import known_specs, specs_to_test
+from lab.clients.recorder import Recorder
+from lab.machine_load import times_slower
+from lab.runners.modules import run_in_subprocess, run_module
+from lab.servers.binaries import known_specs, specs_to_test
+from lab.servers.resyncs import assert_no_needless_full_sync, expected_full_syncs
 
 LONGEST_GAP_S = 0.4
 """A limit far below the 1.2 s that writes stand still where Sentinel promotes. docs/internals/benchmarks.md has the usual figure, which is lower still."""

@@ -14,9 +14,9 @@ import redis
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 
 from lab import Deployment, Process
-from lab.disturbed_run import run_with
-from lab.modules import run_module
-from lab.servers import specs_to_test
+from lab.faults.interrupted_run import run_with
+from lab.runners.modules import run_module
+from lab.servers.binaries import specs_to_test
 
 
 @pytest.fixture(params=specs_to_test("redis-7.0"))

@@ -14,11 +14,11 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.machine import times_slower
-from lab.modules import RunningModule, run_module
-from lab.names import looking_up_in
-from lab.recorder import Recorder
-from lab.servers import find_server, specs_to_test
+from lab.clients.recorder import Recorder
+from lab.machine_load import times_slower
+from lab.runners.modules import RunningModule, run_module
+from lab.servers.binaries import find_server, specs_to_test
+from lab.servers.host_names import looking_up_in
 
 MOST_BY_SENTINEL_S = 4.0
 """How long writes may stand still where Sentinel promotes. On an idle machine it is 1.2 s."""

@@ -21,10 +21,11 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.disturbed_run import Disturbance, fail_over_by_hand, run_with
-from lab.machine import times_slower
-from lab.modules import CHECKOUT, COLLECTIONS, RunningModule, run_module
-from lab.recorder import Recorder, Recording
+from lab.checkout import CHECKOUT, COLLECTIONS
+from lab.clients.recorder import Recorder, Recording
+from lab.faults.interrupted_run import Disturbance, fail_over_by_hand, run_with
+from lab.machine_load import times_slower
+from lab.runners.modules import RunningModule, run_module
 
 DOWN_AFTER_MS = 2000
 FAILOVER_TIMEOUT_MS = 10_000
@@ -62,10 +63,10 @@ def options(deployment: Deployment, **more: Any) -> dict[str, Any]:
 def disturbed_run(
     deployment: Deployment, disturbance: Mapping[str, Any], **more: Any
 ) -> Iterator[subprocess.Popen[str]]:
-    """Run the failover, and disturb it at a step. ``lab.disturbed_run`` describes the disturbances."""
+    """Run the failover, and disturb it at a step. ``lab.faults.interrupted_run`` describes the disturbances."""
     arguments = [json.dumps(disturbance), json.dumps(options(deployment, **more))]
     process = subprocess.Popen(
-        [sys.executable, str(CHECKOUT / "tests/lab/disturbed_run.py"), *arguments],
+        [sys.executable, str(CHECKOUT / "tests/lab/faults/interrupted_run.py"), *arguments],
         env={**os.environ, "PYTHONPATH": f"{CHECKOUT / 'tests'}:{COLLECTIONS}", "PYTHONSAFEPATH": "1"},
         stdout=subprocess.PIPE,
         text=True,

@@ -14,8 +14,8 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.deployment import Place
-from lab.modules import run_module
+from lab.runners.modules import run_module
+from lab.servers.deployment import Place
 
 NOBODY = "127.0.0.1:1"
 

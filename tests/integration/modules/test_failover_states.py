@@ -17,8 +17,9 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.distance import Distance
-from lab.modules import COLLECTIONS, run_module
+from lab.checkout import COLLECTIONS
+from lab.faults.latency import Distance
+from lab.runners.modules import run_module
 
 
 @pytest.fixture

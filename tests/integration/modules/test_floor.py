@@ -11,9 +11,10 @@ import subprocess
 import pytest
 
 from lab import Deployment
-from lab.interpreters import FLOOR, interpreter, make_environment
-from lab.modules import CHECKOUT, RunningModule
-from lab.servers import locked
+from lab.checkout import CHECKOUT
+from lab.runners.interpreters import FLOOR, interpreter, make_environment
+from lab.runners.modules import RunningModule
+from lab.servers.binaries import locked
 
 REDIS_PY = "3.5.3"
 # The last ansible-core that runs on this Python. It stands in for the part of ansible-core that a managed host gets with a module.

@@ -14,12 +14,12 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.deployment import Place
-from lab.disturbed_run import run_with
 from lab.errors import NotAvailableError
-from lab.remedies import without_slow_saves
-from lab.resyncs import assert_no_needless_full_sync
-from lab.servers import Server, find_server
+from lab.faults.interrupted_run import run_with
+from lab.runners.remedies import without_slow_saves
+from lab.servers.binaries import Server, find_server
+from lab.servers.deployment import Place
+from lab.servers.resyncs import assert_no_needless_full_sync
 
 SLOW_FSYNC = """
 #include <unistd.h>

@@ -10,9 +10,9 @@ import pytest
 
 from lab import Deployment
 from lab.background import Background
-from lab.modules import RunningModule, run_module
-from lab.servers import known_specs, specs_to_test
-from lab.spares import Spares, listed
+from lab.runners.modules import RunningModule, run_module
+from lab.servers.binaries import known_specs, specs_to_test
+from lab.servers.spares import Spares, listed
 
 A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 PATIENT = {"down_after_ms": 20000}

@@ -13,8 +13,9 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.modules import COLLECTIONS, MODULES, PYTHON, environment_of_modules
-from lab.tripwire import Tripwire
+from lab.checkout import COLLECTIONS
+from lab.faults.command_proxy import Tripwire
+from lab.runners.modules import MODULES, PYTHON, environment_of_modules
 
 
 @pytest.mark.exhaustive

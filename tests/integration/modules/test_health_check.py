@@ -17,13 +17,13 @@ import yaml
 from ansible_collections.redis_ha.sentinel.plugins.modules import health_check, topology_info
 
 from lab import Deployment, Process
-from lab.certificates import make_certificates
-from lab.deployment import Place
-from lab.documented import mismatches
-from lab.machine import times_slower
-from lab.modules import run_module
-from lab.remedies import unexpected
-from lab.servers import known_specs, specs_to_test
+from lab.machine_load import times_slower
+from lab.runners.modules import run_module
+from lab.runners.remedies import unexpected
+from lab.runners.return_docs import mismatches
+from lab.servers.binaries import known_specs, specs_to_test
+from lab.servers.certificates import make_certificates
+from lab.servers.deployment import Place
 
 OUR_PASSWORD = "our-very-secret-word"
 SENTINELS_PASSWORD = "another-very-secret-word"

@@ -15,7 +15,7 @@ import redis
 
 from lab import Deployment
 from lab.errors import LabError
-from lab.modules import run_module
+from lab.runners.modules import run_module
 
 CATEGORIES = (
     "read",

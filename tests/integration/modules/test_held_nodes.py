@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.broken import NAME, delete_snapshot, keys_of, patient_deployment, start_as, unleash, write
-from lab.modules import run_module
-from lab.sickness import printed
+from lab.faults.broken_deployments import NAME, delete_snapshot, keys_of, patient_deployment, start_as, unleash, write
+from lab.faults.node_faults import printed
+from lab.runners.modules import run_module
 
 
 def run(deployment: Deployment, module: str, **options: Any) -> dict[str, Any]:

@@ -15,15 +15,15 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.deployment import Place
-from lab.inventories import list_inventory, write_source
-from lab.modules import run_module
-from lab.names import looking_up_in
-from lab.playbooks import Workspace
-from lab.ports import PortReservation
-from lab.process import Access, Process
-from lab.remedies import follow, unexpected
-from lab.servers import find_server, specs_to_test
+from lab.runners.inventories import list_inventory, write_source
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
+from lab.runners.remedies import follow, unexpected
+from lab.servers.binaries import find_server, specs_to_test
+from lab.servers.deployment import Place
+from lab.servers.host_names import looking_up_in
+from lab.servers.ports import PortReservation
+from lab.servers.process import Access, Process
 
 SERVERS = specs_to_test("redis-6.2", "redis-8.2", "valkey-9.1")
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")

@@ -10,8 +10,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.inventory
     InventoryNames,
 )
 
-from lab.modules import run_module
-from lab.release_servers import HOSTS, SECOND_ADDRESS, sentinel_on_a_second_address
+from lab.releases.deployments import HOSTS, SECOND_ADDRESS, sentinel_on_a_second_address
+from lab.runners.modules import run_module
 
 
 def test_a_drain_by_inventory_name_moves_the_master() -> None:

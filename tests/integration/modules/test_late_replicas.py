@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab import sickness as sick
-from lab.deployment import Place
-from lab.modules import RunningModule, run_module
+from lab.faults import node_faults
+from lab.runners.modules import RunningModule, run_module
+from lab.servers.deployment import Place
 
 
 def named(deployment: Deployment) -> dict[str, Any]:
@@ -26,7 +26,7 @@ def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -
     with Deployment("redis-7.0", replicas=3, node_config=priorities, down_after_ms=30_000) as deployment:
         deployment.ask_every_second()
         remote = deployment.nodes()[3]
-        with sick.cut_off(remote) as address_map:
+        with node_faults.cut_off(remote) as address_map:
             asked = {**named(deployment), "address_map": address_map}
             deployment.wait_for(lambda: run_module("status_info", **asked)["status"] == "ok", 30, "a green status")
             before = run_module("health_check", **asked)
@@ -50,11 +50,11 @@ def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -
 def test_a_replica_that_is_loading_shows_progress_and_is_told_when_it_has_loaded() -> None:
     with Deployment("redis-7.0", down_after_ms=30_000, failover_timeout_ms=600_000) as deployment:
         _old, new, late = deployment.nodes()
-        sick.fill(deployment)
-        sick.save(late)
+        node_faults.fill(deployment)
+        node_faults.save(late)
         late.command("CONFIG", "SET", "replica-priority", "0")
         late.command("CONFIG", "REWRITE")
-        sick.restart_loading(deployment, late)
+        node_faults.restart_loading(deployment, late)
 
         def mark() -> str:
             return str(run_module("wait_for_servers", sentinels=deployment.sentinel_addresses)["mark"].split(" | ")[0])
@@ -68,7 +68,7 @@ def test_a_replica_that_is_loading_shows_progress_and_is_told_when_it_has_loaded
             deployment.wait_for(
                 lambda: late.client().info("stats")["total_commands_processed"] > polls + 60, 60, "the module's wait"
             )
-            sick.finish_loading(late)
+            node_faults.finish_loading(late)
             result = running.result()
         assert result["outcome"] == "switched", result["msg"]
         assert late.client().info("replication")["master_port"] == new.port

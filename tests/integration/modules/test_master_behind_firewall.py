@@ -10,8 +10,8 @@ from functools import partial
 import pytest
 
 from bench.outages.network import ADDRESSES, NAMES, in_own_network, require_namespaces, resolve, set_firewall
-from lab.broken import info, write
-from lab.outages import acting, assert_whole, printed, recover, status, wait_until_unheard
+from lab.faults.broken_deployments import info, write
+from lab.faults.outages import acting, assert_whole, printed, recover, status, wait_until_unheard
 
 MASTER = ADDRESSES[0]
 OWN_HOST = f"-s {MASTER} -d {MASTER} -j ACCEPT"

@@ -15,9 +15,10 @@ from dataclasses import dataclass
 import pytest
 
 from lab import Deployment, Process
-from lab.modules import CHECKOUT, run_module
-from lab.servers import specs_to_test
-from lab.sockets import ask, block, connection
+from lab.checkout import CHECKOUT
+from lab.clients.raw_sockets import ask, block, connection
+from lab.runners.modules import run_module
+from lab.servers.binaries import specs_to_test
 
 KINDS = ("idle", "reading", "subscribed", "blocked", "tracking")
 PARTS = ("the old master", "the new master", "another replica")

@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.modules import RunningModule, run_module
-from lab.remedies import follow
-from lab.servers import specs_to_test
-from lab.tripwire import Tripwire
-from lab.unwritable import unwritable_files
+from lab.faults.command_proxy import Tripwire
+from lab.faults.unwritable_config import unwritable_files
+from lab.runners.modules import RunningModule, run_module
+from lab.runners.remedies import follow
+from lab.servers.binaries import specs_to_test
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 SERVERS = specs_to_test("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")

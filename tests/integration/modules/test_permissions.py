@@ -26,8 +26,9 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over as run_to_the_end
 
 from lab import Deployment, Process
-from lab.modules import CHECKOUT, run_module
-from lab.servers import known_specs, specs_to_test
+from lab.checkout import CHECKOUT
+from lab.runners.modules import run_module
+from lab.servers.binaries import known_specs, specs_to_test
 
 PAGE = (CHECKOUT / "docs/reference/permissions.md").read_text(encoding="utf-8")
 FULL_NODE_USER, FULL_SENTINEL_USER, NODE_USER, SENTINEL_USER, SENTINELS_OWN_USER, REPLICAS_USER, PEER_USER = (

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.modules import run_module
-from lab.priorities import reset_priorities
+from lab.runners.modules import run_module
+from lab.servers.replica_priority import reset_priorities
 
 
 @pytest.fixture(scope="module")

@@ -8,9 +8,9 @@ from __future__ import annotations
 import pytest
 
 from lab import Deployment
-from lab.modules import run_module
-from lab.priorities import priority
-from lab.servers import specs_to_test
+from lab.runners.modules import run_module
+from lab.servers.binaries import specs_to_test
+from lab.servers.replica_priority import priority
 
 
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1"))

@@ -14,12 +14,12 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.broken import STATES, patient_deployment
-from lab.disturbed_run import run_with
-from lab.modules import RunningModule, run_module
-from lab.servers import specs_to_test
-from lab.sockets import RoleKeeper, ask, block, connection, is_closed, rest
-from lab.tripwire import Tripwire
+from lab.clients.raw_sockets import RoleKeeper, ask, block, connection, is_closed, rest
+from lab.faults.broken_deployments import STATES, patient_deployment
+from lab.faults.command_proxy import Tripwire
+from lab.faults.interrupted_run import run_with
+from lab.runners.modules import RunningModule, run_module
+from lab.servers.binaries import specs_to_test
 
 VERSIONS = specs_to_test("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
 READ_STREAM = "XREAD BLOCK 0 STREAMS events $"

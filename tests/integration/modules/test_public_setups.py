@@ -16,9 +16,9 @@ from typing import Any
 import pytest
 from ansible.parsing.splitter import parse_kv
 
-from lab.playbooks import Workspace
-from lab.public_setups import PASSWORD, SETUPS
-from lab.rebuilt import RebuiltDeployment, printed_failback
+from lab.runners.playbooks import Workspace
+from lab.sites.custom_deployment import RebuiltDeployment, printed_failback
+from lab.sites.public_setups import PASSWORD, SETUPS
 
 
 @dataclass(frozen=True)

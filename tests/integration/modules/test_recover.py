@@ -14,12 +14,24 @@ import pytest
 import yaml
 from ansible_collections.redis_ha.sentinel.plugins.modules.recover import RETURN
 
-from lab import Deployment, Process, broken
-from lab.broken import NAME, STATES, Broken, entry, info, keys_of, patient_deployment, reported, write
-from lab.documented import mismatches
-from lab.mishaps import break_down, recover_and_judge
-from lab.modules import CHECKOUT, RunningModule, run_module
-from lab.tripwire import Tripwire
+from lab import Deployment, Process
+from lab.checkout import CHECKOUT
+from lab.faults import broken_deployments
+from lab.faults.broken_deployments import (
+    NAME,
+    STATES,
+    Broken,
+    entry,
+    info,
+    keys_of,
+    patient_deployment,
+    reported,
+    write,
+)
+from lab.faults.command_proxy import Tripwire
+from lab.faults.random_outages import break_down, recover_and_judge
+from lab.runners.modules import RunningModule, run_module
+from lab.runners.return_docs import mismatches
 
 MAIN_STATES = (
     "master_loads_an_older_snapshot",
@@ -110,7 +122,7 @@ def break_and_recover(deployment: Deployment, name: str) -> Broken:
     assert orders(deployment) == before
 
     result = run_to_the_end(deployment, state)
-    if state.meanwhile and not broken.knows_histories(deployment):
+    if state.meanwhile and not broken_deployments.knows_histories(deployment):
         # Nothing proves that the snapshot which the old master has loaded is old.
         assert (result["outcome"], result["held"]) == ("incomplete", [deployment.nodes()[0].address]), result
         state.options |= {"target": state.master.address, "accept_loss": True}
@@ -125,7 +137,9 @@ def break_and_recover(deployment: Deployment, name: str) -> Broken:
     )
     assert bool(result["discarded"]) == ("target" in state.options)
     assert_recovered(deployment, state)
-    assert {entry(it)["down-after-milliseconds"] for it in living(deployment.sentinels)} == {str(broken.DOWN_AFTER_MS)}
+    assert {entry(it)["down-after-milliseconds"] for it in living(deployment.sentinels)} == {
+        str(broken_deployments.DOWN_AFTER_MS)
+    }
     assert "replicaof" not in state.master.config_path.read_text()
     dead = {it.address for it in deployment.nodes() if not it.alive}
     assert dead <= {it["address"] for it in result["silent"]} or "nodes" in state.options
@@ -156,7 +170,7 @@ def test_every_state_is_recovered_and_stays_so(spec: str) -> None:
             deployment = stack.enter_context(patient_deployment(spec))
             recovered.append((deployment, break_and_recover(deployment, name)))
         for deployment, _state in recovered:
-            broken.unleash(deployment, "down-after-milliseconds", 10_000, "failover-timeout", 10_000)
+            broken_deployments.unleash(deployment, "down-after-milliseconds", 10_000, "failover-timeout", 10_000)
             for sentinel in set(deployment.sentinels) - set(living(deployment.sentinels)):
                 sentinel.start()
         refuses_to_replace_a_master_that_others_hear(stack.enter_context(patient_deployment(spec)))
@@ -170,7 +184,7 @@ def refuses_to_replace_a_master_that_others_hear(deployment: Deployment) -> None
     master, replica = deployment.master(), deployment.replicas()[0]
     write(deployment, master, "key", deployment.replicas())
     before = orders(deployment)
-    away = {master.address: f"{master.host}:{broken.DEAD_PORT}"}
+    away = {master.address: f"{master.host}:{broken_deployments.DEAD_PORT}"}
     result = recover(deployment, address_map=away, target=replica.address, accept_loss=True, min_sentinels=1)
     assert (result["error"], result["outcome"], result["changed"]) == ("master_heard", "refused", False), result
     assert orders(deployment) == before
@@ -208,8 +222,8 @@ def test_a_write_before_the_fence_stops_the_recovery(spec: str) -> None:
         a, b, c = deployment.nodes()
         keys = write(deployment, a, "key", [b, c])
         b.kill()
-        broken.delete_snapshot(b)
-        broken.start_as(b, None)
+        broken_deployments.delete_snapshot(b)
+        broken_deployments.start_as(b, None)
         at, late = (
             ("REPLICAOF", ("EVAL", "return redis.call('SET', 'late', 1)", 0))
             if spec == "redis-6.0"
@@ -282,7 +296,7 @@ def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
         for part, value in (("username", "failover"), ("password", "PASSWORD"))
     }
     with patient_deployment() as deployment:
-        state = broken.two_masters_were_written_to(deployment)
+        state = broken_deployments.two_masters_were_written_to(deployment)
 
         def attempt(missing: str) -> dict[str, Any]:
             for processes, rules in ((deployment.nodes(), on_nodes), (deployment.sentinels, on_sentinels)):
@@ -317,7 +331,7 @@ def test_a_lone_sentinel_is_told_and_gains_no_peer(spec: str) -> None:
     with patient_deployment(spec, sentinels=1, node_config=["replica-serve-stale-data no"]) as deployment:
         a, b, c = deployment.nodes()
         keys = write(deployment, a, "first", [b, c])
-        broken.cut_off(b)
+        broken_deployments.cut_off(b)
         keys |= write(deployment, a, "second", [c])
         a.kill()
         result = recover(deployment)
@@ -327,7 +341,7 @@ def test_a_lone_sentinel_is_told_and_gains_no_peer(spec: str) -> None:
 
 
 class Servers:
-    """Implements `lab.mishaps.Stage` on real servers."""
+    """Implements `lab.faults.random_outages.Stage` on real servers."""
 
     def __init__(self, deployment: Deployment) -> None:
         self._deployment, self._nodes = deployment, deployment.nodes()
@@ -362,7 +376,7 @@ class Servers:
 
     def follow(self, node: int, master: int | None) -> None:
         self._release_replicas(node)
-        port = broken.DEAD_PORT if master is None else self._nodes[master].port
+        port = broken_deployments.DEAD_PORT if master is None else self._nodes[master].port
         self._nodes[node].command("REPLICAOF", self._nodes[node].host, port)
         self._settle()
 
@@ -374,11 +388,11 @@ class Servers:
     def start(self, node: int, as_master: bool, source: str) -> None:
         process = self._nodes[node]
         if source == "empty":
-            broken.delete_snapshot(process)
+            broken_deployments.delete_snapshot(process)
         if source == "append-only":
-            broken.write_append_only_file(process, self._last[node])
-        role = [] if as_master else [f"replicaof {process.host} {broken.DEAD_PORT}"]
-        broken.configure(
+            broken_deployments.write_append_only_file(process, self._last[node])
+        role = [] if as_master else [f"replicaof {process.host} {broken_deployments.DEAD_PORT}"]
+        broken_deployments.configure(
             process, ["replicaof", "appendonly"], [*role, f"appendonly {'yes' if source == 'append-only' else 'no'}"]
         )
         process.start()
@@ -389,7 +403,7 @@ class Servers:
     def _release_replicas(self, node: int) -> None:
         for other in living(self._nodes):
             if info(other).get("master_port") == self._nodes[node].port:
-                broken.cut_off(other)
+                broken_deployments.cut_off(other)
 
     def _settle(self) -> None:
         def have_caught_up() -> bool:

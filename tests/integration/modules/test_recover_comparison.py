@@ -18,8 +18,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
 
 from lab import Deployment, Process
-from lab.broken import cut_off
-from lab.servers import find_server, specs_to_test
+from lab.faults.broken_deployments import cut_off
+from lab.servers.binaries import find_server, specs_to_test
 
 Command = tuple[Any, ...]
 FAR_MS = 4_000_000_000_000

@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from lab import Deployment, Process, broken
-from lab.broken import NAME, configure, info, keys_of, reported, write
-from lab.certificates import make_certificates
-from lab.modules import run_module
-from lab.outages import (
+from lab import Deployment, Process
+from lab.faults import broken_deployments
+from lab.faults.broken_deployments import NAME, configure, info, keys_of, reported, write
+from lab.faults.node_faults import dropping_packets, words_besides_commands
+from lab.faults.outages import (
     APPEND_ONLY,
     NOT_YET,
     SLOW_SYNC,
@@ -35,7 +35,8 @@ from lab.outages import (
     split_brain,
     stop,
 )
-from lab.sickness import dropping_packets, words_besides_commands
+from lab.runners.modules import run_module
+from lab.servers.certificates import make_certificates
 
 
 @exhaustive
@@ -170,7 +171,7 @@ def test_a_master_that_has_started_empty_and_was_given_the_same_keys_is_not_left
         write(deployment, a, "key", [b], size=50)
         b.command("SAVE")
         stop(a, b)
-        broken.delete_snapshot(a)
+        broken_deployments.delete_snapshot(a)
         configure(a, add=SLOW_SYNC)
         a.start()
         write(deployment, a, "key")
@@ -189,7 +190,7 @@ def restart_master_empty(deployment: Deployment, *settings: str, noticed_after_s
     for replica in late:
         replica.pause()
     a.kill()
-    broken.delete_snapshot(a)
+    broken_deployments.delete_snapshot(a)
     configure(a, add=[*SLOW_SYNC, *settings])
     a.start()
     deployment.wait_for(lambda: info(a)["uptime_in_seconds"] >= noticed_after_s, 30, "the master to age")
@@ -262,7 +263,7 @@ def test_before_redis_6_2_the_result_warns_that_a_save_defeats_the_hold() -> Non
         a, b, c = deployment.nodes()
         write(deployment, a, "key", [b, c], count=500)
         stop(b, c, a)
-        broken.delete_snapshot(a)
+        broken_deployments.delete_snapshot(a)
         configure(a, ["appendonly"], ["save 3600 1"])
         a.start()
         load_slowly(deployment, b, c)
@@ -277,7 +278,7 @@ def test_a_held_node_that_the_sentinels_have_forgotten_is_found_by_nodes() -> No
         split_brain(deployment)
         kept = recover(deployment, target=a.address, keep_diverged=True)
         assert any("its address in nodes" in note for note in kept["notes"]), kept
-        broken.reset_sentinels(deployment, a.host, a.port)
+        broken_deployments.reset_sentinels(deployment, a.host, a.port)
         found = recover(deployment, nodes=[b.address])
         assert found["held"] == [b.address], found
         assert follow(found["msg"])["held"] == []
@@ -316,7 +317,7 @@ def test_the_manuals_way_to_part_with_a_foreign_master_keeps_its_data() -> None:
         a, b, c = deployment.nodes()
         ours = write(deployment, a, "ours", [b, c])
         c.kill()
-        broken.start_as(c, None)
+        broken_deployments.start_as(c, None)
         c.command("FLUSHALL")
         c.command("DEBUG", "CHANGE-REPL-ID")
         theirs = write(deployment, c, "theirs")

@@ -10,10 +10,11 @@ from typing import Any
 
 import pytest
 
-from lab import Deployment, broken
-from lab.broken import info, write
-from lab.modules import RunningModule
-from lab.outages import (
+from lab import Deployment
+from lab.faults import broken_deployments
+from lab.faults.broken_deployments import info, write
+from lab.faults.command_proxy import Tripwire
+from lab.faults.outages import (
     APPEND_ONLY,
     acting,
     arguments,
@@ -25,14 +26,14 @@ from lab.outages import (
     recover,
     until_it_waits,
 )
-from lab.tripwire import Tripwire
+from lab.runners.modules import RunningModule
 
 
 def wait_until_seen_down(deployment: Deployment) -> None:
     """Wait until the two Sentinels on the replicas' hosts see the master down."""
     hurry(deployment, 4000)
     deployment.wait_for(
-        lambda: all("s_down" in broken.entry(it)["flags"] for it in deployment.sentinels[1:]), 60, "s_down"
+        lambda: all("s_down" in broken_deployments.entry(it)["flags"] for it in deployment.sentinels[1:]), 60, "s_down"
     )
 
 

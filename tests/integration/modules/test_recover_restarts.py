@@ -9,9 +9,11 @@ import re
 
 import pytest
 
-from lab import Deployment, broken
-from lab.broken import configure, info, keys_of, write
-from lab.outages import (
+from lab import Deployment
+from lab.faults import broken_deployments
+from lab.faults.broken_deployments import configure, info, keys_of, write
+from lab.faults.node_faults import let_sentinels_repoint
+from lab.faults.outages import (
     APPEND_ONLY,
     SLOW_SYNC,
     acting,
@@ -27,8 +29,7 @@ from lab.outages import (
     status,
     stop,
 )
-from lab.pages import blocks, with_addresses
-from lab.sickness import let_sentinels_repoint
+from lab.runners.manual_pages import blocks, with_addresses
 
 SNAPSHOTS = ["save 3600 1"]
 with_either_files = pytest.mark.parametrize(
@@ -38,7 +39,9 @@ with_either_files = pytest.mark.parametrize(
 
 def let_it_age(deployment: Deployment) -> None:
     """Until the master has run for some seconds, its restart looks like the first start of the deployment."""
-    deployment.wait_for(lambda: int(broken.entry(deployment.sentinels[0])["role-reported-time"]) > 5000, 30, "some age")
+    deployment.wait_for(
+        lambda: int(broken_deployments.entry(deployment.sentinels[0])["role-reported-time"]) > 5000, 30, "some age"
+    )
 
 
 @on_every_version
@@ -155,7 +158,7 @@ def test_after_a_cache_was_restarted_one_replica_follows_and_can_take_over(spec:
         a, b, c = deployment.nodes()
         old = write(deployment, a, "cached", [b, c], count=200)
         a.stop()
-        broken.delete_snapshot(a)
+        broken_deployments.delete_snapshot(a)
         configure(a, add=SLOW_SYNC)
         a.start()
         write(deployment, a, "new", count=5)
@@ -205,7 +208,7 @@ def test_a_restart_from_an_old_snapshot_is_named_in_time_and_when_it_is_too_late
         deployment.wait_for(lambda: status(deployment)["replicas_in_sync"] == 2, 30, "the replicas")
         said = [it["detail"] for it in status(deployment)["findings"] if it["name"] == "master_role"]
         # Before Redis 7.0, status cannot tell this from a clean restart.
-        assert bool(said) == broken.knows_histories(deployment)
+        assert bool(said) == broken_deployments.knows_histories(deployment)
         for text in (*said, recover(deployment)["msg"]):
             assert (f"{a.address} restarted " in text, "lacks any write that it had not saved" in text) == (True, True)
 

@@ -20,10 +20,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool imp
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 
 from lab import Deployment
-from lab.disturbed_run import run_with
-from lab.modules import run_in_subprocess, run_module
-from lab.servers import specs_to_test
-from lab.sockets import block, connection, rest
+from lab.clients.raw_sockets import block, connection, rest
+from lab.faults.interrupted_run import run_with
+from lab.runners.modules import run_in_subprocess, run_module
+from lab.servers.binaries import specs_to_test
 
 POPS = ("BRPOP jobs 0", "BRPOPLPUSH jobs taken 0", "BZPOPMIN marker 0", "XREAD BLOCK 0 STREAMS events $")
 

@@ -10,12 +10,13 @@ import pytest
 import redis
 
 from lab import Deployment
-from lab.certificates import make_certificates
-from lab.modules import CHECKOUT, RunningModule, run_module
-from lab.remedies import follow
-from lab.servers import known_specs, specs_to_test
-from lab.spares import Spares, listed
-from lab.unwritable import unwritable_files
+from lab.checkout import CHECKOUT
+from lab.faults.unwritable_config import unwritable_files
+from lab.runners.modules import RunningModule, run_module
+from lab.runners.remedies import follow
+from lab.servers.binaries import known_specs, specs_to_test
+from lab.servers.certificates import make_certificates
+from lab.servers.spares import Spares, listed
 
 PATIENT = {"down_after_ms": 20000}
 

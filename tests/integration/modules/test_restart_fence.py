@@ -10,7 +10,7 @@ import pytest
 import redis
 
 from lab import Deployment
-from lab.disturbed_run import run_with
+from lab.faults.interrupted_run import run_with
 
 
 @contextmanager

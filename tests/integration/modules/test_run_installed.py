@@ -10,7 +10,7 @@ import re
 from pathlib import Path
 
 from lab import Deployment
-from lab.modules import CHECKOUT
+from lab.checkout import CHECKOUT
 
 PYTHON = """#!/bin/sh
 echo "${{REDIS_HA_MODULE_FILE##*/}}" >>{log}

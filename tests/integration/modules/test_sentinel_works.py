@@ -16,11 +16,11 @@ import pytest
 import redis
 
 from lab import Deployment, LabError, Process
-from lab.certificates import make_certificates
-from lab.modules import run_module
-from lab.remedies import without_slow_saves
-from lab.servers import specs_to_test
-from lab.sickness import fill, printed
+from lab.faults.node_faults import fill, printed
+from lab.runners.modules import run_module
+from lab.runners.remedies import without_slow_saves
+from lab.servers.binaries import specs_to_test
+from lab.servers.certificates import make_certificates
 
 SERVERS = specs_to_test("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
 NEW_CHECKS = {"sentinel_links", "sentinel_votes", "certificates", "included_users"}

@@ -16,13 +16,14 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.certificates import KeyPair, make_certificates
-from lab.deployment import Place
-from lab.interpreters import interpreter
-from lab.modules import CHECKOUT, COLLECTIONS, run_module
-from lab.remedies import follow
-from lab.servers import MAIN_SPECS, specs_to_test
-from lab.spares import Spares, listed
+from lab.checkout import CHECKOUT, COLLECTIONS
+from lab.runners.interpreters import interpreter
+from lab.runners.modules import run_module
+from lab.runners.remedies import follow
+from lab.servers.binaries import MAIN_SPECS, specs_to_test
+from lab.servers.certificates import KeyPair, make_certificates
+from lab.servers.deployment import Place
+from lab.servers.spares import Spares, listed
 
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 PATIENT: dict[str, Any] = {"down_after_ms": 20000}

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.certificates import Certificates, make_certificates
-from lab.modules import run_module
+from lab.runners.modules import run_module
+from lab.servers.certificates import Certificates, make_certificates
 
 
 @pytest.fixture(scope="module")

@@ -14,11 +14,11 @@ from typing import Any
 import pytest
 import redis
 
-from lab import Deployment, Process, broken
-from lab import sickness as sick
-from lab.modules import RunningModule, run_module
-from lab.servers import find_server
-from lab.sickness import printed
+from lab import Deployment, Process
+from lab.faults import broken_deployments, node_faults
+from lab.faults.node_faults import printed
+from lab.runners.modules import RunningModule, run_module
+from lab.servers.binaries import find_server
 
 Result = dict[str, Any]
 NEVER_DOWN_MS = 180_000
@@ -86,7 +86,7 @@ def link_is_down(node: Process) -> bool:
 
 def master_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
     old = deployment.master()
-    sick.break_disk(deployment, old)
+    node_faults.break_disk(deployment, old)
     with pytest.raises(redis.ResponseError, match="MISCONF"):
         old.command("SET", "refused", "1")
 
@@ -105,7 +105,7 @@ def master_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
 
 def second_master(deployment: Deployment) -> Iterator[Sickness]:
     master, second, _other = deployment.nodes()
-    sick.let_sentinels_repoint(deployment, False)
+    node_faults.let_sentinels_repoint(deployment, False)
     second.command("REPLICAOF", "NO", "ONE")
     second.command("SET", "only there", "1")
     stays = run_module(
@@ -123,7 +123,7 @@ def second_master(deployment: Deployment) -> Iterator[Sickness]:
 
 def sentinels_are_split(deployment: Deployment) -> Iterator[Sickness]:
     (master, second, _other), sentinel = deployment.nodes(), deployment.sentinels[2]
-    sick.let_sentinels_repoint(deployment, False)
+    node_faults.let_sentinels_repoint(deployment, False)
     second.command("REPLICAOF", "NO", "ONE")
     sentinel.command("SENTINEL", "REMOVE", "mymaster")
     sentinel.command("SENTINEL", "MONITOR", "mymaster", second.host, second.port, 2)
@@ -148,14 +148,14 @@ def host_is_dead(deployment: Deployment) -> Iterator[Sickness]:
     yield Sickness("master_dead", f"No node takes writes: the master {master.address} does not answer", cure)
 
 
-def _recovered(deployment: Deployment, state: broken.Broken, module: str, options: Result) -> None:
+def _recovered(deployment: Deployment, state: broken_deployments.Broken, module: str, options: Result) -> None:
     with RunningModule(module, **options) as running:
         if state.meanwhile is not None:
             until(deployment, lambda: any(it.command("ROLE")[0] == "master" for it in deployment.nodes()[1:]))
             state.meanwhile()
         result = running.result()
     assert not result.get("failed"), result["msg"]
-    assert broken.keys_of(deployment.master()) >= state.keys
+    assert broken_deployments.keys_of(deployment.master()) >= state.keys
 
 
 def for_recover(name: str, state: str, cause: str) -> Build:
@@ -163,12 +163,15 @@ def for_recover(name: str, state: str, cause: str) -> Build:
 
     def build(deployment: Deployment) -> Iterator[Sickness]:
         if "reset" not in name and "dead_address" not in name:
-            sick.let_sentinels_repoint(deployment, False)
-        built = broken.STATES[name](deployment)
+            node_faults.let_sentinels_repoint(deployment, False)
+        built = broken_deployments.STATES[name](deployment)
         if state == "master_dead":
             unheard(deployment, deployment.sentinels[0])
             alive = [it for it in deployment.sentinels if it.alive]
-            until(deployment, lambda: not any("failover_in_progress" in broken.entry(it)["flags"] for it in alive))
+            until(
+                deployment,
+                lambda: not any("failover_in_progress" in broken_deployments.entry(it)["flags"] for it in alive),
+            )
 
         def cure(remedy: str) -> None:
             module, options = printed(remedy)
@@ -189,13 +192,13 @@ UNREACHED = "No server reaches the master .*: it does not answer"
 
 def master_is_loading_and_plain_is_used(deployment: Deployment) -> Iterator[Sickness]:
     old = deployment.master()
-    sick.save(old)
-    keys = broken.write(deployment, old, "replicated", deployment.replicas(), count=500)
-    sick.restart_loading(deployment, old)
+    node_faults.save(old)
+    keys = broken_deployments.write(deployment, old, "replicated", deployment.replicas(), count=500)
+    node_faults.restart_loading(deployment, old)
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("This is urgent")
-        state = broken.Broken(old, keys, meanwhile=lambda: sick.finish_loading(old))
+        state = broken_deployments.Broken(old, keys, meanwhile=lambda: node_faults.finish_loading(old))
         _recovered(deployment, state, "failover", {**printed(remedy)[1], "strategy": "plain"})
 
     yield Sickness("master_loading", LOADING, cure)
@@ -226,26 +229,26 @@ def master_stalls(deployment: Deployment) -> Iterator[Sickness]:
 
 def master_loads_an_append_only_file(deployment: Deployment) -> Iterator[Sickness]:
     master = deployment.master()
-    keys = broken.keys_of(master) | {f"unreplicated:{number}" for number in range(100_000)}
+    keys = broken_deployments.keys_of(master) | {f"unreplicated:{number}" for number in range(100_000)}
     master.kill()
-    broken.write_append_only_file(master, keys)
-    broken.configure(master, add=["appendonly yes", "key-load-delay 500"])
+    broken_deployments.write_append_only_file(master, keys)
+    broken_deployments.configure(master, add=["appendonly yes", "key-load-delay 500"])
     master.launch()
-    until(deployment, lambda: broken.info(master)["loading"])
+    until(deployment, lambda: broken_deployments.info(master)["loading"])
 
     def cure(remedy: str) -> None:
         assert (printed(remedy)[0], plain_is_refused(deployment, master)) == ("recover", "loss_not_accepted")
-        sick.finish_loading(master)
+        node_faults.finish_loading(master)
 
     yield Sickness("master_loading", LOADING, cure, None, {"connect_timeout": 15})
 
 
 def only_a_stale_replica_is_back(deployment: Deployment) -> Iterator[Sickness]:
     master, other, stale = deployment.nodes()
-    sick.save(stale)
+    node_faults.save(stale)
     stale.kill()
-    keys = broken.write(deployment, master, "newer", [other])
-    sick.save(master)
+    keys = broken_deployments.write(deployment, master, "newer", [other])
+    node_faults.save(master)
     for node in (other, master):
         node.kill()
     stale.start()
@@ -266,7 +269,7 @@ def only_a_stale_replica_is_back(deployment: Deployment) -> Iterator[Sickness]:
         assert (refused["error"], refused["held"]) == ("loss_not_accepted", [])
         master.start()
         run_printed(remedy)
-        assert broken.keys_of(deployment.master()) >= keys
+        assert broken_deployments.keys_of(deployment.master()) >= keys
 
     yield Sickness("master_dead", DEAD, cure)
 
@@ -276,7 +279,7 @@ def controller_is_cut_off(deployment: Deployment) -> Iterator[Sickness]:
         assert "set address_map" in remedy
         assert "redis_ha.sentinel.recover" not in remedy
 
-    with sick.cut_off(deployment.master()) as address_map:
+    with node_faults.cut_off(deployment.master()) as address_map:
         yield Sickness(
             "master_unreachable", "The master .* cannot be reached from here", cure, None, {"address_map": address_map}
         )
@@ -287,12 +290,12 @@ def controller_is_cut_off(deployment: Deployment) -> Iterator[Sickness]:
 
 def replica_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
-    sick.break_disk(deployment, node)
+    node_faults.break_disk(deployment, node)
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Fix its disk")
         assert "start it" not in remedy.lower()
-        sick.mend_disk(node)
+        node_faults.mend_disk(node)
         node.client().bgsave()
 
     def is_seen_down() -> bool:
@@ -319,7 +322,7 @@ def replica_is_dead(deployment: Deployment) -> Iterator[Sickness]:
 
 def replica_is_chained(deployment: Deployment) -> Iterator[Sickness]:
     _master, node, other = deployment.nodes()
-    sick.let_sentinels_repoint(deployment, False)
+    node_faults.let_sentinels_repoint(deployment, False)
     node.command("REPLICAOF", other.host, other.port)
     until(deployment, lambda: not link_is_down(node))
 
@@ -368,13 +371,13 @@ def replica_is_too_old(deployment: Deployment) -> Iterator[Sickness]:
 
 def replica_is_loading(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
-    sick.save(node)
-    sick.restart_loading(deployment, node)
+    node_faults.save(node)
+    node_faults.restart_loading(deployment, node)
     seen_up(deployment)
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Wait until it has loaded")
-        sick.finish_loading(node)
+        node_faults.finish_loading(node)
 
     yield Sickness("working", "is loading its data", cure, node)
 
@@ -480,8 +483,8 @@ def of_a_replica(asked: Result, node: Process) -> dict[str, tuple[str, str]]:
 def test_one_cause_and_a_remedy_that_cures(build: Build, server: str) -> None:
     with Deployment(server, down_after_ms=NEVER_DOWN_MS) as deployment:
         deployment.ask_every_second()
-        if build.__name__ not in broken.STATES:
-            sick.fill(deployment)
+        if build.__name__ not in broken_deployments.STATES:
+            node_faults.fill(deployment)
         with contextmanager(build)(deployment) as sickness:
             asked = {"sentinels": deployment.sentinel_addresses, **sickness.options}
             if sickness.node is None:
@@ -501,7 +504,10 @@ def test_one_cause_and_a_remedy_that_cures(build: Build, server: str) -> None:
 
         deployment.wait_for(takes_writes, 60, "the cure")
         deployment.master().command("SET", "cured", "1")
-        assert build.__name__ in broken.STATES or len(broken.keys_of(deployment.master())) > sick.KEYS
+        assert (
+            build.__name__ in broken_deployments.STATES
+            or len(broken_deployments.keys_of(deployment.master())) > node_faults.KEYS
+        )
 
 
 def test_status_is_critical_after_a_demotion_and_its_command_finishes_the_move() -> None:

@@ -9,9 +9,9 @@ import shutil
 
 import pytest
 
-from lab.broken import configure, delete_snapshot, entry, folder_of, keys_of, write
-from lab.modules import run_module
-from lab.outages import (
+from lab.faults.broken_deployments import configure, delete_snapshot, entry, folder_of, keys_of, write
+from lab.faults.node_faults import let_sentinels_repoint
+from lab.faults.outages import (
     APPEND_ONLY,
     SLOW_SYNC,
     acting,
@@ -23,7 +23,7 @@ from lab.outages import (
     set_all,
     wait_for_files,
 )
-from lab.sickness import let_sentinels_repoint
+from lab.runners.modules import run_module
 
 
 def status(deployment):

@@ -15,10 +15,10 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.filter.main import result_lines
 
 from lab import Deployment
-from lab.disturbed_run import run_with
-from lab.haproxy import Haproxy, StayingClient
-from lab.modules import run_module
-from lab.servers import specs_to_test
+from lab.clients.haproxy import Haproxy, StayingClient
+from lab.faults.interrupted_run import run_with
+from lab.runners.modules import run_module
+from lab.servers.binaries import specs_to_test
 
 
 @pytest.fixture(scope="module")

@@ -23,12 +23,13 @@ from redis.retry import Retry
 
 from lab import Deployment, Process
 from lab.background import Background
-from lab.certificates import Certificates, make_certificates
-from lab.deployment import Place
-from lab.modules import CHECKOUT, run_module
-from lab.remedies import unexpected
-from lab.resyncs import assert_no_needless_full_sync
-from lab.servers import find_server, known_specs, specs_to_test
+from lab.checkout import CHECKOUT
+from lab.runners.modules import run_module
+from lab.runners.remedies import unexpected
+from lab.servers.binaries import find_server, known_specs, specs_to_test
+from lab.servers.certificates import Certificates, make_certificates
+from lab.servers.deployment import Place
+from lab.servers.resyncs import assert_no_needless_full_sync
 
 Result = dict[str, Any]
 PERMISSIONS = (CHECKOUT / "docs/reference/permissions.md").read_text(encoding="utf-8")

@@ -15,9 +15,9 @@ import yaml
 from ansible_collections.redis_ha.sentinel.plugins.modules import topology_info
 
 from lab import Deployment
-from lab.certificates import make_certificates
-from lab.documented import mismatches
-from lab.modules import run_module
+from lab.runners.modules import run_module
+from lab.runners.return_docs import mismatches
+from lab.servers.certificates import make_certificates
 
 PASSWORD = "a-very-secret-word"
 DOCUMENTED = yaml.safe_load(topology_info.RETURN)

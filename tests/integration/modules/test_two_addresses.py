@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.modules import run_module
+from lab.runners.modules import run_module
 
 A, B, C, D = HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5")
 UNUSED = "127.0.0.77"

@@ -13,9 +13,9 @@ import redis
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.progress_file import ENTRIES_FILE
 
 from lab import Deployment
-from lab.deployment import Place
-from lab.modules import RunningModule
-from lab.remedies import follow
+from lab.runners.modules import RunningModule
+from lab.runners.remedies import follow
+from lab.servers.deployment import Place
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from bench.light_writers import LightWriters
 from lab import Deployment, find_server
-from lab.modules import run_module
+from lab.runners.modules import run_module
 
 A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 NAMES = ("cart", "shop")

@@ -14,10 +14,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.versions import can_copy, skipped_commands
 
 from lab import Deployment
-from lab.modules import run_module
-from lab.process import Process
-from lab.servers import MAIN_SPECS, find_server, known_specs, specs_to_test
-from lab.spares import Spares
+from lab.runners.modules import run_module
+from lab.servers.binaries import MAIN_SPECS, find_server, known_specs, specs_to_test
+from lab.servers.process import Process
+from lab.servers.spares import Spares
 
 SPECS = specs_to_test(*MAIN_SPECS)
 VALKEY_9 = [it for it in SPECS if it.startswith("valkey-9")] or ["valkey-9.1"]

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from lab import Deployment
-from lab.modules import run_module
+from lab.runners.modules import run_module
 
 
 @pytest.mark.exhaustive

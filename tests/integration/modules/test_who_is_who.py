@@ -14,9 +14,9 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.modules import run_module
-from lab.recorder import Recorder
-from lab.servers import specs_to_test
+from lab.clients.recorder import Recorder
+from lab.runners.modules import run_module
+from lab.servers.binaries import specs_to_test
 
 SERVERS = specs_to_test("redis-7.0")
 """The versions to test. The modules tell servers apart alike on all of them, so one is enough."""

@@ -19,9 +19,18 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.modules import CHECKOUT, COLLECTIONS, run_module
-from lab.pages import RUN_AS_A_WHOLE, Block, blocks, is_as_shown, run_elsewhere, why_not_run, with_addresses
-from lab.playbooks import Workspace
+from lab.checkout import CHECKOUT, COLLECTIONS
+from lab.runners.manual_pages import (
+    RUN_AS_A_WHOLE,
+    Block,
+    blocks,
+    is_as_shown,
+    run_elsewhere,
+    why_not_run,
+    with_addresses,
+)
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
 
 # Each command starts Ansible.
 pytestmark = pytest.mark.timeout(420)

@@ -15,12 +15,12 @@ import redis
 import yaml
 
 from lab import Deployment, LabError
-from lab.local_example import LocalExample, assert_nothing_is_lost
-from lab.maintenance import Away, Restarter, look_often, managed_inventory
-from lab.modules import CHECKOUT
-from lab.pages import blocks, with_addresses
-from lab.playbooks import PlaybookRun, Workspace
-from lab.recorder import Access, Recorder
+from lab.checkout import CHECKOUT
+from lab.clients.recorder import Access, Recorder
+from lab.runners.manual_pages import blocks, with_addresses
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.sites.host_maintenance import Away, Restarter, look_often, managed_inventory
+from lab.sites.local_example import LocalExample, assert_nothing_is_lost
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 SETTING, COMMAND = (

@@ -10,12 +10,12 @@ from collections.abc import Iterator
 
 import pytest
 
-from lab.compose import NODES, ComposeHost, compose_host
-from lab.modules import CHECKOUT
-from lab.pages import blocks, is_as_shown
-from lab.playbooks import Workspace
-from lab.public_setups import SETUPS
-from lab.rebuilt import RebuiltDeployment, printed_failback
+from lab.checkout import CHECKOUT
+from lab.containers.compose import NODES, ComposeHost, compose_host
+from lab.runners.manual_pages import blocks, is_as_shown
+from lab.runners.playbooks import Workspace
+from lab.sites.custom_deployment import RebuiltDeployment, printed_failback
+from lab.sites.public_setups import SETUPS
 
 # In a fresh checkout, the first test also builds the image.
 pytestmark = pytest.mark.timeout(1800)

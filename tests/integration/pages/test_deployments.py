@@ -12,10 +12,10 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.maintenance import RESTART, Away, Restarter, look_often
-from lab.modules import CHECKOUT
-from lab.pages import blocks
-from lab.playbooks import PlaybookRun, Workspace
+from lab.checkout import CHECKOUT
+from lab.runners.manual_pages import blocks
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1200)]
 PAGE = "docs/guides/deployments.md"

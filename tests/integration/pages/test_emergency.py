@@ -13,8 +13,8 @@ import pytest
 import redis
 
 from lab import Deployment, Process, find_server
-from lab.modules import run_module
-from lab.pages import command_of_a_page
+from lab.runners.manual_pages import command_of_a_page
+from lab.runners.modules import run_module
 
 KEYS = 100
 

@@ -18,12 +18,12 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.certificates import make_certificates
-from lab.local_example import LocalExample, assert_nothing_is_lost
-from lab.maintenance import Away, Restarter, look_often
-from lab.modules import CHECKOUT
-from lab.playbooks import Workspace
-from lab.recorder import Access, Recorder
+from lab.checkout import CHECKOUT
+from lab.clients.recorder import Access, Recorder
+from lab.runners.playbooks import Workspace
+from lab.servers.certificates import make_certificates
+from lab.sites.host_maintenance import Away, Restarter, look_often
+from lab.sites.local_example import LocalExample, assert_nothing_is_lost
 
 pytestmark = pytest.mark.timeout(900)
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
@@ -159,7 +159,7 @@ def test_a_certificate_must_be_valid_for_clients_only_if_the_servers_ask_for_one
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize("source", ["examples", "tests/lab/example_1_2_0"])
+@pytest.mark.parametrize("source", ["examples", "tests/lab/releases/example_1_2_0"])
 def test_configure_resumes_when_other_hosts_are_due(source: str, workspace: Workspace) -> None:
     """Users have copied the example of release 1.2.0, which edits the state file. Never update our copy of it."""
     with (

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from lab import find_server
-from lab.make import REAL, checkout_for_make, environment_of_make
-from lab.pages import command_of_a_page
+from lab.runners.make import REAL, checkout_for_make, environment_of_make
+from lab.runners.manual_pages import command_of_a_page
 
 
 @pytest.mark.timed

@@ -18,12 +18,12 @@ from typing import Any
 
 import pytest
 
-from lab.adhoc import read_results
-from lab.make import REAL, checkout_for_make, environment_of_make
-from lab.modules import CHECKOUT
-from lab.pages import Block, blocks
-from lab.playbooks import Workspace
-from lab.ports import row_for_a_lab
+from lab.checkout import CHECKOUT
+from lab.runners.ad_hoc import read_results
+from lab.runners.make import REAL, checkout_for_make, environment_of_make
+from lab.runners.manual_pages import Block, blocks
+from lab.runners.playbooks import Workspace
+from lab.servers.ports import row_for_a_lab
 
 # Each command starts Ansible.
 pytestmark = pytest.mark.timeout(420)

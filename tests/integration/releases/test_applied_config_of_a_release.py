@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import pytest
 
-from lab.modules import CHECKOUT
-from lab.playbooks import Workspace
-from lab.releases import having_distinct, kept, render_applied_config
+from lab.checkout import CHECKOUT
+from lab.releases.records import having_distinct, kept, render_applied_config
+from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.parametrize("release", having_distinct("redis.conf.applied"))

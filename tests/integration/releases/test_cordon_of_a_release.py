@@ -10,9 +10,9 @@ import json
 import pytest
 
 from lab import Deployment
-from lab.modules import run_module
-from lab.priorities import priority
-from lab.releases import HOSTS, having_distinct, kept
+from lab.releases.records import HOSTS, having_distinct, kept
+from lab.runners.modules import run_module
+from lab.servers.replica_priority import priority
 
 
 @pytest.mark.parametrize("release", having_distinct("cordon.json"))

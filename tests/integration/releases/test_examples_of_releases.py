@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.modules import run_module
-from lab.pages import blocks, with_addresses
-from lab.playbooks import PlaybookRun, Workspace
-from lab.releases import HOSTS, RELEASES, examples, inventory, names, result_keys, run_examples
+from lab.releases.records import HOSTS, RELEASES, examples, inventory, names, result_keys, run_examples
+from lab.runners.manual_pages import blocks, with_addresses
+from lab.runners.modules import run_module
+from lab.runners.playbooks import PlaybookRun, Workspace
 
 pytestmark = pytest.mark.timeout(1800)
 OF_TODAY = {command for block in blocks() for command in block.commands}

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.playbooks import Workspace
-from lab.releases import kept
+from lab.releases.records import kept
+from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.exhaustive

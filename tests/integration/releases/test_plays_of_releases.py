@@ -8,10 +8,10 @@ from __future__ import annotations
 import pytest
 from ansible.release import __version__
 
-from lab.own_plays import two_deployments
-from lab.release_differences import FIXES, STEPS, bug_fixes, recorded, run_as_on_the_releases, upgrade_steps
-from lab.release_plays import CASES, FURTHER, plays_of
-from lab.releases import LAST_RELEASE, having
+from lab.releases.differences import FIXES, STEPS, bug_fixes, recorded, run_as_on_the_releases, upgrade_steps
+from lab.releases.plays import CASES, FURTHER, plays_of
+from lab.releases.records import LAST_RELEASE, having
+from lab.sites.user_plays import two_deployments
 
 pytestmark = pytest.mark.timeout(900)
 SHORT_FORM = (

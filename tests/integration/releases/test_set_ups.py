@@ -17,9 +17,9 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.variable
 from tools.surface import unpacked
 
 from lab import Deployment
-from lab.modules import COLLECTIONS
-from lab.playbooks import Workspace, files_with
-from lab.releases import COMMITS, HOSTS, LAST_RELEASE
+from lab.checkout import COLLECTIONS
+from lab.releases.records import COMMITS, HOSTS, LAST_RELEASE
+from lab.runners.playbooks import Workspace, files_with
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1800)]
 FOREIGN = "foreign-7f3a9c"

@@ -18,7 +18,7 @@ from unit.report_runs import SWITCHED
 from unit.report_shapes import PAGES, SHAPES, shape_pages
 
 from lab.screenshots import PAPER, PHONE, SCREEN, VIEWS, Scheme, browser_program
-from lab.web import Answer, Asked, WebServer
+from lab.servers.web_server import Answer, Asked, WebServer
 
 
 @dataclass

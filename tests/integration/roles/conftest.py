@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment, Process
-from lab.own_plays import Site, site_of, two_deployments
-from lab.playbooks import Workspace
+from lab.runners.playbooks import Workspace
+from lab.sites.user_plays import Site, site_of, two_deployments
 
 LOSING_SSH = """\
 #!/bin/sh

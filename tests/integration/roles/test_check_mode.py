@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.playbooks import Workspace
+from lab.runners.playbooks import Workspace
 
 PROJECT = Path(__file__).parent / "project"
 

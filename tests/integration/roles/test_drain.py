@@ -15,9 +15,9 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
 
 from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.jobs import survey_answers
-from lab.playbooks import Workspace
-from lab.tripwire import Tripwire
+from lab.awx.jobs import survey_answers
+from lab.faults.command_proxy import Tripwire
+from lab.runners.playbooks import Workspace
 
 A, B = "127.0.0.2", "127.0.0.3"
 NAMES = ("cache-0", "cache-1")

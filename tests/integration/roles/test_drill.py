@@ -18,10 +18,10 @@ import redis
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.drill import PARTS as DRILL_PARTS
 
 from lab import Deployment, Process
-from lab.jobs import survey_answers
-from lab.modules import CHECKOUT
-from lab.pages import command_of_a_page, with_addresses
-from lab.playbooks import PlaybookRun, Workspace
+from lab.awx.jobs import survey_answers
+from lab.checkout import CHECKOUT
+from lab.runners.manual_pages import command_of_a_page, with_addresses
+from lab.runners.playbooks import PlaybookRun, Workspace
 
 PLAYBOOKS = CHECKOUT / "playbooks"
 PARTS = ("detected", "agreed", "elected", "promoted", "named", "followed")

@@ -16,8 +16,8 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.playbooks import Workspace
-from lab.web import Answer, Asked, WebServer
+from lab.runners.playbooks import Workspace
+from lab.servers.web_server import Answer, Asked, WebServer
 
 PAGE = (Path(__file__).resolve().parents[3] / "docs/guides/maintenance-window.md").read_text()
 QUICK = {"failover_precheck": False, "failover_postcheck": False, "failover_report": False}

@@ -20,9 +20,9 @@ import pexpect
 import pytest
 
 from lab import Deployment
-from lab.pages import blocks, command_of_a_page, with_addresses
-from lab.playbooks import PlaybookRun, Workspace
-from lab.tripwire import Tripwire
+from lab.faults.command_proxy import Tripwire
+from lab.runners.manual_pages import blocks, command_of_a_page, with_addresses
+from lab.runners.playbooks import PlaybookRun, Workspace
 
 # These tests run many playbooks one after the other. The long time limit lets them start early, so that nothing waits for them at the end.
 pytestmark = pytest.mark.timeout(1200)

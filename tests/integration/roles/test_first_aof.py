@@ -17,11 +17,11 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.maintenance import RESTART, Away, Restarter, look_often
-from lab.modules import run_module
-from lab.playbooks import PlaybookRun, Workspace
-from lab.releases import HOSTS, inventory
-from lab.servers import MAIN_SPECS, specs_to_test
+from lab.releases.records import HOSTS, inventory
+from lab.runners.modules import run_module
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.servers.binaries import MAIN_SPECS, specs_to_test
+from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often
 
 pytestmark = pytest.mark.timeout(900)
 KEYS = 1000

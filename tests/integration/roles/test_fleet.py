@@ -13,10 +13,10 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.modules import CHECKOUT
-from lab.pages import command_of_a_page
-from lab.playbooks import PlaybookRun, Workspace
-from lab.prompt import at_the_prompt
+from lab.checkout import CHECKOUT
+from lab.runners.manual_pages import command_of_a_page
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.runners.prompt import at_the_prompt
 
 PLAYBOOKS = CHECKOUT / "playbooks"
 HOSTS = ("127.0.0.2", "127.0.0.3")

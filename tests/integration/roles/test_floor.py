@@ -17,10 +17,10 @@ import pytest
 import yaml
 
 from lab import Deployment
-from lab.interpreters import interpreter, make_environment
-from lab.modules import CHECKOUT
-from lab.own_plays import role_task
-from lab.release_plays import OPTIONS, RESULTS, read
+from lab.checkout import CHECKOUT
+from lab.releases.plays import OPTIONS, RESULTS, read
+from lab.runners.interpreters import interpreter, make_environment
+from lab.sites.user_plays import role_task
 
 CACHE = CHECKOUT / ".cache" / "floor-playbook"
 PYTHONS = ("3.10", "3.11")

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from lab.own_plays import LEAVE, NEXT, play, role_task
+from lab.sites.user_plays import LEAVE, NEXT, play, role_task
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(900)]
 ASK = {

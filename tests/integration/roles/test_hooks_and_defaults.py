@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
-from lab.modules import run_module
-from lab.own_plays import play, role_task
+from lab.runners.modules import run_module
+from lab.sites.user_plays import play, role_task
 
 pytestmark = pytest.mark.timeout(900)
 exhaustive = pytest.mark.exhaustive

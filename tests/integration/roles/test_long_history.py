@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.playbooks import Workspace
+from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.parametrize("moves", [1000, pytest.param(100_000, marks=pytest.mark.exhaustive)])

@@ -11,7 +11,7 @@ from dataclasses import replace
 import pytest
 
 from lab import Deployment
-from lab.releases import HOSTS
+from lab.releases.records import HOSTS
 
 pytestmark = pytest.mark.timeout(900)
 

@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.playbooks import Workspace
-from lab.releases import HOSTS, inventory
-from lab.remedies import without_slow_saves
+from lab.releases.records import HOSTS, inventory
+from lab.runners.playbooks import Workspace
+from lab.runners.remedies import without_slow_saves
 
 ASKED = {"catch_up_timeout": 5, "promotion": "sentinel", "disconnect_clients": "late"}
 SHOW_ARGUMENTS = {"ANSIBLE_INJECT_INVOCATION": "true"}

@@ -10,8 +10,8 @@ import re
 import pytest
 import yaml
 
-from lab.own_plays import LEAVE, NEXT, play, playbook, role_task
-from lab.pages import blocks, with_addresses
+from lab.runners.manual_pages import blocks, with_addresses
+from lab.sites.user_plays import LEAVE, NEXT, play, playbook, role_task
 
 pytestmark = pytest.mark.timeout(900)
 exhaustive = pytest.mark.exhaustive

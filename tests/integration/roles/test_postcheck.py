@@ -16,8 +16,8 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.modules import run_module
-from lab.playbooks import PlaybookRun, Workspace
+from lab.runners.modules import run_module
+from lab.runners.playbooks import PlaybookRun, Workspace
 
 PROJECT = Path(__file__).parent / "project"
 VALUE_BYTES = 1_000_000

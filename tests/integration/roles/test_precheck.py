@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.playbooks import Workspace
+from lab.runners.playbooks import Workspace
 
 PROJECT = Path(__file__).parent / "project"
 

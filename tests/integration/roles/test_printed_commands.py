@@ -10,9 +10,10 @@ import re
 
 import pytest
 
-from lab import Deployment, broken, sickness
-from lab.modules import run_module
-from lab.playbooks import Workspace
+from lab import Deployment
+from lab.faults import broken_deployments, node_faults
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
 
 pytestmark = pytest.mark.timeout(1800)
 HOSTS = {"stg1": "127.0.0.2", "stg2": "127.0.0.3", "stg3": "127.0.0.4"}
@@ -116,7 +117,7 @@ def kill_master(deployment):
     """Kill the master, and wait until no server has heard of it for longer than a healthy master is ever silent."""
     for sentinel in deployment.sentinels:
         sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "600000")
-    broken.write(deployment, deployment.master(), "key", deployment.replicas())
+    broken_deployments.write(deployment, deployment.master(), "key", deployment.replicas())
     deployment.master().kill()
     options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "redis_password": PASSWORD}
     deployment.wait_for(
@@ -170,21 +171,21 @@ def test_a_failback_with_a_hook_asks_for_the_withheld_variable(staging, workspac
 
 @pytest.mark.exhaustive
 def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
-    sickness.let_sentinels_repoint(staging, False)
-    state = broken.two_masters_were_written_to(staging)
+    node_faults.let_sentinels_repoint(staging, False)
+    state = broken_deployments.two_masters_were_written_to(staging)
     target = state.options["target"]
     status, output = workspace.type(playbook("recover"))
     assert status == 2, output
     chosen = [offer for offer in offers(output, "recover") if f"target={target}" in offer]
     paste(workspace, chosen[0])
     assert staging.master().address == target
-    assert broken.keys_of(staging.master()) >= state.keys
+    assert broken_deployments.keys_of(staging.master()) >= state.keys
 
 
 def test_an_ad_hoc_refusal_prints_its_commands_in_one_form_only(staging, workspace):
     """Ansible prints the message twice. Neither may hold a command for localhost, which lacks the inventory and the password."""
-    sickness.let_sentinels_repoint(staging, False)
-    broken.two_masters_were_written_to(staging)
+    node_faults.let_sentinels_repoint(staging, False)
+    broken_deployments.two_masters_were_written_to(staging)
     options = "sentinels={{ redis_ha_sentinels }} master_name=mymaster redis_password={{ redis_ha_redis_password }}"
     status, output = workspace.type(f"ansible stg2 {SITE} -m redis_ha.sentinel.recover -a '{options} brief=true'")
     assert status == 2, output

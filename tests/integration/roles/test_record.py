@@ -14,10 +14,10 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.maintenance import RESTART, Away, Restarter, look_often
-from lab.modules import CHECKOUT
-from lab.playbooks import Workspace
-from lab.tripwire import Tripwire
+from lab.checkout import CHECKOUT
+from lab.faults.command_proxy import Tripwire
+from lab.runners.playbooks import Workspace
+from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often
 
 pytestmark = pytest.mark.timeout(1800)
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
@@ -59,7 +59,7 @@ exit $status
 
 def kill(workspace, command, task, count=1):
     """Run a command until a task begins, or until `before MODULE` or `after MODULE` of a rolling maintenance, and kill Ansible there."""
-    killer = {"ANSIBLE_CALLBACK_PLUGINS": str(CHECKOUT / "tests/lab/callbacks"), "LAB_KILL_COUNT": str(count)}
+    killer = {"ANSIBLE_CALLBACK_PLUGINS": str(CHECKOUT / "tests/lab/runners/callbacks"), "LAB_KILL_COUNT": str(count)}
     killer["ANSIBLE_PIPELINING"] = "false"  # KILLER knows a module by the name of its file.
     status, output = workspace.type(f"LAB_PID=$$ exec {command} >killed.log 2>&1", LAB_KILL_AT=task, **killer)
     assert status == -signal.SIGKILL, output + (workspace.folder / "killed.log").read_text()

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.broken import NAME, keys_of, patient_deployment, reported, write
-from lab.playbooks import Workspace
+from lab.faults.broken_deployments import NAME, keys_of, patient_deployment, reported, write
+from lab.runners.playbooks import Workspace
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 

@@ -14,13 +14,13 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.broken import NAME, cut_off, info, keys_of, patient_deployment, reported, unleash, write
-from lab.jobs import Workflow
-from lab.modules import RunningModule, run_module
-from lab.outages import acting, setting
-from lab.playbooks import PlaybookRun, Workspace
-from lab.prompt import at_the_prompt
-from lab.releases import HOSTS
+from lab.awx.jobs import Workflow
+from lab.faults.broken_deployments import NAME, cut_off, info, keys_of, patient_deployment, reported, unleash, write
+from lab.faults.outages import acting, setting
+from lab.releases.records import HOSTS
+from lab.runners.modules import RunningModule, run_module
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.runners.prompt import at_the_prompt
 
 PLAYBOOK = "redis_ha.sentinel.recover"
 

@@ -17,11 +17,11 @@ import redis
 
 from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.modules import RunningModule, run_module
-from lab.pages import command_of_a_page, with_addresses
-from lab.prompt import at_the_prompt
-from lab.spares import Spares, listed
-from lab.tripwire import Tripwire
+from lab.faults.command_proxy import Tripwire
+from lab.runners.manual_pages import command_of_a_page, with_addresses
+from lab.runners.modules import RunningModule, run_module
+from lab.runners.prompt import at_the_prompt
+from lab.servers.spares import Spares, listed
 
 OLD, B, C, NEW = "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"
 NAMES = ("cache", "jobs")

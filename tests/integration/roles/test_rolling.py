@@ -16,13 +16,14 @@ import pytest
 
 from bench.light_writers import LightWriters
 from lab import Deployment, find_server
-from lab.jobs import survey_answers
-from lab.maintenance import RESTART, Away, Restarter, look_often, service_managers
-from lab.modules import CHECKOUT, run_module
-from lab.pages import command_of_a_page, with_addresses
-from lab.playbooks import PlaybookRun, Workspace
-from lab.priorities import priority
-from lab.web import Answer, Asked, WebServer
+from lab.awx.jobs import survey_answers
+from lab.checkout import CHECKOUT
+from lab.runners.manual_pages import command_of_a_page, with_addresses
+from lab.runners.modules import run_module
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.servers.replica_priority import priority
+from lab.servers.web_server import Answer, Asked, WebServer
+from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often, service_managers
 
 COMMAND = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 PLAYBOOKS = CHECKOUT / "playbooks"

@@ -20,11 +20,11 @@ import yaml
 
 from bench.light_writers import LightWriters
 from lab import Deployment, LabError, Process, find_server
-from lab.maintenance import Away, Restarter, look_often, managed_inventory
-from lab.modules import CHECKOUT
-from lab.playbooks import PlaybookRun, Workspace
-from lab.ports import PortReservation
-from lab.priorities import priority
+from lab.checkout import CHECKOUT
+from lab.runners.playbooks import PlaybookRun, Workspace
+from lab.servers.ports import PortReservation
+from lab.servers.replica_priority import priority
+from lab.sites.host_maintenance import Away, Restarter, look_often, managed_inventory
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 PLAYBOOK = "redis_ha.sentinel.rolling_maintenance"

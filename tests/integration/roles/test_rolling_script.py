@@ -15,8 +15,8 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment, Process
-from lab.modules import CHECKOUT
-from lab.priorities import priority
+from lab.checkout import CHECKOUT
+from lab.servers.replica_priority import priority
 
 SCRIPT = CHECKOUT / "roles/rolling/files/pending_edits.sh"
 MEGABYTE = 2**20

@@ -11,10 +11,10 @@ from dataclasses import replace
 import pytest
 
 from lab import Deployment
-from lab.maintenance import look_often
-from lab.modules import run_module
-from lab.priorities import priority
-from lab.releases import HOSTS, inventory
+from lab.releases.records import HOSTS, inventory
+from lab.runners.modules import run_module
+from lab.servers.replica_priority import priority
+from lab.sites.host_maintenance import look_often
 
 pytestmark = pytest.mark.timeout(1500)
 exhaustive = pytest.mark.exhaustive

@@ -14,12 +14,12 @@ from typing import Any
 import pytest
 
 from lab import Deployment, find_server
-from lab.certificates import make_certificates
-from lab.elsewhere import FromElsewhere
-from lab.modules import run_module
-from lab.playbooks import Workspace
-from lab.remedies import follow, without_slow_saves
-from lab.unwritable import unwritable_files
+from lab.clients.remote_view import FromElsewhere
+from lab.faults.unwritable_config import unwritable_files
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
+from lab.runners.remedies import follow, without_slow_saves
+from lab.servers.certificates import make_certificates
 
 
 def options(deployment: Deployment, **more: Any) -> dict[str, Any]:

@@ -12,8 +12,8 @@ import pytest
 from tools.matrix import ENDS, environment_of_tests
 
 from lab import Deployment
-from lab.modules import PYTHON
-from lab.playbooks import Workspace, files_with
+from lab.runners.modules import PYTHON
+from lab.runners.playbooks import Workspace, files_with
 
 pytestmark = pytest.mark.timeout(900)
 RENAMED = "Hush-4711"

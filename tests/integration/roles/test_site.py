@@ -18,8 +18,8 @@ import pytest
 import yaml
 
 from lab import Deployment
-from lab.pages import blocks, command_of_a_page
-from lab.playbooks import Workspace
+from lab.runners.manual_pages import blocks, command_of_a_page
+from lab.runners.playbooks import Workspace
 
 PASSWORD = "staging-secret-4711"
 SSH = r"""#!/bin/sh

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 import pytest
 
-from lab.own_plays import play, role_task
-from lab.priorities import priority
-from lab.release_differences import run_as_on_the_releases
-from lab.release_plays import CHECKING, MOVING, OPTIONS, OTHER_ROWS, PATCHING_ROWS
+from lab.releases.differences import run_as_on_the_releases
+from lab.releases.plays import CHECKING, MOVING, OPTIONS, OTHER_ROWS, PATCHING_ROWS
+from lab.servers.replica_priority import priority
+from lab.sites.user_plays import play, role_task
 
 pytestmark = pytest.mark.timeout(900)
 SHORT_FORM = {("drain", "ignore_errors"), ("drain", "run_once"), ("postcheck", "rescue"), ("failover", "when")}

@@ -10,9 +10,9 @@ import re
 import pytest
 
 from lab import Deployment
-from lab.modules import run_module
-from lab.playbooks import Workspace
-from lab.unwritable import unwritable_files
+from lab.faults.unwritable_config import unwritable_files
+from lab.runners.modules import run_module
+from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.exhaustive

@@ -18,7 +18,7 @@ import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._ansible.connection_options import CONNECTION
 
-from lab.modules import CHECKOUT
+from lab.checkout import CHECKOUT
 
 pytestmark = pytest.mark.timeout(600)
 GUARDS = {

@@ -14,11 +14,11 @@ import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from lab import Deployment
-from lab.adhoc import read_results
-from lab.modules import run_module
-from lab.pages import blocks, command_of_a_page, with_addresses
-from lab.playbooks import as_awx_writes
-from lab.ports import PortReservation
+from lab.runners.ad_hoc import read_results
+from lab.runners.manual_pages import blocks, command_of_a_page, with_addresses
+from lab.runners.modules import run_module
+from lab.runners.playbooks import as_awx_writes
+from lab.servers.ports import PortReservation
 
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")

@@ -15,7 +15,7 @@ import pytest
 
 from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.playbooks import Workspace
+from lab.runners.playbooks import Workspace
 
 pytestmark = pytest.mark.timeout(1800)
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"

@@ -18,8 +18,9 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.options i
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.warnings import MASTER_NAME
 
 from lab import Deployment
-from lab.adhoc import read_results
-from lab.modules import CHECKOUT, run_module
+from lab.checkout import CHECKOUT
+from lab.runners.ad_hoc import read_results
+from lab.runners.modules import run_module
 
 pytestmark = pytest.mark.timeout(600)
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")

@@ -19,15 +19,15 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Self
 
+from lab.clients.haproxy import Haproxy
 from lab.clients.libraries import Library
 from lab.clients.runtimes import runtime
 from lab.clients.tally import ERROR, GOT, OK, Call, Tally, failures_key, tally
 from lab.clients.works import Lane, Pace, Work, work_of
-from lab.cluster import Cluster
-from lab.deployment import Deployment
 from lab.errors import LabError
-from lab.haproxy import Haproxy
-from lab.machine import times_slower
+from lab.machine_load import times_slower
+from lab.servers.cluster import Cluster
+from lab.servers.deployment import Deployment
 
 EXIT, HANG = "exit", "hang"
 _START_S = 60.0

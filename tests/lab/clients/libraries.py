@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from lab.clients.haproxy import AS_ADVISED, AS_IN_CHARTS
 from lab.errors import LabError
-from lab.haproxy import AS_ADVISED, AS_IN_CHARTS
 
 OF_A_CLIENT = ("single", "pool", "pipeline", "transaction", "blocking")
 OF_A_QUEUE = ("idle", "light", "busy")

@@ -18,12 +18,13 @@ from dataclasses import dataclass, field
 from functools import cache, partial
 from pathlib import Path
 
+from lab.checkout import CHECKOUT
 from lab.errors import LabError, NotAvailableError
-from lab.interpreters import ROOT, make_environment
-from lab.servers import download_packages, install_from_conda_forge, locked
+from lab.runners.interpreters import make_environment
+from lab.servers.binaries import download_packages, install_from_conda_forge, locked
 
 SOURCES = Path(__file__).resolve().parent
-_CACHE = ROOT / ".cache" / "clients"
+_CACHE = CHECKOUT / ".cache" / "clients"
 
 
 @dataclass(frozen=True)
@@ -207,7 +208,7 @@ def _make(folder: Path, source: str, install: Callable[[], None]) -> None:
     wanted, made = hashlib.sha256(source.encode()).hexdigest(), folder / ".made-from"
     with locked(f"clients-{folder.name}"):
         if not made.exists() or made.read_text() != wanted:
-            print(f"clients: installing {folder.relative_to(ROOT)}", file=sys.stderr)
+            print(f"clients: installing {folder.relative_to(CHECKOUT)}", file=sys.stderr)
             shutil.rmtree(folder, ignore_errors=True)
             folder.mkdir(parents=True)
             install()

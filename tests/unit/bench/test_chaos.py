@@ -17,7 +17,7 @@ from bench.chaos.faults import Saboteur
 from bench.chaos.oracle import FALSE_LOSSLESS, LOST, TWO_MASTERS, UNTRUE, Finding, Look, Run, Write
 from bench.chaos.plans import FAULTS, NODES, SENTINELS, SERVERS, Fault, Plan, kills, plan_of
 from bench.chaos.trial import Verdict
-from lab.orders import Transactions
+from lab.faults.write_commands import Transactions
 
 OLD, NEW, OTHER = "a:1", "b:2", "c:3"
 BEFORE = Look({OLD: "", NEW: OLD, OTHER: OLD}, {"s:1": OLD, "s:2": OLD})

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from lab.documented import mismatches
+from lab.runners.return_docs import mismatches
 
 DOCUMENTED = {
     "name": {"type": "str"},

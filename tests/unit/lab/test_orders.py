@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from lab.orders import changes, commands_of
+from lab.faults.write_commands import changes, commands_of
 
 
 def message(*commands: str) -> bytes:

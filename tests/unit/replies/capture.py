@@ -19,7 +19,7 @@ from typing import Any
 import redis
 
 from lab import Deployment
-from lab.process import Process
+from lab.servers.process import Process
 
 FOLDER = Path(__file__).parent
 VERSIONS = ("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.0", "redis-8.2", "valkey-8.1", "valkey-9.1")

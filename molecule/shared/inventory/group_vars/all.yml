@@ -32,7 +32,7 @@ ansible_connection: community.docker.docker
 ansible_host: "{{ container }}"
 ansible_python_interpreter: /usr/bin/python3
 
-load_program: "{{ ansible_playbook_python }} {{ lookup('ansible.builtin.env', 'LAB_ROOT') | quote }}/tests/lab/load.py"
+load_program: "{{ ansible_playbook_python }} {{ lookup('ansible.builtin.env', 'LAB_ROOT') | quote }}/tests/lab/clients/write_load.py"
 
 # Servers: one node and one Sentinel on each host. The first host of a deployment begins as the master.
 master_name: mymaster

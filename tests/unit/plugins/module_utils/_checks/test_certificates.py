@@ -15,7 +15,7 @@ from cryptography import x509
 from unit.builders import master_node
 from unit.situations import Case, before, nodes, with_view
 
-from lab.certificates import make_certificates
+from lab.servers.certificates import make_certificates
 
 AT, DAY_S = "2031-02-03 04:05 UTC", 86_400
 

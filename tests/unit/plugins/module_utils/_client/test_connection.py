@@ -38,7 +38,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
 )
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Event
 
-from lab.certificates import make_certificates
+from lab.servers.certificates import make_certificates
 
 CLOSE = "close"
 HANG = "hang"

@@ -17,7 +17,7 @@ from unit.faults import Fault, Killed, text
 from unit.runs import assert_never_split, assert_truthful, killed, masters, named, run
 from unit.world import World
 
-from lab.machine import HOST_TOO_SLOW
+from lab.machine_load import HOST_TOO_SLOW
 
 NOPERM = "NOPERM No permissions to access a channel"
 HELLO = "PUBLISH __sentinel__:hello 10.0.0."

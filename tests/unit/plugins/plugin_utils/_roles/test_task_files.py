@@ -5,7 +5,7 @@
 
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.task_files import find
 
-from lab.modules import CHECKOUT
+from lab.checkout import CHECKOUT
 
 
 def test_files_are_found_beside_the_play_in_the_current_folder_and_beside_the_playbook(tmp_path, monkeypatch):

@@ -1,0 +1,366 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Deployments that Sentinel cannot repair, made of real servers. Each function of `STATES` breaks a fresh one, and says what a recovery must reach."""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+import shutil
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+import redis
+
+from lab.servers.deployment import Deployment
+from lab.servers.process import Process
+
+NAME = "mymaster"
+DOWN_AFTER_MS = 300_000
+"""So long that Sentinel does not move a dead master before the test has, and recover does not wait for that."""
+DEAD_PORT = 9
+GIVES_UP_THE_MASTER = {"accept_loss": True}
+"""The consent that a recovery needs if no replica had a link until the master died."""
+
+
+@dataclass
+class Broken:
+    """What a recovery must reach.
+
+    Attributes:
+        master: The node that must be the master.
+        keys: The keys that it must have, and no others.
+        options: The options that the recovery needs.
+        refusal: The error without these options. Empty if the test does not try that.
+        lossless: What the result must say.
+        meanwhile: Called once the recovery has begun to wait for the other nodes.
+    """
+
+    master: Process
+    keys: set[str]
+    options: dict[str, Any] = field(default_factory=dict)
+    refusal: str = ""
+    lossless: bool = False
+    meanwhile: Callable[[], None] | None = None
+
+
+@contextlib.contextmanager
+def patient_deployment(spec: str | None = None, **more: Any) -> Iterator[Deployment]:
+    """A deployment whose Sentinels neither fail over nor change a role until `unleash`."""
+    held = ["sentinel rename-command {name} SLAVEOF NOT-YET"]
+    settings = {"down_after_ms": DOWN_AFTER_MS, "failover_timeout_ms": 180_000, "sentinel_master_config": held}
+    with Deployment(spec, **{**settings, **more}) as deployment:
+        yield deployment
+
+
+def unleash(deployment: Deployment, *settings: str | int) -> None:
+    """Let the Sentinels change roles."""
+    for sentinel in deployment.sentinels:
+        if sentinel.alive:
+            sentinel.command("SENTINEL", "SET", NAME, "rename-command", "SLAVEOF", "SLAVEOF", *settings)
+
+
+def info(node: Process) -> dict[str, Any]:
+    answer: dict[str, Any] = node.command("INFO")
+    return answer
+
+
+def entry(sentinel: Process) -> dict[str, str]:
+    row = sentinel.command("SENTINEL", "MASTER", NAME)
+    return dict(zip(row[::2], row[1::2], strict=True))
+
+
+def reported(sentinel: Process) -> str:
+    return ":".join(sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME))
+
+
+def keys_of(node: Process) -> set[str]:
+    return set(node.command("KEYS", "*"))
+
+
+def write(
+    deployment: Deployment, node: Process, prefix: str, reaching: Iterable[Process] = (), count: int = 20, size: int = 1
+) -> set[str]:
+    """Write keys, and wait until these replicas have them."""
+    keys = {f"{prefix}:{number}" for number in range(count)}
+    with node.client(60) as client, client.pipeline(transaction=False) as pipeline:
+        for key in sorted(keys):
+            pipeline.setrange(key, size - 1, "x")
+        pipeline.execute()
+    for replica in reaching:
+        deployment.wait_for(lambda it=replica: keys <= keys_of(it), 30, f"{replica} to have the keys")
+    return keys
+
+
+def cut_off(replica: Process) -> None:
+    """Let a replica follow an address at which nobody listens."""
+    replica.command("REPLICAOF", replica.host, DEAD_PORT)
+
+
+def configure(process: Process, drop: Sequence[str] = (), add: Sequence[str] = ()) -> None:
+    """Edit the file of a process: drop the lines that begin so, and add others."""
+    lines = [it for it in process.config_path.read_text().splitlines() if not it.startswith(tuple(drop))]
+    process.config_path.write_text("\n".join([*lines, *add, ""]))
+
+
+def folder_of(node: Process) -> Path:
+    (line,) = (it for it in node.config_path.read_text().splitlines() if it.startswith("dir "))
+    return Path(shlex.split(line)[1])
+
+
+def delete_snapshot(node: Process) -> None:
+    (folder_of(node) / "dump.rdb").unlink(missing_ok=True)
+
+
+def write_append_only_file(node: Process, keys: Iterable[str]) -> None:
+    """Give a node that has ended a file with these keys, in the form that every version reads."""
+    shutil.rmtree(folder_of(node) / "appendonlydir", ignore_errors=True)
+    commands = (f"*3\r\n$3\r\nSET\r\n${len(key)}\r\n{key}\r\n$1\r\n1\r\n" for key in keys)
+    (folder_of(node) / "appendonly.aof").write_bytes("".join(commands).encode())
+
+
+def start_as(node: Process, master: Process | None) -> None:
+    """Start a node that has ended, as a master or as the replica of another."""
+    configure(node, ["replicaof"], [f"replicaof {master.host} {master.port}"] if master else [])
+    node.start()
+
+
+def reset_sentinels(deployment: Deployment, host: str, port: int) -> None:
+    """Start every Sentinel anew from a file as a configuration run writes it: without id, epoch, replicas and peers."""
+    for sentinel in deployment.sentinels:
+        sentinel.kill()
+        kept = [it for it in sentinel.config_path.read_text().splitlines() if not it.startswith("sentinel ")]
+        own = [f"sentinel monitor {NAME} {host} {port} 2", f"sentinel down-after-milliseconds {NAME} {DOWN_AFTER_MS}"]
+        sentinel.config_path.write_text("\n".join([*kept, *own, ""]))
+    for sentinel in deployment.sentinels:
+        sentinel.start()
+
+
+def knows_histories(deployment: Deployment) -> bool:
+    """Whether a master that loads a snapshot keeps its replication id."""
+    return deployment.server.family == "valkey" or deployment.server.version >= (7, 0, 0)
+
+
+def master_loads_an_older_snapshot(deployment: Deployment) -> Broken:
+    a, b, c = deployment.nodes()
+    a.command("CONFIG", "SET", "rdbcompression", "no")
+    # A node that loads answers after so many bytes, and sleeps after each key. Before 7.0 the number of bytes is fixed.
+    count, size, delay_us = (3000, 1100, 50_000) if knows_histories(deployment) else (90, 2**21, 300_000)
+    keys = write(deployment, a, "saved", [b, c], count, size)
+    a.command("SAVE", timeout_s=60)
+    keys |= write(deployment, a, "replicated", [b, c], count=500)
+    cut_off(c)
+    keys |= write(deployment, a, "last", [b])
+    a.kill()
+    c.command("REPLICAOF", a.host, a.port)
+    answering = ["loading-process-events-interval-bytes 1024"] if knows_histories(deployment) else []
+    configure(a, add=[f"key-load-delay {delay_us}", *answering])
+    if not knows_histories(deployment):
+        b.command("CONFIG", "SET", "repl-diskless-sync", "yes")
+        b.command("CONFIG", "SET", "repl-diskless-sync-delay", 5)
+    a.launch()
+    deployment.wait_for(lambda: info(a)["loading"] == 1, 30, "the master to load")
+
+    def finish_loading() -> None:
+        """Before 7.0 a node takes this only when it has loaded. Then it is in time for the copy from the new master, which is delayed."""
+
+        def is_set() -> bool:
+            with contextlib.suppress(redis.ResponseError):
+                return bool(a.command("CONFIG", "SET", "key-load-delay", 0))
+            return False
+
+        deployment.wait_for(is_set, 120, "the old master to take a setting")
+
+    return Broken(b, keys, meanwhile=finish_loading)
+
+
+def sentinels_were_reset(deployment: Deployment) -> Broken:
+    a, b, c = deployment.nodes()
+    keys = write(deployment, a, "before", [b, c])
+    b.command("REPLICAOF", "NO", "ONE")
+    for node in (a, c):
+        node.command("REPLICAOF", b.host, b.port)
+    keys |= write(deployment, b, "after", [a, c])
+    reset_sentinels(deployment, a.host, a.port)
+    # A hello that reaches the old master after the promotion costs a full synchronization, and then nothing is proved.
+    return Broken(b, keys, lossless=info(b)["sync_full"] == 0)
+
+
+def all_follow_a_dead_address(deployment: Deployment) -> Broken:
+    a, b, c = deployment.nodes()
+    keys = write(deployment, a, "first", [b, c])
+    cut_off(b)
+    keys |= write(deployment, a, "second", [c])
+    a.command("DEL", *sorted(keys)[:30])
+    keys = set(sorted(keys)[30:])
+    deployment.wait_for(lambda: keys_of(c) == keys, 30, "the deletion")
+    for node in (c, a):
+        cut_off(node)
+    a.kill()
+    reset_sentinels(deployment, a.host, DEAD_PORT)
+    # The newest node has the fewest keys.
+    return Broken(c, keys, {"nodes": [b.address, c.address]}, "no_node")
+
+
+def master_and_two_sentinels_are_dead(deployment: Deployment) -> Broken:
+    a, b, c = deployment.nodes()
+    keys = write(deployment, a, "first", [b, c])
+    cut_off(b)
+    keys |= write(deployment, a, "second", [c])
+    for process in (a, *deployment.sentinels[1:]):
+        process.kill()
+    return Broken(c, keys, {"min_sentinels": 1, "accept_loss": True}, "sentinels_missing")
+
+
+def two_masters_were_written_to(deployment: Deployment) -> Broken:
+    a, b, c = deployment.nodes()
+    keys = write(deployment, a, "both", [b, c])
+    b.command("REPLICAOF", "NO", "ONE")
+    write(deployment, a, "a", [c], count=50)
+    keys |= write(deployment, b, "b")
+    return Broken(b, keys, {"target": b.address, "accept_loss": True}, "target_needed")
+
+
+def power_cut_with_snapshots(deployment: Deployment) -> Broken:
+    a, b, c = nodes = deployment.nodes()
+    keys: set[str] = set()
+    for node in (a, c, b):
+        keys |= write(deployment, a, node.name, [b, c])
+        node.command("SAVE")
+    _restart_as_masters(deployment, nodes)
+    if knows_histories(deployment):
+        return Broken(b, keys)
+    return Broken(b, keys, {"target": b.address, "accept_loss": True}, "target_needed")
+
+
+def power_cut_with_append_only_files(deployment: Deployment) -> Broken:
+    a, b, c = nodes = deployment.nodes()
+    for node in nodes:
+        configure(node, add=["appendonly yes", "appendfsync always"])
+        node.command("CONFIG", "SET", "appendfsync", "always")
+        node.command("CONFIG", "SET", "appendonly", "yes")
+    states = ("aof_rewrite_in_progress", "aof_rewrite_scheduled")
+    deployment.wait_for(lambda: not any(info(it)[state] for it in nodes for state in states), 30, "the files")
+    keys = write(deployment, a, "all", [b, c])
+    _restart_as_masters(deployment, nodes)
+    return Broken(a, keys)
+
+
+def _restart_as_masters(deployment: Deployment, nodes: Sequence[Process]) -> None:
+    for node in nodes:
+        node.kill()
+    for node in nodes:
+        start_as(node, None)
+    for node in nodes:
+        # Sentinel's hellos move the offsets, too.
+        node.command("PUBLISH", "lab", "no write")
+
+
+def master_came_back_empty_as_a_replica(deployment: Deployment) -> Broken:
+    a, b, c = deployment.nodes()
+    keys = write(deployment, a, "first", [b, c])
+    cut_off(b)
+    keys |= write(deployment, a, "second", [c])
+    a.kill()
+    delete_snapshot(a)
+    start_as(a, b)
+    return Broken(c, keys)
+
+
+def _fail_over_halfway(deployment: Deployment) -> set[str]:
+    """Let the first Sentinel promote the first replica, and wait in vain for the second one to follow. Return the keys that all nodes have."""
+    (a, b, c), leader = deployment.nodes(), deployment.sentinels[0]
+    keys = write(deployment, a, "first", [b, c])
+    c.command("CONFIG", "SET", "replica-priority", 0)
+    c.command("CONFIG", "SET", "masterauth", "wrong")
+    leader.command("SENTINEL", "RESET", NAME)
+
+    def has_seen_both() -> bool:
+        rows = [dict(zip(it[::2], it[1::2], strict=True)) for it in leader.command("SENTINEL", "REPLICAS", NAME)]
+        return (
+            sorted(it["slave-priority"] for it in rows if it["runid"]) == ["0", "100"]
+            and entry(leader)["num-other-sentinels"] == "2"
+        )
+
+    deployment.wait_for(has_seen_both, 60, "the leader to see the priorities")
+    leader.command("SENTINEL", "SET", NAME, "rename-command", "SLAVEOF", "SLAVEOF")
+    leader.command("SENTINEL", "FAILOVER", NAME)
+    deployment.wait_for(lambda: info(c)["master_port"] == b.port, 60, "the leader to reconfigure the replica")
+    deployment.wait_for(lambda: {reported(it) for it in deployment.sentinels} == {b.address}, 30, "the hello")
+    b.kill()
+    c.command("CONFIG", "SET", "replica-priority", 100)
+    c.command("CONFIG", "SET", "masterauth", "")
+    assert entry(leader)["failover-state"] == "reconf_slaves"
+    return keys
+
+
+def new_master_died_during_a_failover(deployment: Deployment) -> Broken:
+    a, _b, c = deployment.nodes()
+    keys = _fail_over_halfway(deployment)
+    a.kill()
+    deployment.sentinels[2].kill()
+    return Broken(c, keys, GIVES_UP_THE_MASTER.copy())
+
+
+def new_master_died_and_the_old_one_is_newest(deployment: Deployment) -> Broken:
+    a = deployment.nodes()[0]
+    keys = _fail_over_halfway(deployment)
+    return Broken(a, keys | write(deployment, a, "later"), GIVES_UP_THE_MASTER.copy())
+
+
+def links_were_down_too_long(deployment: Deployment) -> Broken:
+    a, b, c = deployment.nodes()
+    keys = write(deployment, a, "first", [b, c])
+    cut_off(b)
+    keys |= write(deployment, a, "second", [c])
+    cut_off(c)
+    deployment.wait_for(lambda: info(c)["master_link_down_since_seconds"] >= 8, 60, "the links to be down for long")
+    first = deployment.sentinels[0]
+
+    def have_seen_it() -> bool:
+        rows = [
+            dict(zip(it[::2], it[1::2], strict=True))
+            for one in deployment.sentinels
+            for it in one.command("SENTINEL", "REPLICAS", NAME)
+        ]
+        return all(int(it["master-link-down-time"]) > 8000 for it in rows)
+
+    deployment.wait_for(have_seen_it, 60, "the Sentinels to see that")
+    a.kill()
+    for sentinel in deployment.sentinels:
+        sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 500)
+    deployment.wait_for(
+        lambda: any("no-good-slave" in it.log_text() for it in deployment.sentinels),
+        60,
+        f"{first} or a peer to give up",
+    )
+    for sentinel in deployment.sentinels:
+        sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", DOWN_AFTER_MS)
+    # A Sentinel that has lost the vote stays in its election for ten seconds.
+    deployment.wait_for(
+        lambda: not any("failover_in_progress" in entry(it)["flags"] for it in deployment.sentinels),
+        60,
+        "every election to end",
+    )
+    return Broken(c, keys, GIVES_UP_THE_MASTER.copy())
+
+
+STATES: dict[str, Callable[[Deployment], Broken]] = {
+    it.__name__: it
+    for it in (
+        master_loads_an_older_snapshot,
+        sentinels_were_reset,
+        all_follow_a_dead_address,
+        master_and_two_sentinels_are_dead,
+        two_masters_were_written_to,
+        power_cut_with_snapshots,
+        power_cut_with_append_only_files,
+        master_came_back_empty_as_a_replica,
+        new_master_died_during_a_failover,
+        new_master_died_and_the_old_one_is_newest,
+        links_were_down_too_long,
+    )
+}

@@ -1,0 +1,118 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Faults of single nodes that last until the test ends them, however slow the machine is."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import shlex
+import socket
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from lab.servers.deployment import Deployment
+from lab.servers.process import Process
+
+KEYS = 1500
+
+
+def fill(deployment: Deployment) -> None:
+    """Write keys to the master, and wait until every running node has them."""
+    with deployment.master().client() as client:
+        client.mset({f"old:{number}": "x" * 1100 for number in range(KEYS)})
+    last = f"old:{KEYS - 1}"
+    deployment.wait_for(lambda: all(it.command("EXISTS", last) for it in deployment.nodes()), 30, "the keys")
+
+
+def _dump_file(node: Process) -> Path:
+    return Path(node.client().config_get("dir")["dir"]) / "dump.rdb"
+
+
+def break_disk(deployment: Deployment, node: Process) -> None:
+    """Let BGSAVE fail on a node that has save points. A folder in the place of the file stops root, too."""
+    _dump_file(node).unlink(missing_ok=True)
+    _dump_file(node).mkdir()
+    for each in deployment.nodes():
+        each.command("CONFIG", "SET", "save", "3600 1")
+    node.client().bgsave()
+    deployment.wait_for(lambda: node.client().info()["rdb_last_bgsave_status"] == "err", 30, "a failed BGSAVE")
+
+
+def mend_disk(node: Process) -> None:
+    _dump_file(node).rmdir()
+
+
+def save(node: Process) -> None:
+    node.command("CONFIG", "SET", "rdbcompression", "no")
+    node.command("SAVE")
+
+
+def restart_loading(deployment: Deployment, node: Process) -> None:
+    """Kill a node, and let it load what it has saved for five minutes, or until `finish_loading`. That needs Redis 7.0."""
+    node.kill()
+    with node.config_path.open("a") as file:
+        file.write("\nkey-load-delay 200000\nloading-process-events-interval-bytes 1024\n")
+    node.launch()
+    deployment.wait_for(lambda: node.client().info()["loading"], 30, "the loading to begin")
+
+
+def finish_loading(node: Process) -> None:
+    node.command("CONFIG", "SET", "key-load-delay", "0")
+
+
+def let_sentinels_repoint(deployment: Deployment, allowed: bool) -> None:
+    """Keep the Sentinels from changing the role of a node, or allow it again."""
+    for sentinel in deployment.sentinels:
+        sentinel.command("SENTINEL", "SET", "mymaster", "rename-command", "SLAVEOF", "SLAVEOF" if allowed else "NOSUCH")
+
+
+@contextlib.contextmanager
+def cut_off(node: Process) -> Iterator[dict[str, str]]:
+    """An `address_map` with which only the module cannot reach a node: it leads to a port of ours on which nobody listens."""
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        yield {node.address: f"127.0.0.1:{closed.getsockname()[1]}"}
+
+
+@contextlib.contextmanager
+def dropping_packets() -> Iterator[str]:
+    """An address of ours at which connecting times out, as it does across a partition: its queue of connections is full."""
+    with socket.socket() as listener, socket.socket() as waiting:
+        listener.bind(("127.0.0.1", 0))
+        listener.listen(0)
+        waiting.connect(listener.getsockname())
+        yield "{}:{}".format(*listener.getsockname())
+
+
+def all_printed(remedy: str) -> list[tuple[str, dict[str, str]]]:
+    """The module and the options of each command in a remedy."""
+    found = re.findall(r"ansible localhost -m redis_ha\.sentinel\.(\w+) -a ('[^']*')", remedy)
+    return [(module, dict(word.split("=", 1) for word in shlex.split(text)[0].split())) for module, text in found]
+
+
+def pastes_unsaid_loss(message: str) -> bool:
+    """Whether a command in a message has `accept_loss`, and the sentence before it does not say what that gives up."""
+    parts = re.split(r"ansible localhost -m \S+ -a ('[^']*')", message)
+    pairs = zip(parts[::2], parts[1::2], strict=False)
+    return any("accept_loss" in options and not names_a_loss(text) for text, options in pairs)
+
+
+def names_a_loss(text: str) -> bool:
+    """Whether the sentence before the first command of a text says that writes are given up or overwritten."""
+    label = text.partition("ansible localhost")[0].rpartition(". ")[2]
+    return bool(re.search(r"giv(e|ing) up|overwrite", label))
+
+
+def printed(remedy: str) -> tuple[str, dict[str, str]]:
+    """The first command in a remedy."""
+    found = all_printed(remedy)
+    assert found, remedy
+    return found[0]
+
+
+def words_besides_commands(result: Mapping[str, Any]) -> list[str]:
+    """The words of a result's `msg` that are no part of a printed command."""
+    return re.sub(r"ansible localhost -m \S+ -a '[^']*'|redis-cli .*?(BGSAVE|-write \d+)", "", result["msg"]).split()

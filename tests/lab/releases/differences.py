@@ -1,0 +1,145 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compares how a play ends on this tree with what is recorded of the releases. Each difference needs its upgrade step."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from typing import Any
+
+import yaml
+from packaging.version import Version
+
+from lab.checkout import CHECKOUT
+from lab.releases.plays import CASES, outcome, plays_of
+from lab.releases.records import having, kept
+from lab.sites.user_plays import Ended, Site
+
+V1_0, V1_1, V1_2, V1_3 = "1.0.0", "1.1.0", "1.2.0", "1.3.0"
+
+
+@dataclass(frozen=True)
+class Step:
+    """An upgrade step, and the differences that it explains.
+
+    Attributes:
+        words: Words of the step in the porting guide of a later version, or on the upgrade page.
+        plays: Patterns for the names of plays.
+        differences: Patterns for `key: on the release -> here`.
+    """
+
+    release: str
+    words: str
+    plays: tuple[str, ...]
+    differences: tuple[str, ...] = ("*",)
+
+    def explains(self, release: str, name: str, difference: str) -> bool:
+        return (
+            release == self.release
+            and any(fnmatchcase(name, pattern) for pattern in self.plays)
+            and any(fnmatchcase(difference, pattern) for pattern in self.differences)
+        )
+
+
+_RUN_AGAIN = (
+    *("a check beside *", "* of localhost", "a free strategy *", "a time limit *", "other options *"),
+    *("the play's own *", "a start at *", "a condition on *", "a loss in *"),
+)
+_CHECKS = ("* reads precheck_result: *", "* reads postcheck_result: *")
+_OF_HOOKS = tuple(f"east2 reads {name}: *" for name in ("cache_host", "stage", "is_warm", "_ticket"))
+
+STEPS = (
+    Step(V1_1, "some harmless plays are no longer refused", _RUN_AGAIN),
+    Step(V1_1, "leaves a skipped result", ("*skipped*", "* with when"), ("* reads *: * -> skipped",)),
+    Step(V1_1, "every host gets what a hook sets", ("hooks",), _OF_HOOKS),
+    Step(V1_1, "saves the priority of an earlier run", ("a cordon that *",), ("* reads saved: False -> True",)),
+    *(
+        step
+        for release in (V1_0, V1_1)
+        for step in (
+            Step(release, "saves the priority of an earlier run", ("a cordon that *",), ("*: ok -> changed",)),
+            Step(release, "a host without a master's name", ("a move beside *",), ("status: 2 -> 0", "web1 *")),
+        )
+    ),
+    # 1.0.0 followed the first host alone, and left the master on a host that went on.
+    Step(
+        V1_0,
+        "every host of a batch counts",
+        ("* with when", "failover with [tdc]*", "drain with run_once", "drain with delegate_to", "postcheck with two"),
+    ),
+    Step(V1_0, "every host of a batch counts", ("* with rescue",), ("status: 2 -> 0", "east2 *: None -> *")),
+    Step(V1_0, "several hosts of one deployment need `serial: 1`", ("drain with free",)),
+    Step(V1_0, "several hosts of one deployment need `serial: 1`", ("* with free",), ("status: 1 -> 2",)),
+    Step(
+        V1_0,
+        "no longer pass a failed pre-check",
+        tuple(f"{role} with ignore_errors" for role in ("drain", "cordon", "move_back")),
+    ),
+    Step(V1_0, "a role that has failed `is failed`", ("* with ignore_errors", "* with rescue"), ("* -> failed",)),
+    Step(V1_0, "refused if the run could break that guard", ("an expected_master that is not",)),
+    Step(V1_0, "keeps the results of earlier checks", ("a role skipped after *", "a skipped playbook"), _CHECKS),
+    Step(V1_0, "put a `when` with the lookup `master`", ("a condition on *",), ("*failover_result: skipped -> ok",)),
+    Step(V1_2, "monitor a master by host name", ("the status of a master *",), ("* reads status: ok -> warning",)),
+)
+
+FIXES = (
+    Step(V1_2, "keeps the value that a hook gives it", ("a fact for all hosts but one",), ("east2 reads *",)),
+    Step(V1_3, "with the master still on it", ("a maintenance of a machine *",), ("moves: 0 -> 1", "*master*")),
+    Step(V1_3, "no longer stops at a replica that could not take over", ("a maintenance resumed at *",)),
+    Step(
+        V1_3, "the remaining hosts get the fact", ("a fact for all hosts but one",), ("status: 2 -> 0", "*: None -> *")
+    ),
+    Step(V1_3, "a dry run no longer reports a change", ("a lifted cordon *",), ("* reads dry_run: True -> False",)),
+)
+"""Wrong results of a release. They need no step of the user, so their words are those of a later bug fix."""
+
+
+def _notes(release: str, section: str) -> str:
+    """One section of the release notes of all versions after a release, also of the unreleased one."""
+    released = yaml.safe_load((CHECKOUT / "changelogs/changelog.yaml").read_text())["releases"]
+    notes = [it["changes"] for version, it in released.items() if Version(version) > Version(release)]
+    notes += [yaml.safe_load(file.read_text()) for file in CHECKOUT.glob("changelogs/fragments/*.yml")]
+    return "\n".join(entry for it in notes for entry in it.get(section, ())).replace("``", "`")
+
+
+def bug_fixes(release: str) -> str:
+    """What later versions have fixed."""
+    return _notes(release, "bugfixes")
+
+
+def upgrade_steps(release: str) -> str:
+    """What the user of a release must read: the porting guides of all later versions, and their part of the upgrade page."""
+    sections = (it.split("\n", 1) for it in (CHECKOUT / "docs/guides/upgrade.md").read_text().split("\n## To ")[1:])
+    later = (text for version, text in sections if Version(version) > Version(release))
+    return "\n".join([_notes(release, "breaking_changes"), *later])
+
+
+def recorded(release: str) -> dict[str, dict[str, Any]]:
+    """How each play has ended on a release."""
+    found: dict[str, dict[str, Any]] = json.loads(kept(release, "plays.json"))
+    return found
+
+
+def unlisted(name: str, here: Mapping[str, Any]) -> list[str]:
+    """The differences from the releases that no upgrade step explains."""
+    found = []
+    for release in (release for release in having("plays.json") if name in plays_of(release)):
+        there = recorded(release)[name]
+        for key in sorted({*there, *here}):
+            difference = f"{key}: {there.get(key)} -> {here.get(key)}"
+            is_listed = any(step.explains(release, name, difference) for step in (*STEPS, *FIXES))
+            if there.get(key) != here.get(key) and not is_listed:
+                found.append(f"{release}, {difference}")
+    return found
+
+
+def run_as_on_the_releases(site: Site, name: str) -> Ended:
+    """Run a play, and fail if it ends otherwise than on a release."""
+    ended = CASES[name].run(site)
+    differences = unlisted(name, outcome(site, ended))
+    assert not differences, "\n".join(differences)
+    return ended

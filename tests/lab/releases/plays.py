@@ -1,0 +1,399 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plays that run on the releases and on this tree alike. tools/record.py keeps how each ends on a release."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from dataclasses import dataclass, field
+from typing import Any
+
+from lab.releases import deployments
+from lab.servers.deployment import Deployment
+from lab.servers.replica_priority import priority
+from lab.sites.user_plays import LEAVE, NEXT, Ended, Site, play, playbook, role_task, site_of
+
+RESULTS = (
+    *("precheck_result", "postcheck_result", "postcheck_wait", "postcheck_marker_result"),
+    *("failover_plan", "failover_result", "drain_plan", "drain_result", "drill_result", "move_back_result"),
+    *("cordon_result", "forget_result", "replace_host_plan", "recover_result", "rolling_plan", "rolling_result"),
+    *("fleet_result", "report_files"),
+)
+_STATE = "'undefined' if X is undefined else 'skipped' if X is skipped else 'failed' if X is failed else 'changed' if X is changed else 'ok'"
+
+
+def read(**expressions: str) -> dict[str, Any]:
+    """A task that shows what a host can read: the state of each result, and these expressions."""
+    shown = {**{name: _STATE.replace("X", name) for name in RESULTS}, **expressions}
+    words = " ".join(f"{label}={{{{ {expression} }}}}" for label, expression in shown.items())
+    return {"name": "Read the results", "debug": {"msg": f"READ {{{{ inventory_hostname }}}} {words}"}, "tags": "patch"}
+
+
+@dataclass(frozen=True)
+class Case:
+    """A playbook, the further words of its command, and the files of the site. `{east1}` and so on in the words are addresses of nodes.
+
+    Attributes:
+        east: Starts the servers of the group east, if the play needs special ones.
+        runs: How often the command is run. The last run counts.
+    """
+
+    plays: Sequence[dict[str, Any]]
+    words: str = ""
+    files: Mapping[str, Any] = field(default_factory=dict)
+    east: Callable[[], AbstractContextManager[Deployment]] | None = None
+    runs: int = 1
+
+    @contextmanager
+    def site(self, east: Deployment, west: Deployment) -> Iterator[Site]:
+        """A new site for this play, on these servers unless it has its own."""
+        with self.east() if self.east else nullcontext(east) as own, site_of(own, west, bool(self.east)) as site:
+            yield site
+
+    def run(self, site: Site, **environment: str) -> Ended:
+        """Run it. Whoever could choose prefers the first host, so the end is no matter of chance."""
+        for group, deployment in (("east", site.east), ("west", site.west)):
+            ports = {"second_port": deployment.nodes()[1].port, "third_port": deployment.nodes()[2].port}
+            first = {f"{role}_prefer": [f"{group}1"] for role in ("failover", "drain")}
+            site.write(f"group_vars/{group}/lab.json", {**ports, **first})
+        for name, content in self.files.items():
+            site.write(name, content)
+        nodes = {f"east{number}": node.address for number, node in enumerate(site.east.nodes(), 1)}
+        return [site.run(*self.plays, words=self.words.format(**nodes), **environment) for _ in range(self.runs)][-1]
+
+
+def outcome(site: Site, ended: Ended) -> dict[str, Any]:
+    """What is compared. A variable that a host cannot read has no key."""
+    found: dict[str, Any] = {"status": ended.status, "moves": ended.moves}
+    for group, deployment in (("east", site.east), ("west", site.west)):
+        found[f"master of {group}"] = f"{group}{deployment.nodes().index(deployment.master()) + 1}"
+        found[f"priorities of {group}"] = json.dumps([priority(node) for node in deployment.nodes()])
+    found |= {f"{host} goes on as": role for host, role in ended.went_on.items()}
+    for line in ended.shown("READ"):
+        pairs = re.findall(r" (\w+)=(\S*)", line)
+        found |= {f"{line.split()[0]} reads {name}": value for name, value in pairs if value != "undefined"}
+    return found
+
+
+# ---- the table: every role meets the keywords of a play --------------------------------------------------------------
+
+FORMS = ("roles", "import_role", "include_role")
+SERIALS = (1, 2, 0)
+KEYWORDS = ("when", "ignore_errors", "rescue", "tags", "run_once", "delegate_to", "free", "check", "two")
+OPTIONS: dict[str, dict[str, Any]] = {
+    "failover": {"failover_avoid": LEAVE},
+    "drain": {"drain_hosts": LEAVE},
+    "precheck": {"precheck_patience": 0},
+    "postcheck": {"postcheck_patience": 0},
+    "cordon": {"cordon_hosts": LEAVE},
+    "forget": {"forget_servers": ["192.0.2.9"]},
+    "move_back": {"move_back_targets": {"mymaster": "east3:{{ third_port }}"}},
+    "replace_host": {"replace_host_old": "east3", "replace_host_new": "127.0.0.39"},
+    "recover": {},
+    "drill": {"drill_allowed": True, "drill_expected_master": "east2:{{ second_port }}", "drill_stop_command": "false"},
+}
+SHUT_GATES: dict[str, dict[str, Any]] = {
+    "failover": {"precheck_min_fit_replicas": 3, "precheck_patience": 0},
+    "drain": {"drain_confirm": True},
+    "precheck": {"precheck_min_fit_replicas": 3},
+    "postcheck": {"postcheck_min_sentinels": 4},
+    "cordon": {"cordon_not_after": "2020-01-01T00:00:00Z"},
+    "forget": {"forget_not_after": "2020-01-01T00:00:00Z"},
+    "move_back": {"move_back_confirm": True},
+    "replace_host": {"replace_host_not_after": "2020-01-01T00:00:00Z"},
+    "recover": {"recover_master_name": "unknown"},
+    "drill": {"drill_confirm": True},
+}
+MOVING, CHECKING = ("failover", "drain"), ("precheck", "postcheck")
+PATCHING_ROWS = [
+    (
+        role,
+        keyword,
+        # A play's roles cannot stand in a block.
+        FORMS[1 + row % 2 if keyword == "rescue" else (row + column) % 3],
+        SERIALS[(row + column + column // 3 + 1) % 3],
+    )
+    for row, role in enumerate((*MOVING, *CHECKING))
+    for column, keyword in enumerate(KEYWORDS)
+]
+OTHER_ROWS = [
+    (role, keyword, FORMS[1 + column % 2], 0)
+    for role in OPTIONS
+    if role not in (*MOVING, *CHECKING)
+    for column, keyword in enumerate(KEYWORDS)
+]
+
+
+def _of_the_table(role: str, keyword: str, form: str, serial: int) -> Case:
+    """A role on the first two hosts of east, and with the keyword `two` of west, too."""
+    # A check that passes would not show that it has run.
+    is_shut = role not in MOVING or keyword in ("ignore_errors", "rescue")
+    gated = "west" if role in CHECKING and keyword == "two" else "all"
+    files = {"group_vars/all/options.json": OPTIONS[role]}
+    files |= {f"group_vars/{gated}/shut.json": SHUT_GATES[role]} if is_shut else {}
+    by_keyword: dict[str, dict[str, Any]] = {
+        "when": {"when": "inventory_hostname == 'east2'"},
+        "tags": {"tags": ["patch"]},
+        "run_once": {"run_once": True},
+        "delegate_to": {"delegate_to": "east3"},
+        "ignore_errors": {"ignore_errors": True},
+        "check": {"check_mode": True},
+    }
+    keywords = by_keyword.get(keyword, {})
+    call = role_task(role, form, **keywords)
+    if form == "include_role" and keyword != "when":
+        call = {form: {**call[form], "apply": keywords}, "tags": ["patch"]}
+    if keyword == "rescue":
+        call = {"block": [call], "rescue": [{"debug": {"msg": "RESCUED {{ ansible_failed_result.msg | length > 0 }}"}}]}
+    made = play(hosts="east1,east2,west1,west2" if keyword == "two" else "east1,east2", serial=serial)
+    made |= {"strategy": "free" if keyword == "free" else "linear"}
+    made |= {"tasks": [call, read(), {**NEXT, "tags": ["patch"]}]}
+    if form == "roles":
+        made |= {"roles": [{"role": f"redis_ha.sentinel.{role}", **keywords}], "tasks": made["tasks"][1:]}
+    return Case([made], "--tags patch" if keyword == "tags" else "", files)
+
+
+TABLE = {f"{row[0]} with {row[1]}": _of_the_table(*row) for row in (*PATCHING_ROWS, *OTHER_ROWS)}
+
+# ---- further plays of users ------------------------------------------------------------------------------------------
+
+_ROLES = (*OPTIONS, "fleet", "rolling", "report")
+_WEB = {
+    "web": {
+        "web": {"hosts": dict.fromkeys(("web1", *_ROLES, "by_roles", "by_include")), "vars": {"ask_role": "echo none"}}
+    }
+}
+_SENTINELS_FOR_ALL = {"group_vars/web": {"redis_ha_sentinels": "{{ hostvars.east1.own_sentinel }}"}, **_WEB}
+_HOOKS = {
+    "before.yml": [{"command": "echo 4711", "register": "_ticket"}, {"set_fact": {"stage": "moving", "attempts": 3}}],
+    "after.yml": [
+        {"set_fact": {"cache_host": "{{ failover_result.new_master.host }}", "is_warm": True}},
+        {"include_vars": "more.yml"},
+    ],
+    "more.yml": {"team": "cache"},
+    "group_vars/all": {
+        "cache_host": "127.0.0.32",
+        "failover_before_tasks": "before.yml",
+        "failover_after_tasks": "after.yml",
+    },
+    "host_vars/east1": {"is_warm": True},
+    "host_vars/east2": {"is_warm": False},
+}
+_OF_HOOKS = {
+    **{name: f"{name} | default('undefined')" for name in ("cache_host", "stage", "is_warm", "team", "own")},
+    "_ticket": "_ticket.stdout | default('undefined')",
+    "attempts": "attempts | default(0) is integer",
+}
+_LENT = {
+    "host_vars/localhost": {
+        "token": "{{ vault_token }}",
+        "pager": {"url": "pager.example", "key": "{{ vault_key }}"},
+        "failover_after_tasks": "hook.yml",
+    },
+}
+_ASSERT = {"assert": {"that": "expected_master is defined"}}
+_UNVALIDATED_PRECHECK = {"import_role": {"name": "redis_ha.sentinel.precheck", "rolespec_validate": False}}
+_FAILOVER = role_task("failover")
+_IS_MASTER = "lookup('redis_ha.sentinel.master', 'mymaster', sentinels=redis_ha_sentinels, result='parts').host == redis_ha_address"
+
+
+def _after_a_hook(expression: str) -> Case:
+    hook = {"hook.yml": [{"set_fact": {"seen": f"{{{{ {expression} }}}}"}}]}
+    later = play(read(seen="seen | default('undefined')"), hosts="west")
+    return Case([playbook("failover"), later], "--limit west", {**_LENT, **hook})
+
+
+def _rolling(*tasks: dict[str, Any], **variables: Any) -> dict[str, Any]:
+    """The files for a rolling maintenance of east that runs these tasks."""
+    options = {
+        "redis_ha_sentinels": "{{ hostvars.east1.own_sentinel }}",
+        "rolling_maintenance_tasks": "maintain.yml",
+        "rolling_state_file": "state.json",
+        "ansible_become": False,
+    }
+    given = {**options, **variables}
+    return {"maintain.yml": list(tasks), "group_vars/east/rolling.json": given, "host_vars/localhost": given}
+
+
+def _module(name: str, register: str, check_mode: bool = False, **options: Any) -> dict[str, Any]:
+    arguments = {"sentinels": "{{ redis_ha_sentinels }}", **options}
+    return {f"redis_ha.sentinel.{name}": arguments, "register": register, "check_mode": check_mode}
+
+
+_FAILS_ONCE = {"raw": "cd {{ inventory_dir | quote }} && { test -e failed_once || ! touch failed_once; }"}
+_FOR_THE_SECOND_HOST = [
+    {"set_fact": {"redis_role": "replica"}},
+    {"set_fact": {"redis_role": "master", "weight": 2}, "delegate_to": "east2", "delegate_facts": True},
+    {"set_fact": {"weight": 1}},
+]
+
+FURTHER = {
+    "skipped roles": Case(
+        [
+            *(play(role_task(role, when=False), read(), hosts=role) for role in _ROLES),
+            play(read(), hosts="by_roles", roles=[{"role": "redis_ha.sentinel.failover", "when": False}]),
+            play(role_task("failover", "include_role", when=False), read(), hosts="by_include"),
+        ],
+        "-i web",
+        {**_WEB, "group_vars/web": {"redis_ha_master_name": "mymaster"}},
+    ),
+    "a role skipped after its run": Case([play(_FAILOVER, role_task("failover", when=False), read(), hosts="east2")]),
+    "a skipped playbook": Case(
+        [{**playbook("failover"), "when": False}, play(read(), hosts="localhost", vars={"ask_role": "echo none"})]
+    ),
+    "hooks": Case(
+        [play({"set_fact": {"stage": "idle", "own": "{{ inventory_hostname }}"}}, _FAILOVER, read(**_OF_HOOKS))],
+        files=_HOOKS,
+    ),
+    "a target from the last result": Case(
+        [
+            play(
+                _FAILOVER,
+                role_task("postcheck"),
+                role_task(
+                    "failover",
+                    "include_role",
+                    vars={"failover_target": "{{ failover_result.old_master.host }}", "failover_prefer": []},
+                ),
+                read(),
+            )
+        ]
+    ),
+    "a check beside a web host": Case(
+        [play(_UNVALIDATED_PRECHECK, read(), hosts="east1,east2,web1")], "-i web", _SENTINELS_FOR_ALL
+    ),
+    "a move beside a web host": Case(
+        [play(_FAILOVER, read(), hosts="east2,web1", vars=OPTIONS["failover"])],
+        "-i web",
+        _SENTINELS_FOR_ALL,
+    ),
+    "a default for a variable of localhost": _after_a_hook("token | default('none')"),
+    "a key beside an undefined one of localhost": _after_a_hook("pager.url | default('none')"),
+    "a cordon that is saved later": Case(
+        [
+            play(
+                *(
+                    role_task("cordon", "include_role", vars={"cordon_rewrite_config": saves})
+                    for saves in (False, True)
+                ),
+                read(saved="'replica-priority 2000000100' in lookup('file', config_file)"),
+                hosts="east3",
+                vars=OPTIONS["cordon"],
+            )
+        ]
+    ),
+    "a free strategy and a deployment for each host": Case(
+        [
+            play(
+                _FAILOVER,
+                read(),
+                hosts="east2,west2",
+                strategy="free",
+                vars={"redis_ha_run_once": False, **OPTIONS["failover"]},
+            )
+        ]
+    ),
+    "a free strategy and one host that meets the condition": Case(
+        [
+            play(
+                role_task("failover", "include_role", when="inventory_hostname == 'east2'"),
+                read(),
+                hosts="east2,east3",
+                strategy="free",
+            )
+        ]
+    ),
+    "a time limit of one host": Case([play(_FAILOVER, read())], files={"host_vars/east2": {"postcheck_timeout": 600}}),
+    "other options of one host": Case(
+        [play(_FAILOVER, read())],
+        files={
+            "host_vars/east1": {"failover_target": "east3"},
+            "host_vars/east2": {"failover_disconnect_clients": "late"},
+        },
+    ),
+    "the play's own expected_master": Case([play(_ASSERT, _FAILOVER, read())], "-e expected_master={east2}"),
+    "the play's own expected_master, host by host": Case(
+        [play(_ASSERT, _FAILOVER, read(), hosts="east2,east3", serial=1, vars=OPTIONS["failover"])],
+        "-e expected_master=east2",
+    ),
+    "an expected_master that is not": Case([play(_FAILOVER, read())], "-e expected_master={east3}"),
+    "the play's own avoid and not_after": Case(
+        [play(_FAILOVER, read())], "-e avoid=east2 -e not_after=2999-01-01T00:00:00Z"
+    ),
+    "a start at a task under a limit": Case(
+        [playbook("failover"), play(read(), hosts="west")], "--limit west --start-at-task 'Check the variables'"
+    ),
+    "a condition on the master": Case([play(role_task("failover", when=_IS_MASTER), read(), hosts="east2")]),
+    "a loss in module_defaults": Case(
+        [
+            play(
+                _FAILOVER,
+                read(strategy="failover_result.strategy"),
+                module_defaults={"redis_ha.sentinel.failover": {"accept_loss": True, "strategy": "plain"}},
+            )
+        ]
+    ),
+}
+
+SINCE_1_2 = {
+    "a maintenance of a machine with two names and two addresses": Case(
+        [playbook("rolling_maintenance")],
+        "-i web",
+        {
+            **_rolling(NEXT, rolling_hosts="east1"),
+            "web": {"web": {"hosts": {"web1": {"ansible_host": deployments.HOSTS[0]}}}},
+            "host_vars/east1": {
+                "ansible_host": deployments.HOSTS[0],
+                "redis_ha_address": deployments.SECOND_ADDRESS,
+            },
+        },
+        east=deployments.sentinel_on_a_second_address,
+    ),
+    "a maintenance resumed at a replica that was always too small": Case(
+        [playbook("rolling_maintenance")],
+        files=_rolling(_FAILS_ONCE, NEXT, rolling_hosts="east"),
+        east=deployments.small_replica,
+        runs=2,
+    ),
+    "a fact for all hosts but one": Case(
+        [
+            play(
+                role_task("failover", "include_role", when="inventory_hostname != 'west1'"),
+                read(redis_role="redis_role", weight="weight + 10"),
+                hosts="east,west1",
+                vars={"failover_after_tasks": "hook.yml"},
+            )
+        ],
+        files={"hook.yml": _FOR_THE_SECOND_HOST},
+    ),
+    "a lifted cordon that could not be saved": Case(
+        [
+            play(
+                _module("cordon", "cordoned", hosts=LEAVE),
+                _module("cordon", "lifted", hosts=LEAVE, state="absent"),
+                _module("cordon", "dry_run", True, hosts=LEAVE, state="absent"),
+                _module("cordon", "real_run", hosts=LEAVE, state="absent"),
+                read(**{name: f"{name}.changed" for name in ("cordoned", "lifted", "dry_run", "real_run")}),
+                hosts="east3",
+            )
+        ],
+        east=deployments.unwritable,
+    ),
+    "the status of a master that is monitored by name": Case(
+        [play(_module("status_info", "seen", fail_on="warning"), read(status="seen.status"), hosts="east3")],
+        east=deployments.monitored_by_name,
+    ),
+}
+"""Plays that are recorded of 1.2.0 and later releases."""
+FURTHER |= SINCE_1_2
+
+CASES = {**TABLE, **FURTHER}
+
+
+def plays_of(release: str) -> list[str]:
+    """The names of the plays that are recorded of a release."""
+    return [name for name in CASES if name not in SINCE_1_2 or release not in ("1.0.0", "1.1.0")]
