@@ -18,8 +18,9 @@ import redis
 from bench.measure import collections_folder
 from lab import Deployment
 from lab.errors import LabError
-from lab.faults.broken_deployments import NAME, STATES, Broken, patient_deployment, write
+from lab.faults.broken_deployments import STATES, Broken, patient_deployment, write
 from lab.runners.modules import RunningModule, run_in_subprocess
+from lab.servers.queries import NAME
 
 MEASURED = ("all_follow_a_dead_address", "master_and_two_sentinels_are_dead", "master_came_back_empty_as_a_replica")
 """States in which no node takes writes, and dead servers refuse connections."""

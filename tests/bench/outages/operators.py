@@ -19,8 +19,8 @@ from bench.outages.oracle import MOST_COMMANDS, Run, Writes
 from bench.outages.plans import Plan
 from bench.outages.reading import Orders, first_command, orders_in, remedies_of
 from bench.outages.stage import Stage
-from lab.faults.broken_deployments import NAME
 from lab.faults.node_faults import dropping_packets
+from lab.servers.queries import NAME
 
 STATUS_INTERVAL_S = 3.0
 PATIENCE_S = 50.0

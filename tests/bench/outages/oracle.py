@@ -12,7 +12,7 @@ from itertools import pairwise
 from typing import Any
 
 from bench.outages.plans import Plan
-from lab.faults.node_faults import all_printed, names_a_loss, pastes_unsaid_loss, words_besides_commands
+from lab.runners.remedies import all_printed, names_a_loss, pastes_unsaid_loss, words_besides_commands
 
 Writes = frozenset[int]
 ByNode = Mapping[str, Writes]

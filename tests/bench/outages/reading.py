@@ -9,7 +9,7 @@ import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from lab.faults.node_faults import all_printed, names_a_loss
+from lab.runners.remedies import all_printed, names_a_loss
 
 _START = re.compile(
     r"(?P<veto>[Dd]o not start)|[Ss]tart \S+:\d+ as it is|Start it[.,]"

@@ -22,8 +22,9 @@ import redis
 from bench.outages.network import ADDRESSES, NAMES, resolve, set_firewall
 from bench.outages.plans import Plan, Step
 from lab import Deployment, Process, find_server
-from lab.faults.broken_deployments import NAME, configure, reported
 from lab.servers.deployment import Place
+from lab.servers.files import configure
+from lab.servers.queries import NAME, reported
 
 WRITE_INTERVAL_S = 0.2
 BALLAST_KEYS = 5000

@@ -19,6 +19,7 @@ from lab.runners.ad_hoc import ad_hoc_command, read_results
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 from lab.servers.ports import PortReservation
+from lab.servers.queries import keys_of, reported
 
 NAMES = ("cache", "queue", "{{7*7}}")
 
@@ -84,8 +85,8 @@ def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_paste
         (offer,) = [row for row in output.splitlines() if row.lstrip().startswith("ansible-playbook")]
         code, output = workspace.type(offer)
         assert code == 0, output
-        assert broken_deployments.reported(sick.sentinels[0]) == state.master.address
-        assert broken_deployments.keys_of(state.master) == state.keys
+        assert reported(sick.sentinels[0]) == state.master.address
+        assert keys_of(state.master) == state.keys
 
 
 @pytest.mark.exhaustive

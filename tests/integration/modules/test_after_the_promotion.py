@@ -14,9 +14,10 @@ import redis
 
 from lab import Deployment, Process
 from lab.faults.interrupted_run import run_with
-from lab.faults.node_faults import fill, printed
+from lab.faults.node_faults import fill
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import run_in_subprocess, run_module
+from lab.runners.remedies import printed
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 

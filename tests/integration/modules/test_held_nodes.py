@@ -10,9 +10,12 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import NAME, delete_snapshot, keys_of, patient_deployment, start_as, unleash, write
-from lab.faults.node_faults import printed
+from lab.faults.broken_deployments import patient_deployment, start_as, write
+from lab.faults.node_faults import unleash
 from lab.runners.modules import run_module
+from lab.runners.remedies import printed
+from lab.servers.files import delete_snapshot
+from lab.servers.queries import NAME, keys_of
 
 
 def run(deployment: Deployment, module: str, **options: Any) -> dict[str, Any]:

@@ -12,11 +12,12 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 
 from lab import Deployment
-from lab.faults.broken_deployments import info, keys_of, reported, write
+from lab.faults.broken_deployments import write
 from lab.faults.command_proxy import Tripwire
-from lab.faults.outages import acting, arguments, exhaustive, hurry, setting
+from lab.faults.outages import acting, arguments, exhaustive, hurry
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import RunningModule, run_module
+from lab.servers.queries import info, keys_of, reported, setting
 
 
 def warnings(result: dict[str, Any]) -> str:

@@ -10,8 +10,9 @@ from functools import partial
 import pytest
 
 from bench.outages.network import ADDRESSES, NAMES, in_own_network, require_namespaces, resolve, set_firewall
-from lab.faults.broken_deployments import info, write
+from lab.faults.broken_deployments import write
 from lab.faults.outages import acting, assert_whole, printed, recover, status, wait_until_unheard
+from lab.servers.queries import info
 
 MASTER = ADDRESSES[0]
 OWN_HOST = f"-s {MASTER} -d {MASTER} -j ACCEPT"

@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 from lab import Deployment
-from lab.faults.broken_deployments import configure
 from lab.faults.command_proxy import Tripwire
 from lab.runners.modules import run_module
+from lab.servers.files import configure
 
 LOAD_FOR_TWO_SECONDS = ["key-load-delay 1000", "loading-process-events-interval-bytes 1024"]
 

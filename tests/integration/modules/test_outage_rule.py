@@ -13,13 +13,11 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.faults import broken_deployments
-from lab.faults.broken_deployments import configure, info, keys_of, write
+from lab.faults.broken_deployments import write
 from lab.faults.latency import Distance
-from lab.faults.node_faults import words_besides_commands
+from lab.faults.node_faults import NOT_YET
 from lab.faults.outages import (
     APPEND_ONLY,
-    NOT_YET,
     SLOW_SYNC,
     acting,
     arguments,
@@ -39,7 +37,10 @@ from lab.faults.outages import (
     wait_until_unheard,
 )
 from lab.runners.modules import RunningModule
+from lab.runners.remedies import words_besides_commands
 from lab.servers.certificates import make_certificates
+from lab.servers.files import configure, delete_snapshot
+from lab.servers.queries import entry, info, keys_of
 
 
 def kill_master_after_its_links(deployment: Deployment) -> tuple[set[str], set[str]]:
@@ -51,9 +52,7 @@ def kill_master_after_its_links(deployment: Deployment) -> tuple[set[str], set[s
     cut_link(deployment, b, 0)
     cut_link(deployment, c, 7)
     missed = write(deployment, a, "missed")
-    deployment.wait_for(
-        lambda: int(broken_deployments.entry(deployment.sentinels[1])["last-ok-ping-reply"]) < 1000, 30, "a ping"
-    )
+    deployment.wait_for(lambda: int(entry(deployment.sentinels[1])["last-ok-ping-reply"]) < 1000, 30, "a ping")
     a.kill()
     for replica in (b, c):
         replica.command("CONFIG", "SET", "masterauth", "")
@@ -137,7 +136,7 @@ def test_the_printed_start_is_safe_if_only_the_replicas_have_an_append_only_file
     with acting(node_config=lambda place: APPEND_ONLY if place.index else [], down_after_ms=300_000) as deployment:
         a, b, c = deployment.nodes()
         replicated, _lost = kill_master_after_its_links(deployment)
-        broken_deployments.delete_snapshot(a)
+        delete_snapshot(a)
         wait_until_unheard(deployment)
         advice = status(deployment)["state"]["remedy"]
         start_as_advised(a, advice)
@@ -228,7 +227,7 @@ def test_a_function_library_is_data() -> None:
         a.command("FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('one', function() return 1 end)")
         deployment.wait_for(lambda: all(info(it)["number_of_libraries"] for it in (b, c)), 30, "the library")
         a.kill()
-        broken_deployments.delete_snapshot(a)
+        delete_snapshot(a)
         configure(a, add=SLOW_SYNC)
         a.start()
         deployment.wait_for(lambda: info(a)["connected_slaves"] == 2, 30, "the replicas to ask for a full resync")

@@ -17,21 +17,14 @@ from ansible_collections.redis_ha.sentinel.plugins.modules.recover import RETURN
 from lab import Deployment, Process
 from lab.checkout import CHECKOUT
 from lab.faults import broken_deployments
-from lab.faults.broken_deployments import (
-    NAME,
-    STATES,
-    Broken,
-    entry,
-    info,
-    keys_of,
-    patient_deployment,
-    reported,
-    write,
-)
+from lab.faults.broken_deployments import STATES, Broken, patient_deployment, write
 from lab.faults.command_proxy import Tripwire
+from lab.faults.node_faults import unleash
 from lab.faults.random_outages import break_down, recover_and_judge
 from lab.runners.modules import RunningModule, run_module
 from lab.runners.return_docs import mismatches
+from lab.servers.files import configure, delete_snapshot, write_append_only_file
+from lab.servers.queries import NAME, entry, info, keys_of, reported
 
 MAIN_STATES = (
     "master_loads_an_older_snapshot",
@@ -170,7 +163,7 @@ def test_every_state_is_recovered_and_stays_so(spec: str) -> None:
             deployment = stack.enter_context(patient_deployment(spec))
             recovered.append((deployment, break_and_recover(deployment, name)))
         for deployment, _state in recovered:
-            broken_deployments.unleash(deployment, "down-after-milliseconds", 10_000, "failover-timeout", 10_000)
+            unleash(deployment, "down-after-milliseconds", 10_000, "failover-timeout", 10_000)
             for sentinel in set(deployment.sentinels) - set(living(deployment.sentinels)):
                 sentinel.start()
         refuses_to_replace_a_master_that_others_hear(stack.enter_context(patient_deployment(spec)))
@@ -222,7 +215,7 @@ def test_a_write_before_the_fence_stops_the_recovery(spec: str) -> None:
         a, b, c = deployment.nodes()
         keys = write(deployment, a, "key", [b, c])
         b.kill()
-        broken_deployments.delete_snapshot(b)
+        delete_snapshot(b)
         broken_deployments.start_as(b, None)
         at, late = (
             ("REPLICAOF", ("EVAL", "return redis.call('SET', 'late', 1)", 0))
@@ -388,11 +381,11 @@ class Servers:
     def start(self, node: int, as_master: bool, source: str) -> None:
         process = self._nodes[node]
         if source == "empty":
-            broken_deployments.delete_snapshot(process)
+            delete_snapshot(process)
         if source == "append-only":
-            broken_deployments.write_append_only_file(process, self._last[node])
+            write_append_only_file(process, self._last[node])
         role = [] if as_master else [f"replicaof {process.host} {broken_deployments.DEAD_PORT}"]
-        broken_deployments.configure(
+        configure(
             process, ["replicaof", "appendonly"], [*role, f"appendonly {'yes' if source == 'append-only' else 'no'}"]
         )
         process.start()

@@ -12,18 +12,10 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import (
-    DOWN_AFTER_MS,
-    NAME,
-    configure,
-    cut_off,
-    entry,
-    keys_of,
-    reported,
-    start_as,
-    write,
-)
+from lab.faults.broken_deployments import DOWN_AFTER_MS, cut_off, start_as, write
 from lab.runners.modules import run_module
+from lab.servers.files import configure
+from lab.servers.queries import NAME, entry, keys_of, reported
 
 
 def recover(deployment: Deployment, master: Process, **options: Any) -> dict[str, Any]:

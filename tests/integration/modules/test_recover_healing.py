@@ -12,11 +12,10 @@ import pytest
 
 from lab import Deployment, Process
 from lab.faults import broken_deployments
-from lab.faults.broken_deployments import NAME, configure, info, keys_of, reported, write
-from lab.faults.node_faults import dropping_packets, words_besides_commands
+from lab.faults.broken_deployments import write
+from lab.faults.node_faults import NOT_YET, dropping_packets
 from lab.faults.outages import (
     APPEND_ONLY,
-    NOT_YET,
     SLOW_SYNC,
     VERSIONS,
     acting,
@@ -31,12 +30,14 @@ from lab.faults.outages import (
     recover,
     replace_master,
     set_all,
-    setting,
     split_brain,
     stop,
 )
 from lab.runners.modules import run_module
+from lab.runners.remedies import words_besides_commands
 from lab.servers.certificates import make_certificates
+from lab.servers.files import configure, delete_snapshot
+from lab.servers.queries import NAME, info, keys_of, reported, setting
 
 
 @exhaustive
@@ -171,7 +172,7 @@ def test_a_master_that_has_started_empty_and_was_given_the_same_keys_is_not_left
         write(deployment, a, "key", [b], size=50)
         b.command("SAVE")
         stop(a, b)
-        broken_deployments.delete_snapshot(a)
+        delete_snapshot(a)
         configure(a, add=SLOW_SYNC)
         a.start()
         write(deployment, a, "key")
@@ -190,7 +191,7 @@ def restart_master_empty(deployment: Deployment, *settings: str, noticed_after_s
     for replica in late:
         replica.pause()
     a.kill()
-    broken_deployments.delete_snapshot(a)
+    delete_snapshot(a)
     configure(a, add=[*SLOW_SYNC, *settings])
     a.start()
     deployment.wait_for(lambda: info(a)["uptime_in_seconds"] >= noticed_after_s, 30, "the master to age")
@@ -263,7 +264,7 @@ def test_before_redis_6_2_the_result_warns_that_a_save_defeats_the_hold() -> Non
         a, b, c = deployment.nodes()
         write(deployment, a, "key", [b, c], count=500)
         stop(b, c, a)
-        broken_deployments.delete_snapshot(a)
+        delete_snapshot(a)
         configure(a, ["appendonly"], ["save 3600 1"])
         a.start()
         load_slowly(deployment, b, c)

@@ -15,11 +15,13 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import DOWN_AFTER_MS, NAME, configure, entry, keys_of, reported, start_as, write
+from lab.faults.broken_deployments import DOWN_AFTER_MS, start_as, write
 from lab.faults.latency import Distance, Link, Tap
-from lab.faults.node_faults import printed
 from lab.faults.outages import exhaustive, on_every_version, replace_master
 from lab.runners.modules import run_module
+from lab.runners.remedies import printed
+from lab.servers.files import configure
+from lab.servers.queries import NAME, entry, keys_of, reported
 
 PASSWORD = "Secret-0f-the-nodes"
 SETTINGS = re.compile(rf"^sentinel (?!known-|\S+-epoch|monitor)\S+ {NAME} .*", re.MULTILINE)

@@ -11,8 +11,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.faults import broken_deployments
-from lab.faults.broken_deployments import info, write
+from lab.faults.broken_deployments import write
 from lab.faults.command_proxy import Tripwire
 from lab.faults.outages import (
     APPEND_ONLY,
@@ -27,14 +26,13 @@ from lab.faults.outages import (
     until_it_waits,
 )
 from lab.runners.modules import RunningModule
+from lab.servers.queries import entry, info
 
 
 def wait_until_seen_down(deployment: Deployment) -> None:
     """Wait until the two Sentinels on the replicas' hosts see the master down."""
     hurry(deployment, 4000)
-    deployment.wait_for(
-        lambda: all("s_down" in broken_deployments.entry(it)["flags"] for it in deployment.sentinels[1:]), 60, "s_down"
-    )
+    deployment.wait_for(lambda: all("s_down" in entry(it)["flags"] for it in deployment.sentinels[1:]), 60, "s_down")
 
 
 def cut_off_first_host(deployment: Deployment) -> None:

@@ -17,12 +17,11 @@ import pytest
 import redis
 
 from lab import Deployment
-from lab.faults import broken_deployments
-from lab.faults.broken_deployments import NAME, configure, cut_off, info, keys_of, reported, start_as, write
+from lab.faults.broken_deployments import cut_off, start_as, write
 from lab.faults.command_proxy import Tripwire
+from lab.faults.node_faults import NOT_YET, unleash
 from lab.faults.outages import (
     APPEND_ONLY,
-    NOT_YET,
     SLOW_SYNC,
     acting,
     addresses,
@@ -36,7 +35,6 @@ from lab.faults.outages import (
     printed,
     recover,
     set_all,
-    setting,
     split_brain,
     stop,
     wait_until_turned_away,
@@ -44,6 +42,8 @@ from lab.faults.outages import (
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.binaries import find_server
 from lab.servers.certificates import make_certificates
+from lab.servers.files import configure, delete_snapshot
+from lab.servers.queries import NAME, info, keys_of, reported, setting
 
 
 @on_every_version
@@ -64,7 +64,7 @@ def test_a_master_promoted_by_hand_is_held_before_the_refusal(spec: str) -> None
         refused = follow(looked["remedy"])
         assert (refused["error"], refused["outcome"], refused["changed"]) == ("target_needed", "refused", True), refused
         assert (refused["held"], refused["suggested_target"]) == ([b.address], b.address)
-        broken_deployments.unleash(deployment)
+        unleash(deployment)
         wait_until_turned_away(deployment, b)
         assert keys_of(b) == of_b
 
@@ -115,7 +115,7 @@ def test_replicas_that_load_their_files_do_not_copy_an_empty_master(spec: str) -
         a, b, c = deployment.nodes()
         keys = write(deployment, a, "key", [b, c], count=500)
         stop(b, c, a)
-        broken_deployments.delete_snapshot(a)
+        delete_snapshot(a)
         configure(a, ["appendonly"])
         a.start()
         before = [setting(a, name) for name in ("repl-diskless-sync", "repl-diskless-sync-delay")]
@@ -215,7 +215,7 @@ def test_a_rebuilt_master_is_not_preferred_for_its_follower(spec: str) -> None:
         keys = write(deployment, a, "key", [b, c], count=500)
         a.kill()
         b.command("REPLICAOF", "NO", "ONE")
-        broken_deployments.delete_snapshot(a)
+        delete_snapshot(a)
         a.start()
         few = write(deployment, a, "rebuilt", [c], count=3)
         refused = recover(deployment)
@@ -325,7 +325,7 @@ def test_a_repair_by_hand_is_not_called_lossless(has_snapshot: bool) -> None:
         write(deployment, a, "lost", count=100)
         a.kill()
         if not has_snapshot:
-            broken_deployments.delete_snapshot(a)
+            delete_snapshot(a)
         b.command("REPLICAOF", "NO", "ONE")
         c.command("REPLICAOF", b.host, b.port)
         start_as(a, b)
@@ -460,7 +460,7 @@ def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_ho
             ):
                 running.process.communicate(timeout=120)
             if number > 1:
-                broken_deployments.unleash(deployment)
+                unleash(deployment)
             result = recover(deployment, **options)
             assert result["outcome"] in ("switched", "unchanged"), (number, result)
             assert result["held"] == addresses(*(node for node in (a, b, c) if setting(node, "masteruser")))

@@ -11,7 +11,7 @@ import pytest
 
 from lab import Deployment
 from lab.faults import broken_deployments
-from lab.faults.broken_deployments import configure, info, keys_of, write
+from lab.faults.broken_deployments import write
 from lab.faults.node_faults import let_sentinels_repoint
 from lab.faults.outages import (
     APPEND_ONLY,
@@ -30,6 +30,8 @@ from lab.faults.outages import (
     stop,
 )
 from lab.runners.manual_pages import blocks, with_addresses
+from lab.servers.files import configure, delete_snapshot
+from lab.servers.queries import entry, info, keys_of
 
 SNAPSHOTS = ["save 3600 1"]
 with_either_files = pytest.mark.parametrize(
@@ -39,9 +41,7 @@ with_either_files = pytest.mark.parametrize(
 
 def let_it_age(deployment: Deployment) -> None:
     """Until the master has run for some seconds, its restart looks like the first start of the deployment."""
-    deployment.wait_for(
-        lambda: int(broken_deployments.entry(deployment.sentinels[0])["role-reported-time"]) > 5000, 30, "some age"
-    )
+    deployment.wait_for(lambda: int(entry(deployment.sentinels[0])["role-reported-time"]) > 5000, 30, "some age")
 
 
 @on_every_version
@@ -158,7 +158,7 @@ def test_after_a_cache_was_restarted_one_replica_follows_and_can_take_over(spec:
         a, b, c = deployment.nodes()
         old = write(deployment, a, "cached", [b, c], count=200)
         a.stop()
-        broken_deployments.delete_snapshot(a)
+        delete_snapshot(a)
         configure(a, add=SLOW_SYNC)
         a.start()
         write(deployment, a, "new", count=5)
@@ -235,7 +235,7 @@ def test_keys_that_were_flushed_after_a_failover_stay_deleted(spec: str, files: 
         write(deployment, a, "key", [b, c], count=200)
         a.command("SAVE")
         new = replace_master(deployment, a)
-        let_sentinels_repoint(deployment, False)
+        let_sentinels_repoint(deployment)
         new.command("FLUSHALL")
         a.start()
         result = recover(deployment)

@@ -9,9 +9,8 @@ import signal
 
 import pytest
 
-from lab.faults import broken_deployments, outages
-from lab.faults.broken_deployments import info, keys_of, reported, write
-from lab.faults.node_faults import printed
+from lab.faults import outages
+from lab.faults.broken_deployments import write
 from lab.faults.outages import (
     APPEND_ONLY,
     acting,
@@ -22,10 +21,12 @@ from lab.faults.outages import (
     follow,
     hurry,
     on_every_version,
-    setting,
     until_it_waits,
 )
 from lab.runners.modules import RunningModule, run_module
+from lab.runners.remedies import printed
+from lab.servers.files import delete_snapshot
+from lab.servers.queries import NAME, entry, info, keys_of, reported, setting
 
 
 @on_every_version
@@ -39,7 +40,7 @@ def test_a_master_whose_host_reboots_is_not_replaced(spec: str, files: list[str]
         a.pause()
         with RunningModule("recover", **arguments(deployment, connect_timeout=1)) as running:
             deployment.wait_for(
-                lambda: int(broken_deployments.entry(deployment.sentinels[0])["last-ok-ping-reply"]) > 3000,
+                lambda: int(entry(deployment.sentinels[0])["last-ok-ping-reply"]) > 3000,
                 30,
                 "silence",
             )
@@ -78,9 +79,7 @@ def test_a_sentinel_that_times_out_does_not_make_a_replica_look_cut_off() -> Non
         deployment.sentinels[2].pause()
         a.kill()
         deployment.wait_for(lambda: info(b).get("master_link_down_since_seconds", 0) >= 4, 30, "silence")
-        status = run_module("status_info", **arguments(deployment, connect_timeout=6))["masters"][
-            broken_deployments.NAME
-        ]
+        status = run_module("status_info", **arguments(deployment, connect_timeout=6))["masters"][NAME]
         assert "Sentinel replaces it after" in status["state"]["remedy"], status
 
 
@@ -92,13 +91,11 @@ def test_neither_status_nor_failover_promotes_a_replica_that_was_cut_off() -> No
         cut_link(deployment, b, 6)
         a.kill()
         deployment.wait_for(
-            lambda: all(int(broken_deployments.entry(it)["last-ok-ping-reply"]) > 3500 for it in deployment.sentinels),
+            lambda: all(int(entry(it)["last-ok-ping-reply"]) > 3500 for it in deployment.sentinels),
             30,
             "silence",
         )
-        remedy = run_module("status_info", **arguments(deployment))["masters"][broken_deployments.NAME]["state"][
-            "remedy"
-        ]
+        remedy = run_module("status_info", **arguments(deployment))["masters"][NAME]["state"]["remedy"]
         assert (printed(remedy)[0], "strategy=plain" in remedy) == ("recover", False)
         refused = run_module("failover", **arguments(deployment, strategy="plain", expected_master=a.address))
         assert (refused["error"], info(b)["role"]) == ("loss_not_accepted", "slave"), refused
@@ -130,11 +127,7 @@ def test_the_command_of_status_replaces_a_dead_master_although_sentinel_would_wa
         a.kill()
 
         def remedy() -> str:
-            return str(
-                run_module("status_info", **arguments(deployment))["masters"][broken_deployments.NAME]["state"][
-                    "remedy"
-                ]
-            )
+            return str(run_module("status_info", **arguments(deployment))["masters"][NAME]["state"]["remedy"])
 
         result = follow(deployment.wait_for(remedy, 30, "the advice"))
         assert (result["outcome"], reported(deployment.sentinels[0]) != a.address) == ("switched", True), result
@@ -150,7 +143,7 @@ def test_a_master_that_returns_empty_while_the_run_waits_is_not_copied(spec: str
         a.kill()
         with RunningModule("recover", **arguments(deployment)) as running:
             until_it_waits(deployment, running)
-            broken_deployments.delete_snapshot(a)
+            delete_snapshot(a)
             a.start()
             assert running.result()["outcome"] == "switched"
         assert_whole(deployment, b, keys)

@@ -16,9 +16,9 @@ import pytest
 import redis
 
 from lab import Deployment, LabError, Process
-from lab.faults.node_faults import fill, printed
+from lab.faults.node_faults import fill
 from lab.runners.modules import run_module
-from lab.runners.remedies import without_slow_saves
+from lab.runners.remedies import printed, without_slow_saves
 from lab.servers.binaries import specs_to_test
 from lab.servers.certificates import make_certificates
 

@@ -16,9 +16,11 @@ import redis
 
 from lab import Deployment, Process
 from lab.faults import broken_deployments, node_faults
-from lab.faults.node_faults import printed
 from lab.runners.modules import RunningModule, run_module
+from lab.runners.remedies import printed
 from lab.servers.binaries import find_server
+from lab.servers.files import configure, write_append_only_file
+from lab.servers.queries import entry, info, keys_of
 
 Result = dict[str, Any]
 NEVER_DOWN_MS = 180_000
@@ -105,7 +107,7 @@ def master_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
 
 def second_master(deployment: Deployment) -> Iterator[Sickness]:
     master, second, _other = deployment.nodes()
-    node_faults.let_sentinels_repoint(deployment, False)
+    node_faults.let_sentinels_repoint(deployment)
     second.command("REPLICAOF", "NO", "ONE")
     second.command("SET", "only there", "1")
     stays = run_module(
@@ -123,7 +125,7 @@ def second_master(deployment: Deployment) -> Iterator[Sickness]:
 
 def sentinels_are_split(deployment: Deployment) -> Iterator[Sickness]:
     (master, second, _other), sentinel = deployment.nodes(), deployment.sentinels[2]
-    node_faults.let_sentinels_repoint(deployment, False)
+    node_faults.let_sentinels_repoint(deployment)
     second.command("REPLICAOF", "NO", "ONE")
     sentinel.command("SENTINEL", "REMOVE", "mymaster")
     sentinel.command("SENTINEL", "MONITOR", "mymaster", second.host, second.port, 2)
@@ -155,7 +157,7 @@ def _recovered(deployment: Deployment, state: broken_deployments.Broken, module:
             state.meanwhile()
         result = running.result()
     assert not result.get("failed"), result["msg"]
-    assert broken_deployments.keys_of(deployment.master()) >= state.keys
+    assert keys_of(deployment.master()) >= state.keys
 
 
 def for_recover(name: str, state: str, cause: str) -> Build:
@@ -163,14 +165,14 @@ def for_recover(name: str, state: str, cause: str) -> Build:
 
     def build(deployment: Deployment) -> Iterator[Sickness]:
         if "reset" not in name and "dead_address" not in name:
-            node_faults.let_sentinels_repoint(deployment, False)
+            node_faults.let_sentinels_repoint(deployment)
         built = broken_deployments.STATES[name](deployment)
         if state == "master_dead":
             unheard(deployment, deployment.sentinels[0])
             alive = [it for it in deployment.sentinels if it.alive]
             until(
                 deployment,
-                lambda: not any("failover_in_progress" in broken_deployments.entry(it)["flags"] for it in alive),
+                lambda: not any("failover_in_progress" in entry(it)["flags"] for it in alive),
             )
 
         def cure(remedy: str) -> None:
@@ -229,12 +231,12 @@ def master_stalls(deployment: Deployment) -> Iterator[Sickness]:
 
 def master_loads_an_append_only_file(deployment: Deployment) -> Iterator[Sickness]:
     master = deployment.master()
-    keys = broken_deployments.keys_of(master) | {f"unreplicated:{number}" for number in range(100_000)}
+    keys = keys_of(master) | {f"unreplicated:{number}" for number in range(100_000)}
     master.kill()
-    broken_deployments.write_append_only_file(master, keys)
-    broken_deployments.configure(master, add=["appendonly yes", "key-load-delay 500"])
+    write_append_only_file(master, keys)
+    configure(master, add=["appendonly yes", "key-load-delay 500"])
     master.launch()
-    until(deployment, lambda: broken_deployments.info(master)["loading"])
+    until(deployment, lambda: info(master)["loading"])
 
     def cure(remedy: str) -> None:
         assert (printed(remedy)[0], plain_is_refused(deployment, master)) == ("recover", "loss_not_accepted")
@@ -269,7 +271,7 @@ def only_a_stale_replica_is_back(deployment: Deployment) -> Iterator[Sickness]:
         assert (refused["error"], refused["held"]) == ("loss_not_accepted", [])
         master.start()
         run_printed(remedy)
-        assert broken_deployments.keys_of(deployment.master()) >= keys
+        assert keys_of(deployment.master()) >= keys
 
     yield Sickness("master_dead", DEAD, cure)
 
@@ -322,7 +324,7 @@ def replica_is_dead(deployment: Deployment) -> Iterator[Sickness]:
 
 def replica_is_chained(deployment: Deployment) -> Iterator[Sickness]:
     _master, node, other = deployment.nodes()
-    node_faults.let_sentinels_repoint(deployment, False)
+    node_faults.let_sentinels_repoint(deployment)
     node.command("REPLICAOF", other.host, other.port)
     until(deployment, lambda: not link_is_down(node))
 
@@ -504,10 +506,7 @@ def test_one_cause_and_a_remedy_that_cures(build: Build, server: str) -> None:
 
         deployment.wait_for(takes_writes, 60, "the cure")
         deployment.master().command("SET", "cured", "1")
-        assert (
-            build.__name__ in broken_deployments.STATES
-            or len(broken_deployments.keys_of(deployment.master())) > node_faults.KEYS
-        )
+        assert build.__name__ in broken_deployments.STATES or len(keys_of(deployment.master())) > node_faults.KEYS
 
 
 def test_status_is_critical_after_a_demotion_and_its_command_finishes_the_move() -> None:

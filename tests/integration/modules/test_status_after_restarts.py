@@ -9,7 +9,7 @@ import shutil
 
 import pytest
 
-from lab.faults.broken_deployments import configure, delete_snapshot, entry, folder_of, keys_of, write
+from lab.faults.broken_deployments import write
 from lab.faults.node_faults import let_sentinels_repoint
 from lab.faults.outages import (
     APPEND_ONLY,
@@ -24,6 +24,8 @@ from lab.faults.outages import (
     wait_for_files,
 )
 from lab.runners.modules import run_module
+from lab.servers.files import configure, delete_snapshot, folder_of
+from lab.servers.queries import entry, keys_of
 
 
 def status(deployment):
@@ -81,7 +83,7 @@ def test_an_old_master_that_returns_from_its_append_only_file_and_takes_writes(s
         write(deployment, old, "key", replicas)
         old.stop()
         assert not run_module("recover", **arguments(deployment, target=replicas[0].address)).get("failed")
-        let_sentinels_repoint(deployment, False)
+        let_sentinels_repoint(deployment)
         old.start()
         own = write(deployment, old, "late", count=5)
         first = status(deployment)["findings"][0]

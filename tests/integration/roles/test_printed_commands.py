@@ -14,6 +14,7 @@ from lab import Deployment
 from lab.faults import broken_deployments, node_faults
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
+from lab.servers.queries import keys_of
 
 pytestmark = pytest.mark.timeout(1800)
 HOSTS = {"stg1": "127.0.0.2", "stg2": "127.0.0.3", "stg3": "127.0.0.4"}
@@ -171,7 +172,7 @@ def test_a_failback_with_a_hook_asks_for_the_withheld_variable(staging, workspac
 
 @pytest.mark.exhaustive
 def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
-    node_faults.let_sentinels_repoint(staging, False)
+    node_faults.let_sentinels_repoint(staging)
     state = broken_deployments.two_masters_were_written_to(staging)
     target = state.options["target"]
     status, output = workspace.type(playbook("recover"))
@@ -179,12 +180,12 @@ def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
     chosen = [offer for offer in offers(output, "recover") if f"target={target}" in offer]
     paste(workspace, chosen[0])
     assert staging.master().address == target
-    assert broken_deployments.keys_of(staging.master()) >= state.keys
+    assert keys_of(staging.master()) >= state.keys
 
 
 def test_an_ad_hoc_refusal_prints_its_commands_in_one_form_only(staging, workspace):
     """Ansible prints the message twice. Neither may hold a command for localhost, which lacks the inventory and the password."""
-    node_faults.let_sentinels_repoint(staging, False)
+    node_faults.let_sentinels_repoint(staging)
     broken_deployments.two_masters_were_written_to(staging)
     options = "sentinels={{ redis_ha_sentinels }} master_name=mymaster redis_password={{ redis_ha_redis_password }}"
     status, output = workspace.type(f"ansible stg2 {SITE} -m redis_ha.sentinel.recover -a '{options} brief=true'")

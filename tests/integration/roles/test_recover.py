@@ -12,8 +12,9 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.faults.broken_deployments import NAME, keys_of, patient_deployment, reported, write
+from lab.faults.broken_deployments import patient_deployment, write
 from lab.runners.playbooks import Workspace
+from lab.servers.queries import NAME, keys_of, reported
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 

@@ -15,12 +15,14 @@ import pytest
 
 from lab import Deployment, Process
 from lab.awx.jobs import Workflow
-from lab.faults.broken_deployments import NAME, cut_off, info, keys_of, patient_deployment, reported, unleash, write
-from lab.faults.outages import acting, setting
+from lab.faults.broken_deployments import cut_off, patient_deployment, write
+from lab.faults.node_faults import unleash
+from lab.faults.outages import acting
 from lab.releases.records import HOSTS
 from lab.runners.modules import RunningModule, run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.runners.prompt import at_the_prompt
+from lab.servers.queries import NAME, info, keys_of, reported, setting
 
 PLAYBOOK = "redis_ha.sentinel.recover"
 

@@ -6,19 +6,18 @@
 from __future__ import annotations
 
 import contextlib
-import shlex
-import shutil
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import Any
 
 import redis
 
+from lab.faults.node_faults import NOT_YET
 from lab.servers.deployment import Deployment
+from lab.servers.files import configure, delete_snapshot
 from lab.servers.process import Process
+from lab.servers.queries import NAME, entry, info, keys_of, reported
 
-NAME = "mymaster"
 DOWN_AFTER_MS = 300_000
 """So long that Sentinel does not move a dead master before the test has, and recover does not wait for that."""
 DEAD_PORT = 9
@@ -50,35 +49,9 @@ class Broken:
 @contextlib.contextmanager
 def patient_deployment(spec: str | None = None, **more: Any) -> Iterator[Deployment]:
     """A deployment whose Sentinels neither fail over nor change a role until `unleash`."""
-    held = ["sentinel rename-command {name} SLAVEOF NOT-YET"]
-    settings = {"down_after_ms": DOWN_AFTER_MS, "failover_timeout_ms": 180_000, "sentinel_master_config": held}
+    settings = {"down_after_ms": DOWN_AFTER_MS, "failover_timeout_ms": 180_000, "sentinel_master_config": NOT_YET}
     with Deployment(spec, **{**settings, **more}) as deployment:
         yield deployment
-
-
-def unleash(deployment: Deployment, *settings: str | int) -> None:
-    """Let the Sentinels change roles."""
-    for sentinel in deployment.sentinels:
-        if sentinel.alive:
-            sentinel.command("SENTINEL", "SET", NAME, "rename-command", "SLAVEOF", "SLAVEOF", *settings)
-
-
-def info(node: Process) -> dict[str, Any]:
-    answer: dict[str, Any] = node.command("INFO")
-    return answer
-
-
-def entry(sentinel: Process) -> dict[str, str]:
-    row = sentinel.command("SENTINEL", "MASTER", NAME)
-    return dict(zip(row[::2], row[1::2], strict=True))
-
-
-def reported(sentinel: Process) -> str:
-    return ":".join(sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME))
-
-
-def keys_of(node: Process) -> set[str]:
-    return set(node.command("KEYS", "*"))
 
 
 def write(
@@ -98,28 +71,6 @@ def write(
 def cut_off(replica: Process) -> None:
     """Let a replica follow an address at which nobody listens."""
     replica.command("REPLICAOF", replica.host, DEAD_PORT)
-
-
-def configure(process: Process, drop: Sequence[str] = (), add: Sequence[str] = ()) -> None:
-    """Edit the file of a process: drop the lines that begin so, and add others."""
-    lines = [it for it in process.config_path.read_text().splitlines() if not it.startswith(tuple(drop))]
-    process.config_path.write_text("\n".join([*lines, *add, ""]))
-
-
-def folder_of(node: Process) -> Path:
-    (line,) = (it for it in node.config_path.read_text().splitlines() if it.startswith("dir "))
-    return Path(shlex.split(line)[1])
-
-
-def delete_snapshot(node: Process) -> None:
-    (folder_of(node) / "dump.rdb").unlink(missing_ok=True)
-
-
-def write_append_only_file(node: Process, keys: Iterable[str]) -> None:
-    """Give a node that has ended a file with these keys, in the form that every version reads."""
-    shutil.rmtree(folder_of(node) / "appendonlydir", ignore_errors=True)
-    commands = (f"*3\r\n$3\r\nSET\r\n${len(key)}\r\n{key}\r\n$1\r\n1\r\n" for key in keys)
-    (folder_of(node) / "appendonly.aof").write_bytes("".join(commands).encode())
 
 
 def start_as(node: Process, master: Process | None) -> None:

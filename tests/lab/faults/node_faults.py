@@ -6,17 +6,18 @@
 from __future__ import annotations
 
 import contextlib
-import re
-import shlex
 import socket
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 from lab.servers.deployment import Deployment
+from lab.servers.files import folder_of
 from lab.servers.process import Process
+from lab.servers.queries import NAME
 
 KEYS = 1500
+NOT_YET = ["sentinel rename-command {name} SLAVEOF NOT-YET"]
+"""Until `unleash`. On a busy machine Sentinel would else overwrite a second master before the module has started."""
 
 
 def fill(deployment: Deployment) -> None:
@@ -28,7 +29,7 @@ def fill(deployment: Deployment) -> None:
 
 
 def _dump_file(node: Process) -> Path:
-    return Path(node.client().config_get("dir")["dir"]) / "dump.rdb"
+    return folder_of(node) / "dump.rdb"
 
 
 def break_disk(deployment: Deployment, node: Process) -> None:
@@ -63,10 +64,17 @@ def finish_loading(node: Process) -> None:
     node.command("CONFIG", "SET", "key-load-delay", "0")
 
 
-def let_sentinels_repoint(deployment: Deployment, allowed: bool) -> None:
-    """Keep the Sentinels from changing the role of a node, or allow it again."""
+def unleash(deployment: Deployment, *settings: str | int) -> None:
+    """Let the Sentinels change roles."""
     for sentinel in deployment.sentinels:
-        sentinel.command("SENTINEL", "SET", "mymaster", "rename-command", "SLAVEOF", "SLAVEOF" if allowed else "NOSUCH")
+        if sentinel.alive:
+            sentinel.command("SENTINEL", "SET", NAME, "rename-command", "SLAVEOF", "SLAVEOF", *settings)
+
+
+def let_sentinels_repoint(deployment: Deployment) -> None:
+    """Keep the Sentinels from changing the role of a node, until `unleash`."""
+    for sentinel in deployment.sentinels:
+        sentinel.command("SENTINEL", "SET", NAME, "rename-command", "SLAVEOF", "NOT-YET")
 
 
 @contextlib.contextmanager
@@ -85,34 +93,3 @@ def dropping_packets() -> Iterator[str]:
         listener.listen(0)
         waiting.connect(listener.getsockname())
         yield "{}:{}".format(*listener.getsockname())
-
-
-def all_printed(remedy: str) -> list[tuple[str, dict[str, str]]]:
-    """The module and the options of each command in a remedy."""
-    found = re.findall(r"ansible localhost -m redis_ha\.sentinel\.(\w+) -a ('[^']*')", remedy)
-    return [(module, dict(word.split("=", 1) for word in shlex.split(text)[0].split())) for module, text in found]
-
-
-def pastes_unsaid_loss(message: str) -> bool:
-    """Whether a command in a message has `accept_loss`, and the sentence before it does not say what that gives up."""
-    parts = re.split(r"ansible localhost -m \S+ -a ('[^']*')", message)
-    pairs = zip(parts[::2], parts[1::2], strict=False)
-    return any("accept_loss" in options and not names_a_loss(text) for text, options in pairs)
-
-
-def names_a_loss(text: str) -> bool:
-    """Whether the sentence before the first command of a text says that writes are given up or overwritten."""
-    label = text.partition("ansible localhost")[0].rpartition(". ")[2]
-    return bool(re.search(r"giv(e|ing) up|overwrite", label))
-
-
-def printed(remedy: str) -> tuple[str, dict[str, str]]:
-    """The first command in a remedy."""
-    found = all_printed(remedy)
-    assert found, remedy
-    return found[0]
-
-
-def words_besides_commands(result: Mapping[str, Any]) -> list[str]:
-    """The words of a result's `msg` that are no part of a printed command."""
-    return re.sub(r"ansible localhost -m \S+ -a '[^']*'|redis-cli .*?(BGSAVE|-write \d+)", "", result["msg"]).split()

@@ -13,17 +13,17 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.faults import broken_deployments
-from lab.faults.broken_deployments import NAME, configure, info, keys_of, reported, write
+from lab.faults.broken_deployments import write
 from lab.runners.modules import RunningModule, run_module
+from lab.runners.remedies import all_printed
+from lab.servers.files import configure, folder_of
+from lab.servers.queries import NAME, entry, info, keys_of, reported, setting
 
 Result = dict[str, Any]
 VERSIONS = ("redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
 APPEND_ONLY = ["appendonly yes"]
 SLOW_SYNC = ["repl-diskless-sync yes", "repl-diskless-sync-delay 600"]
 """A master with these lines lets its replicas wait for their full synchronization, as one with much data does."""
-NOT_YET = ["sentinel rename-command {name} SLAVEOF NOT-YET"]
-"""Until `unleash`. On a busy machine Sentinel would else overwrite a second master before the module has started."""
 HOLD = "redis_ha.sentinel:hold"
 
 exhaustive = pytest.mark.exhaustive
@@ -58,8 +58,7 @@ def recover(deployment: Deployment, **options: Any) -> Result:
 
 def printed(text: str) -> list[dict[str, Any]]:
     """The options of each call of recover in a text."""
-    calls = re.findall(r"-m redis_ha\.sentinel\.recover -a '([^']*)'", text)
-    return [dict(word.split("=", 1) for word in call.split()) for call in calls]
+    return [options for module, options in all_printed(text) if module == "recover"]
 
 
 def follow(text: str, number: int = 0) -> Result:
@@ -68,10 +67,6 @@ def follow(text: str, number: int = 0) -> Result:
 
 def addresses(*nodes: Process) -> list[str]:
     return [node.address for node in sorted(nodes, key=lambda node: node.port)]
-
-
-def setting(node: Process, name: str) -> str:
-    return str(node.command("CONFIG", "GET", name)[1])
 
 
 def set_all(node: Process, lines: list[str]) -> None:
@@ -105,7 +100,7 @@ def wait_until_unheard(deployment: Deployment, sentinels: Sequence[Process] = ()
     """Wait until these Sentinels, or all that run, no longer count as reaching the master."""
 
     def is_unheard(sentinel: Process) -> bool:
-        return not sentinel.alive or int(broken_deployments.entry(sentinel)["last-ok-ping-reply"]) > 3500
+        return not sentinel.alive or int(entry(sentinel)["last-ok-ping-reply"]) > 3500
 
     deployment.wait_for(lambda: all(map(is_unheard, sentinels or deployment.sentinels)), 60, "the master to be unheard")
 
@@ -123,7 +118,7 @@ def status(deployment: Deployment, **options: Any) -> Result:
 def load_slowly(deployment: Deployment, *nodes: Process) -> None:
     """Start nodes whose append-only files take about ten seconds to load. A node answers after every thousand commands."""
     for node in nodes:
-        files = sorted(broken_deployments.folder_of(node).rglob("*.aof"))
+        files = sorted(folder_of(node).rglob("*.aof"))
         with files[-1].open("ab") as file:
             file.write(b"*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n" * 100_000)
         configure(node, add=["key-load-delay 50"])
@@ -168,9 +163,7 @@ def replace_master(deployment: Deployment, master: Process) -> Process:
         sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 2000, "failover-timeout", 5000)
 
     def has_ended() -> bool:
-        is_idle = not any(
-            "failover_in_progress" in broken_deployments.entry(it)["flags"] for it in deployment.sentinels
-        )
+        is_idle = not any("failover_in_progress" in entry(it)["flags"] for it in deployment.sentinels)
         return is_idle and set(map(reported, deployment.sentinels)) == {deployment.master().address}
 
     deployment.wait_for(has_ended, 120, "Sentinel's failover")

@@ -1,12 +1,13 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Follows the commands in a remedy, as an operator would."""
+"""Reads the commands in a remedy, and follows them as an operator would."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+import shlex
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from lab.servers.process import Process
@@ -34,3 +35,34 @@ def unexpected(checks: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
 def without_slow_saves(text: str) -> str:
     """The text as one line, without the warning that a Sentinel was slow to save. A busy machine can cause that in any move."""
     return _SLOW_SAVE.sub("", " ".join(text.split())).strip()
+
+
+def all_printed(remedy: str) -> list[tuple[str, dict[str, str]]]:
+    """The module and the options of each command in a remedy."""
+    found = re.findall(r"ansible localhost -m redis_ha\.sentinel\.(\w+) -a ('[^']*')", remedy)
+    return [(module, dict(word.split("=", 1) for word in shlex.split(text)[0].split())) for module, text in found]
+
+
+def pastes_unsaid_loss(message: str) -> bool:
+    """Whether a command in a message has `accept_loss`, and the sentence before it does not say what that gives up."""
+    parts = re.split(r"ansible localhost -m \S+ -a ('[^']*')", message)
+    pairs = zip(parts[::2], parts[1::2], strict=False)
+    return any("accept_loss" in options and not names_a_loss(text) for text, options in pairs)
+
+
+def names_a_loss(text: str) -> bool:
+    """Whether the sentence before the first command of a text says that writes are given up or overwritten."""
+    label = text.partition("ansible localhost")[0].rpartition(". ")[2]
+    return bool(re.search(r"giv(e|ing) up|overwrite", label))
+
+
+def printed(remedy: str) -> tuple[str, dict[str, str]]:
+    """The first command in a remedy."""
+    found = all_printed(remedy)
+    assert found, remedy
+    return found[0]
+
+
+def words_besides_commands(result: Mapping[str, Any]) -> list[str]:
+    """The words of a result's `msg` that are no part of a printed command."""
+    return re.sub(r"ansible localhost -m \S+ -a '[^']*'|redis-cli .*?(BGSAVE|-write \d+)", "", result["msg"]).split()

@@ -18,8 +18,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
 from unit.faults import Killed
 from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node, Sentinel, sentinel_id
 
-from lab.faults.node_faults import all_printed, pastes_unsaid_loss, words_besides_commands
 from lab.faults.random_outages import break_down, recover_and_judge
+from lab.runners.remedies import all_printed, pastes_unsaid_loss, words_besides_commands
 
 A, B, C = map(str, NODES)
 HELD = {**USUAL, "masteruser": "redis_ha.sentinel:hold:1::", "masterauth": "redis_ha.sentinel:hold"}
