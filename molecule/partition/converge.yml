@@ -50,7 +50,7 @@
             or said.first.sentinel_was_faster
           # On a busy host Sentinel may have promoted another replica, too. Nobody can show which writes one of the two took before it was a replica again.
           - said.first.lossless == ((not second_master) if said.first.outcome in ['switched', 'incomplete'] else none)
-          - said.recording.longest_gap_s < said.recording.times_slower * item[0].gap_s | default(5)
+          - said.recording.longest_gap_s < said.recording.slowdown_factor * item[0].gap_s | default(5)
           - said.dropped_packets > 0
           - said.recording.writes_acknowledged >= 80
         fail_msg: "{{ [said.timelines | default([]), said | combine({'timelines': none})] | to_json }}"

@@ -16,5 +16,5 @@
       vars:
         ansible_connection: local
       register: removed
-      # Docker may count wrongly (see sweep_run in tests/lab/containers/leftovers.py).
+      # Docker may count wrongly (see clean_up_run in tests/lab/containers/leftovers.py).
       failed_when: removed is failed and 'has active endpoints' not in removed.msg

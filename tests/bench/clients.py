@@ -28,8 +28,8 @@ from bench.clients_table import Line, harm, report
 from bench.measure import collections_folder
 from bench.strategies import DOWN_AFTER_MS, MASTER, SWITCHED, wait_ready
 from lab import Deployment, LabError, find_server
-from lab.clients.application import Application, Trouble
-from lab.clients.libraries import AT_THEIR_DEFAULTS, LIBRARIES, USUAL_WORKS, WORKS, Library, find
+from lab.clients.application import Application, WorkloadFailure
+from lab.clients.libraries import AT_THEIR_DEFAULTS, LIBRARIES, USUAL_WORKS, WORKS, Library, find_library
 from lab.clients.runtimes import runtime
 from lab.clients.works import Pace
 from lab.errors import NotAvailableError
@@ -60,7 +60,7 @@ class _Move:
     code: Code
     began_s: float
     result: Mapping[str, Any]
-    troubles: Sequence[Mapping[str, Trouble]]
+    troubles: Sequence[Mapping[str, WorkloadFailure]]
     """Of each application."""
 
 
@@ -207,7 +207,7 @@ def _lines(application: Application, index: int, moves: Sequence[_Move], patienc
 
 def _groups(text: str) -> list[list[Library]]:
     try:
-        return [[find(name) for name in dict.fromkeys(group.split("+"))] for group in text.split(",")]
+        return [[find_library(name) for name in dict.fromkeys(group.split("+"))] for group in text.split(",")]
     except LabError as error:
         raise argparse.ArgumentTypeError(str(error)) from error
 

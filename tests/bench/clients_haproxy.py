@@ -18,7 +18,7 @@ import time
 from collections.abc import Sequence
 
 from lab import Deployment, LabError
-from lab.clients.haproxy import AS_IN_CHARTS, Haproxy, StayingClient
+from lab.clients.haproxy import AS_IN_CHARTS, Haproxy, PersistentClient
 from lab.runners.modules import run_in_subprocess
 
 LIMIT_S = 2.5
@@ -40,7 +40,7 @@ def measure(server: str | None = None, moves: int = 20, check: str = AS_IN_CHART
 def _pause_s(deployment: Deployment, proxy: Haproxy) -> float:
     deployment.wait_ready()
     proxy.wait_ready()
-    with StayingClient(proxy.host, proxy.port) as client:
+    with PersistentClient(proxy.host, proxy.port) as client:
         deployment.wait_for(lambda: client.succeeded_s, 30, "the first write")
         # The pause depends on where in HAProxy's cycle of two seconds the move falls.
         time.sleep(random.uniform(0, 2))

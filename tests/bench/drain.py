@@ -25,8 +25,8 @@ from typing import Any
 from bench.light_writers import KEY, LightWriters, Written
 from bench.scale import LIGHT
 from lab import Deployment
-from lab.faults.command_proxy import Tripwire
-from lab.machine_load import Used
+from lab.faults.command_proxy import CommandFaultProxy
+from lab.machine_load import CpuUsage
 from lab.runners.modules import RunningModule, run_in_subprocess
 from lab.servers.process import Process
 
@@ -100,15 +100,15 @@ def drained(deployment: Deployment, pause_ms: float, max_parallel: int) -> Drain
     """Drain the host of the masters once, under write load."""
     host = full_host(deployment)
     with LightWriters(deployment.sentinel_addresses, deployment.master_names, pause_ms) as writers:
-        writers_began = Used.now()
+        writers_began = CpuUsage.now()
         time.sleep(BEFORE_S)
-        drain_began = Used.now()
+        drain_began = CpuUsage.now()
         began_s = time.monotonic()
         result = run_in_subprocess(
             "drain", sentinels=deployment.sentinel_addresses, hosts=[host], max_parallel=max_parallel, timeout_s=600.0
         )
         seconds = time.monotonic() - began_s
-        during = Used.now().since(drain_began)
+        during = CpuUsage.now().since(drain_began)
         time.sleep(AFTER_S)
         written = writers.end()
     gaps = [it.longest_gap_s() for it in written.values()]
@@ -146,7 +146,7 @@ def killed(deployment: Deployment, at: int | None, when: str, pause_ms: float) -
 
 def _killed_run(deployment: Deployment, arguments: Mapping[str, Any], at: int | None, when: str) -> tuple[int, int]:
     with (
-        Tripwire(deployment.addresses, at, delivered=when == "after") as wire,
+        CommandFaultProxy(deployment.addresses, at, delivered=when == "after") as wire,
         RunningModule("drain", address_map=wire.address_map, **arguments) as running,
     ):
         running.process.communicate(timeout=300.0)

@@ -32,7 +32,7 @@ from bench.strategies import DOWN_AFTER_MS, MASTER, SWITCHED, Stage, stage
 from lab import LabError
 from lab.checkout import CHECKOUT
 from lab.clients.application import Application
-from lab.clients.libraries import CLUSTER_CLIENTS, find
+from lab.clients.libraries import CLUSTER_CLIENTS, find_library
 from lab.clients.recorder import Recorder, resynchronizations
 from lab.clients.recorder_writer import parse_address
 from lab.clients.works import Pace
@@ -207,7 +207,7 @@ def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
 
 
 def _move_under_application(turn: Turn, staged: Stage, collections: Path) -> Move:
-    library = CLUSTER_CLIENTS[turn.case.library] if turn.case.strategy == "cluster" else find(turn.case.library)
+    library = CLUSTER_CLIENTS[turn.case.library] if turn.case.strategy == "cluster" else find_library(turn.case.library)
     counter = Recorder(staged.sentinels, MASTER, nodes=staged.nodes)
     syncs_before = counter.sync_counters()
     with Application(library, staged.deployment, ["single"], Pace(int(PAUSE_MS))) as application:

@@ -18,7 +18,7 @@ import redis
 from bench.measure import collections_folder
 from lab import Deployment
 from lab.errors import LabError
-from lab.faults.broken_deployments import STATES, Broken, patient_deployment, write
+from lab.faults.broken_deployments import STATES, ExpectedRecovery, deployment_with_passive_sentinels, write_keys
 from lab.runners.modules import RunningModule, run_in_subprocess
 from lab.servers.queries import NAME
 
@@ -28,13 +28,13 @@ WITHOUT_CONSENT = "master_and_its_sentinel_are_dead"
 """The replicas are current and the quorum is lost. The run gets no target, so it first gives the master time to return."""
 
 
-def master_and_its_sentinel_are_dead(deployment: Deployment) -> Broken:
+def master_and_its_sentinel_are_dead(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = deployment.nodes()
     c.command("CONFIG", "SET", "replica-priority", 200)
-    keys = write(deployment, a, "key", [b, c])
+    keys = write_keys(deployment, a, "key", [b, c])
     deployment.sentinels[2].kill()
     a.kill()
-    return Broken(b, keys)
+    return ExpectedRecovery(b, keys)
 
 
 def switchover_s(deployment: Deployment) -> float:
@@ -81,7 +81,9 @@ def main() -> None:
         for state in (WITHOUT_CONSENT,) if options.without_consent else MEASURED:
             times_s: dict[Path, list[float]] = {tree: [], release: []}
             for collections in [tree, release] * options.runs:
-                with patient_deployment(options.server, quorum=3 if options.without_consent else None) as sick:
+                with deployment_with_passive_sentinels(
+                    options.server, quorum=3 if options.without_consent else None
+                ) as sick:
                     times_s[collections].append(first_write_s(sick, state, collections))
             now_s, before_s = map(statistics.median, times_s.values())
             print(f"{state}: first write {now_s:.2f} s, with {name} {before_s:.2f} s, ratio {now_s / before_s:.2f}")

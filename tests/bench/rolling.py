@@ -26,7 +26,7 @@ from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.runners.modules import PYTHON
 from lab.runners.playbooks import Workspace
-from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often
+from lab.sites.host_maintenance import RESTART, DowntimeTracker, Restarter, shorten_sentinel_info_period
 
 HOSTS = tuple(f"127.0.0.{number}" for number in range(1, 6))
 INVENTORY = "".join(
@@ -85,7 +85,7 @@ def rolled(deployment: Deployment, workspace: Workspace, pause_ms: float) -> Rol
     load = os.getloadavg()[0]
     with (
         tempfile.TemporaryDirectory() as folder,
-        Away(deployment) as away,
+        DowntimeTracker(deployment) as away,
         Restarter(deployment, away) as restarter,
         LightWriters(deployment.sentinel_addresses, names, pause_ms) as writers,
     ):
@@ -132,7 +132,7 @@ def main(words: Sequence[str]) -> int:
     deployment.start(timeout_s=300.0)
     bad = 0
     try:
-        look_often(deployment.sentinels)
+        shorten_sentinel_info_period(deployment.sentinels)
         with Workspace() as workspace:
             for _run in range(options.runs):
                 found = rolled(deployment, workspace, options.pause_ms)

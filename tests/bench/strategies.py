@@ -17,7 +17,7 @@ from typing import Any
 
 from bench.cases import Case
 from lab import Deployment, LabError
-from lab.faults.latency import Distance
+from lab.faults.latency import LatencyProxy
 from lab.runners.ad_hoc import run_ad_hoc
 from lab.runners.modules import MODULES, PYTHON, environment_of_modules
 from lab.servers.cluster import Cluster, role_of
@@ -130,7 +130,7 @@ def _by_the_module(deployment: Deployment, case: Case, collections: Path) -> Res
         return result | {"took_s": time.monotonic() - began_s}
     if case.round_trip_ms is None:
         return _measured_run(options, collections)
-    with Distance([process.address for process in deployment.processes], case.round_trip_ms) as proxy:
+    with LatencyProxy([process.address for process in deployment.processes], case.round_trip_ms) as proxy:
         return _measured_run(options | {"address_map": proxy.address_map}, collections)
 
 

@@ -14,10 +14,10 @@ from ansible.parsing.dataloader import DataLoader
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import CHANGING, followed
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
-from lab.awx.jobs import CREDENTIAL_TYPES, TEMPLATES, WORKFLOWS, launched, survey_answers
-from lab.awx.validation import accepts, credential_type_faults, survey_faults
-from lab.runners.manual_pages import blocks
-from lab.runners.playbooks import AWX, as_awx_writes
+from lab.awx.jobs import CREDENTIAL_TYPES, TEMPLATES, WORKFLOWS, api_launch_variables, survey_answers
+from lab.awx.validation import accepts_answer, credential_type_errors, survey_errors
+from lab.runners.manual_pages import code_blocks
+from lab.runners.playbooks import AWX, awx_extra_vars_yaml
 
 SURVEYS = {path.stem: json.loads(path.read_text()) for path in sorted(AWX.glob("surveys/*.json"))}
 DECIDED_AT_EACH_LAUNCH = {"accept_loss": "false", "drill_allowed": "false", "fleet_role": "precheck"}
@@ -29,14 +29,14 @@ FIELD = {"id": "word", "label": "Word"}
 
 @pytest.mark.parametrize("name", SURVEYS)
 def test_awx_stores_the_survey(name: str) -> None:
-    assert survey_faults(SURVEYS[name]) == []
+    assert survey_errors(SURVEYS[name]) == []
 
 
 @pytest.mark.parametrize("kind", CREDENTIAL_TYPES, ids=lambda kind: str(kind["name"]))
 def test_awx_stores_the_credential_type(kind: dict[str, Any]) -> None:
     (play,) = DataLoader().load_from_file(str(AWX / "setup.yml"))
     (task,) = (task["awx.awx.credential_type"] for task in play["tasks"] if "awx.awx.credential_type" in task)
-    assert credential_type_faults({**kind, "kind": task["kind"]}) == []
+    assert credential_type_errors({**kind, "kind": task["kind"]}) == []
 
 
 @pytest.mark.parametrize("name", SURVEYS)
@@ -75,11 +75,14 @@ def test_a_workflow_plans_the_job_that_it_runs_after_the_approval(name: str) -> 
 
 def test_a_launch_needs_no_answer_that_has_a_default_and_drops_what_is_not_asked() -> None:
     asked = {"sentinels": "192.0.2.11", "master_name": "mymaster"}
-    variables = launched("failover", **asked, expected_mastr="192.0.2.21:6379")
+    variables = api_launch_variables("failover", **asked, expected_mastr="192.0.2.21:6379")
     assert (variables["accept_loss"], "expected_mastr" in variables) == ("false", False)
-    assert launched("workflow", **asked, expected_master="192.0.2.21:6379")["expected_master"] == "192.0.2.21:6379"
+    assert (
+        api_launch_variables("workflow", **asked, expected_master="192.0.2.21:6379")["expected_master"]
+        == "192.0.2.21:6379"
+    )
     with pytest.raises(ValueError, match=r"400: accept_loss$"):
-        launched("failover", sentinels="192.0.2.11", accept_loss=True)
+        api_launch_variables("failover", sentinels="192.0.2.11", accept_loss=True)
 
 
 @pytest.mark.parametrize("name", SURVEYS)
@@ -97,22 +100,22 @@ def test_every_template_and_workflow_says_when_to_launch_it() -> None:
 
 
 def test_the_schedule_of_the_guide_gives_only_answers_that_the_survey_takes() -> None:
-    (block,) = (it for it in blocks() if (it.page, it.language) == ("docs/guides/awx.md", "json"))
+    (block,) = (it for it in code_blocks() if (it.page, it.language) == ("docs/guides/awx.md", "json"))
     answers = json.loads(block.text)["extra_data"]
-    assert launched("status", **answers).items() >= {**answers, "fail_on": "critical"}.items()
+    assert api_launch_variables("status", **answers).items() >= {**answers, "fail_on": "critical"}.items()
 
 
 @pytest.mark.parametrize(("artifacts", "said"), [({}, "failed"), ({"redis_ha_report": {"headline": "Moved"}}, "Moved")])
 def test_the_notification_of_the_guide_works_with_and_without_a_report(artifacts: dict[str, Any], said: str) -> None:
     """AWX stores a message only if it can fill it in for a job without artifacts."""
-    (block,) = (it for it in blocks() if (it.page, it.language) == ("docs/guides/awx.md", "jinja"))
+    (block,) = (it for it in code_blocks() if (it.page, it.language) == ("docs/guides/awx.md", "jinja"))
     message = ImmutableSandboxedEnvironment(undefined=jinja2.StrictUndefined).from_string(block.text)
     job = {"name": "Job", "status": "failed", "artifacts": artifacts}
     assert message.render(job=job, url="there") == f"Job: {said} there"
 
 
 def test_extra_variables_are_written_as_awx_writes_them() -> None:
-    assert as_awx_writes({"a": "", "b": {"c": ["0012345", 1, None]}}).splitlines() == [
+    assert awx_extra_vars_yaml({"a": "", "b": {"c": ["0012345", 1, None]}}).splitlines() == [
         "!unsafe 'a': !unsafe ''",
         "!unsafe 'b':",
         "  !unsafe 'c':",
@@ -139,13 +142,13 @@ def test_extra_variables_are_written_as_awx_writes_them() -> None:
     ],
 )
 def test_the_rules_find_a_wrong_question(change: dict[str, Any], fault: str) -> None:
-    assert survey_faults({"name": "", "description": "", "spec": [{**QUESTION, **change}]}) == [f"wait: {fault}"]
+    assert survey_errors({"name": "", "description": "", "spec": [{**QUESTION, **change}]}) == [f"wait: {fault}"]
 
 
 def test_the_rules_find_a_wrong_survey() -> None:
-    assert survey_faults({"name": "", "spec": [QUESTION]}) == ["description is missing or has the wrong type"]
-    assert survey_faults({"name": "", "description": "", "spec": []}) == ["there is no question"]
-    assert survey_faults({"name": "", "description": "", "spec": [QUESTION] * 2}) == ["wait is there twice"]
+    assert survey_errors({"name": "", "spec": [QUESTION]}) == ["description is missing or has the wrong type"]
+    assert survey_errors({"name": "", "description": "", "spec": []}) == ["there is no question"]
+    assert survey_errors({"name": "", "description": "", "spec": [QUESTION] * 2}) == ["wait is there twice"]
 
 
 @pytest.mark.parametrize(
@@ -159,7 +162,7 @@ def test_the_rules_find_a_wrong_survey() -> None:
     ],
 )
 def test_the_rules_tell_answers_apart(change: dict[str, Any], good: object, bad: object) -> None:
-    assert [accepts({**QUESTION, **change}, answer) for answer in (good, bad)] == [True, False]
+    assert [accepts_answer({**QUESTION, **change}, answer) for answer in (good, bad)] == [True, False]
 
 
 @pytest.mark.parametrize(
@@ -183,4 +186,4 @@ def test_the_rules_tell_answers_apart(change: dict[str, Any], good: object, bad:
 )
 def test_the_rules_find_a_wrong_credential_type(field: dict[str, Any], injectors: dict[str, Any], fault: str) -> None:
     kind = {"kind": "cloud", "inputs": {"fields": [{**FIELD, **field}]}, "injectors": injectors}
-    assert credential_type_faults(kind) == [fault]
+    assert credential_type_errors(kind) == [fault]

@@ -11,12 +11,14 @@ import pytest
 from tools.matrix import variables
 
 from lab.errors import LabError
-from lab.runners.playbooks import refuse_deprecations
+from lab.runners.playbooks import fail_on_deprecations
 
 
 def test_a_deprecation_fails_a_playbook_in_the_matrix(monkeypatch: pytest.MonkeyPatch) -> None:
     for name, value in variables(Path("tests"), Path("modules")).items():
         monkeypatch.setenv(name, value)
-    refuse_deprecations("[DEPRECATION WARNING]: Use of strategy plugins not included in ansible.builtin are deprecated")
+    fail_on_deprecations(
+        "[DEPRECATION WARNING]: Use of strategy plugins not included in ansible.builtin are deprecated"
+    )
     with pytest.raises(LabError, match="PluginLoader"):
-        refuse_deprecations("ok: [localhost]\n[DEPRECATION WARNING]: Instantiating filter PluginLoader with aliases")
+        fail_on_deprecations("ok: [localhost]\n[DEPRECATION WARNING]: Instantiating filter PluginLoader with aliases")

@@ -33,7 +33,7 @@ def test_tools_that_two_want_at_once_are_made_once(tmp_path: Path, monkeypatch: 
 
     def want(_number: int) -> list[str]:
         both_want_it.wait(60)
-        return interpreters.pip_for_others(tmp_path / "log")
+        return interpreters.pip_for_other_python(tmp_path / "log")
 
     monkeypatch.setenv(binaries.CACHE_VARIABLE, str(tmp_path / "servers"))
     monkeypatch.setattr(interpreters, "CACHE", tmp_path)

@@ -26,12 +26,12 @@ from bench.chaos.__main__ import _parser as chaos_parser
 from bench.clients import _parser as clients_parser
 from lab.__main__ import _parser as lab_parser
 from lab.checkout import CHECKOUT
-from lab.runners.make import checkout_for_make, environment_of_make, recorded, recording
-from lab.runners.manual_pages import PAGES, blocks
+from lab.runners.make import call_recording_scripts, checkout_for_make, environment_of_make, recorded_calls
+from lab.runners.manual_pages import PAGES, code_blocks
 
 pytestmark = pytest.mark.tooling
 
-IN_BLOCKS = [command for block in blocks() for command in block.commands if command.startswith("make ")]
+IN_BLOCKS = [command for block in code_blocks() for command in block.commands if command.startswith("make ")]
 IN_SENTENCES = [
     command for page in PAGES for command in re.findall(r"`(make [a-z][^`]*)`", (CHECKOUT / page).read_text())
 ]
@@ -45,11 +45,11 @@ def typed(tmp_path_factory: pytest.TempPathFactory) -> Mapping[str, list[list[st
     calls = {}
     for number, command in enumerate(COMMANDS):
         folder = tmp_path_factory.mktemp(f"make-{number}-")
-        checkout = checkout_for_make(folder, recording(folder / "calls", *PROGRAMS))
+        checkout = checkout_for_make(folder, call_recording_scripts(folder / "calls", *PROGRAMS))
         subprocess.run(
             ["bash", "-c", command], cwd=checkout, env=environment_of_make(), check=True, stdout=subprocess.DEVNULL
         )
-        calls[command] = recorded(folder / "calls")
+        calls[command] = recorded_calls(folder / "calls")
     return calls
 
 
@@ -155,14 +155,14 @@ def run_ci(folder: Path, then: str = "") -> tuple[int, list[list[str]]]:
 
     What it printed is in `folder / "output"`.
     """
-    programs = dict(recording(folder / "calls", "python"))
+    programs = dict(call_recording_scripts(folder / "calls", "python"))
     programs[".cache/venv/bin/python"] += f"\n{then}"
     checkout = checkout_for_make(folder, {**programs, ".ci/run": "", "bin/apt-get": "true"})
     (checkout / ".ci/run").write_text((CHECKOUT / ".ci/run").read_text())
     environment = environment_of_make(PATH=f"{checkout / 'bin'}:{os.environ['PATH']}")
     ran = subprocess.run([checkout / ".ci/run"], env=environment, check=False, capture_output=True)
     (folder / "output").write_bytes(ran.stdout)
-    return ran.returncode, recorded(folder / "calls")
+    return ran.returncode, recorded_calls(folder / "calls")
 
 
 def sessions_in(calls: list[list[str]]) -> list[str]:

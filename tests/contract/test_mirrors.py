@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.servers.binaries import MIRROR_VARIABLE, debian_mirrors, mirror_with, mirrors_in
+from lab.servers.binaries import MIRROR_VARIABLE, debian_mirrors, find_mirror_for_suite, parse_apt_mirrors
 
 pytestmark = pytest.mark.tooling
 
@@ -21,14 +21,14 @@ def uris(*suites: str) -> str:
 
 def test_the_archive_of_debian_comes_before_those_of_other_makers() -> None:
     printed = uris("browser/dists/stable", "security/dists/bookworm-security", "debian/dists/bookworm")
-    assert mirrors_in(printed, "VERSION_CODENAME=bookworm") == [
+    assert parse_apt_mirrors(printed, "VERSION_CODENAME=bookworm") == [
         "http://example.org/debian",
         "http://example.org/browser",
     ]
 
 
 def test_a_mirror_of_ubuntu_is_none_of_debian() -> None:
-    assert mirrors_in(uris("ubuntu/dists/noble"), "VERSION_CODENAME=noble\nUBUNTU_CODENAME=noble") == []
+    assert parse_apt_mirrors(uris("ubuntu/dists/noble"), "VERSION_CODENAME=noble\nUBUNTU_CODENAME=noble") == []
 
 
 def test_a_mirror_can_be_named(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -42,5 +42,5 @@ def test_an_archived_suite_is_found_beside_the_mirror(tmp_path: Path, monkeypatc
         (tmp_path / folder).mkdir(parents=True)
         (tmp_path / folder / "InRelease").write_text("a release")
     monkeypatch.setenv(MIRROR_VARIABLE, f"copy:{tmp_path}/debian")
-    found = [mirror_with(suite).removeprefix(f"copy:{tmp_path}") for suite in ("new", "old", "none")]
+    found = [find_mirror_for_suite(suite).removeprefix(f"copy:{tmp_path}") for suite in ("new", "old", "none")]
     assert found == ["/debian", "/debian-archive/debian", ""]

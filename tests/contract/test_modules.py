@@ -25,10 +25,10 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.redis_py
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.command_line import COMMANDS
 
 from lab import Deployment
-from lab.runners.modules import modules_that_run, run_module
+from lab.runners.modules import public_module_names, run_module
 
 ROOT = Path(__file__).resolve().parents[2]
-MODULES = modules_that_run()
+MODULES = public_module_names()
 PLUGINS = "ansible_collections.redis_ha.sentinel.plugins.modules"
 SECRET = {"sentinel_password", "redis_password", "renamed_commands"}
 # Fields of a result that Ansible itself adds or documents for every module.

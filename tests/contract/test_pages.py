@@ -33,16 +33,16 @@ from lab.runners.manual_pages import (
     RUN_AS_A_WHOLE,
     RUN_ELSEWHERE,
     SHELL,
-    Block,
+    CodeBlock,
     begins_with,
-    blocks,
-    command_of_a_page,
-    run_elsewhere,
+    code_blocks,
+    dedicated_test_for,
+    documented_command,
     why_not_run,
 )
-from lab.runners.modules import modules_that_run
+from lab.runners.modules import public_module_names
 
-BLOCKS = tuple(blocks())
+BLOCKS = tuple(code_blocks())
 COMMANDS = tuple((block, command) for block in BLOCKS for command in block.commands)
 # A block of the language `text` is a server's configuration or the output of a program.
 LANGUAGES = SHELL | {"yaml", "jinja", "json", "text", "python"}
@@ -50,14 +50,14 @@ LANGUAGES = SHELL | {"yaml", "jinja", "json", "text", "python"}
 CLIENTS = "docs/reference/clients.md"
 GIVEN = frozenset({"sentinels"})
 """Names that a Python block may use without defining them, because the text above the block says what they are."""
-# tests/integration/pages/test_commands.py runs the commands of these programs, except those that lab/runners/manual_pages.py names. `make` is missing here because
-# some of its targets take hours. So lab/runners/manual_pages.py must name every `make` command.
+# tests/integration/pages/test_commands.py runs the commands of these programs, except those that manual_pages.py names. `make` is missing here because
+# some of its targets take hours. So manual_pages.py must name every `make` command.
 PROGRAMS = frozenset({"ansible", "ansible-galaxy", "ansible-inventory", "ansible-playbook", "export", "unset"})
 # Variables that a role sets for the tasks after it.
 HANDED_ON = frozenset({"redis_ha_failover", "report_files"})
 MODULE = "redis_ha.sentinel."
 PLUGINS = "ansible_collections.redis_ha.sentinel.plugins"
-MODULES = frozenset(modules_that_run())
+MODULES = frozenset(public_module_names())
 WITH_A_ROLE_ALONE = {"replace_host_info", "watch_failover"}
 """Modules that no command shows. They are steps of the roles `replace_host` and `drill`."""
 
@@ -77,7 +77,7 @@ def options_of(module: str) -> dict[str, Any]:
     return options
 
 
-def of_language(language: str) -> list[Block]:
+def of_language(language: str) -> list[CodeBlock]:
     return [block for block in BLOCKS if block.language == language]
 
 
@@ -95,13 +95,13 @@ def test_every_block_says_what_it_is() -> None:
 
 
 @pytest.mark.parametrize("block", of_language("python"), ids=str)
-def test_python_can_be_read(block: Block) -> None:
+def test_python_can_be_read(block: CodeBlock) -> None:
     """tests/integration/pages runs the blocks that are whole programs."""
     assert ast.parse(block.text).body
 
 
 @pytest.mark.parametrize("block", of_language("python"), ids=str)
-def test_python_uses_no_name_that_nobody_gives_it(block: Block) -> None:
+def test_python_uses_no_name_that_nobody_gives_it(block: CodeBlock) -> None:
     assert not free_names(ast.parse(block.text)) - GIVEN
 
 
@@ -138,7 +138,7 @@ def test_every_command_of_the_readme_and_the_guides_is_run() -> None:
 
 def test_what_a_test_of_its_own_runs_is_on_a_page() -> None:
     for beginning, test in RUN_ELSEWHERE.items():
-        assert begins_with(command_of_a_page(beginning), beginning), "it is one command, and no other begins so"
+        assert begins_with(documented_command(beginning), beginning), "it is one command, and no other begins so"
         text = (CHECKOUT / test).read_text()
         assert all(word in text for word in beginning.split()), f"{test} does not run {beginning}"
 
@@ -148,7 +148,7 @@ def test_every_command_is_run_by_a_test_or_named_among_those_that_are_not_run() 
         (str(block), command)
         for block, command in COMMANDS
         if command.split()[0] not in PROGRAMS
-        and not run_elsewhere(command)
+        and not dedicated_test_for(command)
         and not why_not_run(command)
         and block.page not in RUN_AS_A_WHOLE
     ]
@@ -232,7 +232,7 @@ def test_playbooks_and_files_that_are_named_are_shown_on_a_page() -> None:
 # ---- examples ------------------------------------------------------------------------------------------------------
 
 
-def plays(block: Block) -> Any:
+def plays(block: CodeBlock) -> Any:
     """An example as a playbook, or None if the example is a file of variables or an inventory."""
     value = yaml.safe_load(block.text)
     if not isinstance(value, list):
@@ -270,7 +270,7 @@ def test_no_example_takes_the_address_of_the_host_to_which_a_task_is_delegated()
 
 
 @pytest.mark.parametrize("block", of_language("yaml"), ids=str)
-def test_variables_of_examples_are_known(block: Block) -> None:
+def test_variables_of_examples_are_known(block: CodeBlock) -> None:
     """Every name with the prefix of a role is a variable that a role has."""
     known = role_variables() | SHARED | HANDED_ON
     prefixes = ("redis_ha_", *(f"{role.name}_" for role in (CHECKOUT / "roles").iterdir()))

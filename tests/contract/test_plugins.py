@@ -26,7 +26,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._inventory.serve
 from unit.builders import L0, NAME, snapshot
 
 from lab.checkout import COLLECTIONS
-from lab.runners.modules import modules_that_run
+from lab.runners.modules import public_module_names
 
 ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = {"inventory": "sentinel", "lookup": "master"}
@@ -41,7 +41,11 @@ def documentation(kind: str, name: str = "") -> dict[str, Any]:
 
 @pytest.mark.parametrize(
     ("kind", "public"),
-    [("modules", modules_that_run()), ("filter", ["report", "check_lines", "topology_lines"]), ("lookup", ["master"])],
+    [
+        ("modules", public_module_names()),
+        ("filter", ["report", "check_lines", "topology_lines"]),
+        ("lookup", ["master"]),
+    ],
 )
 def test_what_only_the_roles_use_is_marked_and_nothing_else(kind: str, public: list[str]) -> None:
     """docs/reference/compatibility.md tells the two kinds apart by this mark."""

@@ -18,7 +18,7 @@ from tools.generate_reference_pages import PAGES
 from tools.reference.markdown import NESTED, SHARED_PAGES, flatten, page_of
 from tools.reference.sources import COLLECTION, ROOT, Plugin, paragraphs, playbook, plugins
 
-from lab.runners.modules import modules_that_run
+from lab.runners.modules import public_module_names
 
 REFERENCE = ROOT / "docs/reference"
 
@@ -43,7 +43,7 @@ def test_everything_public_has_a_page_and_nothing_else_has() -> None:
     def pages(folder: str) -> set[str]:
         return {path.stem for path in (REFERENCE / folder).iterdir()}
 
-    assert pages("modules") == set(modules_that_run())
+    assert pages("modules") == set(public_module_names())
     assert pages("roles") == {path.name for path in ROOT.glob("roles/*")} - {"window"}
     assert pages("playbooks") == {path.stem for path in ROOT.glob("playbooks/*.yml")}
     assert sorted(pages("plugins")) == sorted(it.name for it in plugins() if it.kind != "module")

@@ -67,9 +67,9 @@ def test_the_words_choose_images_scenarios_and_markers(
     """No names of images mean all of them, and no names of scenarios mean the default one."""
     build, molecule = Mock(return_value=0), Mock(return_value=0)
     monkeypatch.setattr(os, "environ", {})
-    monkeypatch.setattr(scenarios, "listen", Mock())
-    monkeypatch.setattr(scenarios, "traces", Mock(return_value=set()))
-    monkeypatch.setattr(scenarios, "answers", Mock(return_value=True))
+    monkeypatch.setattr(scenarios, "install_signal_handlers", Mock())
+    monkeypatch.setattr(scenarios, "find_leftovers", Mock(return_value=set()))
+    monkeypatch.setattr(scenarios, "engine_is_running", Mock(return_value=True))
     monkeypatch.setattr(scenarios, "_build", build)
     monkeypatch.setattr(scenarios, "_beside", molecule)
     scenarios.main(words)

@@ -11,7 +11,7 @@ import sys
 
 import pytest
 
-from lab.containers.engine import lacking
+from lab.containers.engine import missing_docker_requirement
 from lab.errors import SKIPPED_FILE
 
 pytestmark = pytest.mark.tooling
@@ -20,7 +20,7 @@ NOXFILE = """
 from tools import noxfile
 from tools.suites import SCENARIOS, Program
 
-noxfile.lacking = lambda: "no engine"
+noxfile.missing_docker_requirement = lambda: "no engine"
 noxfile.add_session("first", [Program({line}), Program("echo second step")])
 noxfile.add_session("next", [Program("true")])
 """
@@ -55,4 +55,4 @@ def test_an_ordinary_user_is_not_told_that_dockerd_is_missing(monkeypatch):
     monkeypatch.setenv("DOCKER_HOST", "unix://missing.sock")
     monkeypatch.setenv("PATH", "/usr/bin:/bin")
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
-    assert lacking().endswith("install and start Docker, and join the group docker")
+    assert missing_docker_requirement().endswith("install and start Docker, and join the group docker")

@@ -23,21 +23,21 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
 )
 
 from lab.checkout import CHECKOUT
-from lab.releases.records import HOSTS, RELEASES, having, kept
+from lab.releases.records import HOSTS, RELEASES, read_recorded_file, releases_with_file
 
-HISTORY = kept("1d81442", "history.jsonl")
-STOPPED = kept("1d81442", "state-stopped.json")
+HISTORY = read_recorded_file("1d81442", "history.jsonl")
+STOPPED = read_recorded_file("1d81442", "state-stopped.json")
 Reader = Callable[[dict[str, Any]], object]
 STORED: dict[str, tuple[Reader, dict[str, Any], int]] = {
     "history": (lambda data: table(json.dumps(data)), json.loads(HISTORY.splitlines()[0]), formats.HISTORY_FORMAT),
     "state file": (lambda data: read_record(json.dumps(data)), json.loads(STOPPED), formats.STATE_FORMAT),
-    "baseline": (parse_baseline, json.loads(kept("1d81442", "baseline.json")), formats.BASELINE_FORMAT),
+    "baseline": (parse_baseline, json.loads(read_recorded_file("1d81442", "baseline.json")), formats.BASELINE_FORMAT),
 }
 
 
-@pytest.mark.parametrize("release", having("history.jsonl"))
+@pytest.mark.parametrize("release", releases_with_file("history.jsonl"))
 def test_a_history_is_shown_and_today_s_records_have_its_keys(release: str) -> None:
-    history = kept(release, "history.jsonl")
+    history = read_recorded_file(release, "history.jsonl")
     moved = json.loads(history.splitlines()[0])
     _header, refused, unchanged, switched = (line.split() for line in table(history))
     assert (refused[2], unchanged[2]) == ("refused", "unchanged")
@@ -47,31 +47,31 @@ def test_a_history_is_shown_and_today_s_records_have_its_keys(release: str) -> N
     assert record(Move("mymaster", "refused"), Author("failover"), {}, "now").keys() >= moved.keys()
 
 
-@pytest.mark.parametrize("release", having("pending.json"))
+@pytest.mark.parametrize("release", releases_with_file("pending.json"))
 def test_the_move_of_a_killed_run_is_completed(release, tmp_path):
-    written = json.loads(kept(release, "pending.json"))
-    (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(kept(release, "pending.json"))
+    written = json.loads(read_recorded_file(release, "pending.json"))
+    (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(read_recorded_file(release, "pending.json"))
     (found,) = list(pending.load(str(tmp_path / "moves.jsonl")).values())
     (move,), left = found.settle([Move("mymaster", "unchanged", old_master="192.0.2.22:6379")], written["servers"])
     assert (move.old_master, move.new_master) == (written["moves"][0]["old_master"], "192.0.2.22:6379")
     assert (found.author.by, left.moves) == ("ann", ())
 
 
-@pytest.mark.parametrize("release", having("state-stopped.json"))
+@pytest.mark.parametrize("release", releases_with_file("state-stopped.json"))
 def test_a_maintenance_that_has_stopped_goes_on(release: str) -> None:
-    stopped = kept(release, "state-stopped.json")
+    stopped = read_recorded_file(release, "state-stopped.json")
     written = json.loads(stopped)
     found = resume_or_begin(read_record(stopped), written["maintenance"], HOSTS, (), "now", give_back=False)
     assert len(found.done) == 1
     assert found.as_result() == {**written, "format": formats.STATE_FORMAT}
 
 
-@pytest.mark.parametrize("release", having("state-done.json"))
+@pytest.mark.parametrize("release", releases_with_file("state-done.json"))
 def test_after_a_maintenance_that_is_done_a_new_one_begins(release: str) -> None:
-    done = read_record(kept(release, "state-done.json"))
+    done = read_record(read_recorded_file(release, "state-done.json"))
     assert (sorted(done.done), done.masters) == (
         list(HOSTS),
-        json.loads(kept(release, "state-stopped.json"))["masters"],
+        json.loads(read_recorded_file(release, "state-stopped.json"))["masters"],
     )
     found = resume_or_begin(done, "restart", HOSTS, (), "now", give_back=True)
     assert (found.done, found.began_at) == ((), "now")
@@ -79,7 +79,7 @@ def test_after_a_maintenance_that_is_done_a_new_one_begins(release: str) -> None
 
 @pytest.mark.parametrize("release", RELEASES)
 def test_a_baseline_is_read(release: str) -> None:
-    written = json.loads(kept(release, "baseline.json"))
+    written = json.loads(read_recorded_file(release, "baseline.json"))
     found = parse_baseline(written)
     assert [str(node.address) for node in found.nodes if node.was_master] == [str(found.master)] == [written["master"]]
     assert found.config_epoch == written["sentinels"][0]["config_epoch"] > 0

@@ -13,9 +13,9 @@ from collections.abc import Sequence
 from types import FrameType
 
 from lab.errors import LabError
-from lab.servers.binaries import find_server, further_specs, known_specs, verify
+from lab.servers.binaries import conda_forge_specs, find_server, known_specs, verify_server_starts
 from lab.servers.deployment import Deployment
-from lab.signals import wait_until_told_to_end
+from lab.signals import wait_for_stop_signal
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -36,7 +36,7 @@ def _parser() -> argparse.ArgumentParser:
     servers.add_argument(
         "spec",
         nargs="*",
-        help=f"{', '.join(further_specs())}, the path of a binary, or by default: {', '.join(known_specs())}",
+        help=f"{', '.join(conda_forge_specs())}, the path of a binary, or by default: {', '.join(known_specs())}",
     )
 
     up = commands.add_parser("up", help="run a deployment until Ctrl-C")
@@ -70,7 +70,7 @@ def _servers(specs: Sequence[str]) -> int:
     for spec in specs or known_specs():
         try:
             server = find_server(spec)
-            verify(server)
+            verify_server_starts(server)
         except LabError as error:
             failed = True
             print(f"{spec}: {error}", file=sys.stderr)
@@ -98,7 +98,7 @@ def _up(options: argparse.Namespace) -> int:
     try:
         with deployment:
             print(json.dumps(deployment.describe()) if options.json else _text(deployment), flush=True)
-            wait_until_told_to_end()
+            wait_for_stop_signal()
     except KeyboardInterrupt:
         pass
     return 0

@@ -10,7 +10,7 @@ from types import TracebackType
 from typing import Self
 
 
-class Background:
+class BackgroundThread:
     """Does its work until the ``with`` block ends."""
 
     def __init__(self) -> None:

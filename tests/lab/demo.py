@@ -23,10 +23,10 @@ from typing import Any, Self
 import redis
 
 from lab import Deployment, LabError, Process
-from lab.clients.recorder import Recorder, Recording, moment_of
+from lab.clients.recorder import Recorder, Recording, time_of_first_entry
 from lab.runners.ad_hoc import ad_hoc_command, run_ad_hoc
 from lab.servers.binaries import server_environment
-from lab.signals import wait_until_told_to_end
+from lab.signals import wait_for_stop_signal
 
 MASTER = "mymaster"
 WIDTH = 100
@@ -105,7 +105,7 @@ class Screen:
         return f"\033[{code}m{text}\033[0m" if self._colour else text
 
 
-class Names:
+class ShortNames:
     """Short names: A, B, C for the nodes, S1, S2, S3 for the Sentinels."""
 
     def __init__(self, deployment: Deployment) -> None:
@@ -127,7 +127,7 @@ class Names:
         return self._pattern.sub(lambda found: self._names[found[0].replace(" ", ":")], text)
 
 
-class Watch:
+class SentinelEventLog:
     """Listens to all that the Sentinels publish. Moments are those of `time.monotonic()`."""
 
     def __init__(self, sentinels: Sequence[Process], heard: Callable[[float, Process, str, str], None]) -> None:
@@ -179,7 +179,7 @@ class Demonstration:
     def __init__(self, deployment: Deployment, screen: Screen) -> None:
         self._deployment = deployment
         self._screen = screen
-        self._names = Names(deployment)
+        self._names = ShortNames(deployment)
 
     def run(self) -> bool:
         """Make both moves. Return whether ours lost nothing and did all that it should."""
@@ -249,7 +249,7 @@ class Demonstration:
                     told.add(channel)
                     say(f"   {at_s - began_s:5.1f} s  {stories[channel].format(*names.named_in(data))}")
 
-            with Watch(self._deployment.sentinels, heard):
+            with SentinelEventLog(self._deployment.sentinels, heard):
                 answer = _redis_cli(sentinel, words)
                 took_s = time.monotonic() - began_s
                 say(f"   {took_s:5.1f} s  {answer}")
@@ -274,7 +274,7 @@ class Demonstration:
             took_s = time.monotonic() - began_s
             say(f"   {took_s:5.1f} s  {self._headline(result)}")
             recording = self._finish(recorder)
-        fence_s, promoted_s = moment_of(result, "fence_raised"), moment_of(result, "promoted")
+        fence_s, promoted_s = time_of_first_entry(result, "fence_raised"), time_of_first_entry(result, "promoted")
         if fence_s is None or promoted_s is None:
             return Move(recording, took_s, result)
         began_s, ended_s = recorder.gap_within(fence_s, promoted_s)
@@ -361,7 +361,7 @@ class Demonstration:
     def _judge(self, plain: Move, fenced: Move) -> bool:
         say, recording, result = self._screen, fenced.recording, fenced.result
         assert result is not None
-        troubles = find_troubles(result, recording)
+        troubles = find_problems(result, recording)
         for trouble in troubles:
             say(say.bad(f"SOMETHING WENT WRONG IN OUR RUN: {trouble}"))
         if troubles:
@@ -378,7 +378,7 @@ class Demonstration:
         return True
 
 
-def find_troubles(result: Mapping[str, Any], recording: Recording) -> list[str]:
+def find_problems(result: Mapping[str, Any], recording: Recording) -> list[str]:
     """List what went wrong in our run."""
     troubles = []
     if result.get("failed"):
@@ -439,7 +439,7 @@ def _keep(deployment: Deployment, screen: Screen) -> None:
     arguments = {"sentinels": deployment.sentinel_addresses, "master_name": MASTER}
     screen("\n".join(f"  {line.removeprefix('$ ')}" for line in _command_lines(arguments)))
     with suppress(KeyboardInterrupt):
-        wait_until_told_to_end()
+        wait_for_stop_signal()
     screen()
 
 

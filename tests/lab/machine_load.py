@@ -17,7 +17,7 @@ HOST_TOO_SLOW = re.compile(
 
 
 @dataclass(frozen=True)
-class Used:
+class CpuUsage:
     """How the time of all processors was spent since the machine started, in ticks of the kernel (``/proc/stat``)."""
 
     busy: int
@@ -26,13 +26,13 @@ class Used:
     total: int
 
     @staticmethod
-    def now() -> Used:
+    def now() -> CpuUsage:
         ticks = [int(number) for number in Path("/proc/stat").read_text().splitlines()[0].split()[1:9]]
         _user, _nice, _system, idle, waiting, _irq, _softirq, stolen = ticks
         total = sum(ticks)
-        return Used(total - idle - waiting - stolen, stolen, total)
+        return CpuUsage(total - idle - waiting - stolen, stolen, total)
 
-    def since(self, earlier: Used) -> str:
+    def since(self, earlier: CpuUsage) -> str:
         """Return in words which part of the time since an earlier moment was used, and which part another machine took."""
         total = max(1, self.total - earlier.total)
         return (
@@ -41,6 +41,6 @@ class Used:
         )
 
 
-def times_slower() -> float:
+def slowdown_factor() -> float:
     """The factor by which something may take longer than on an idle machine, 1 or more: the load average of the last minute, for each core."""
     return max(1.0, os.getloadavg()[0] / (os.cpu_count() or 1))

@@ -88,7 +88,7 @@ def chromium() -> Iterator[Browser]:
         browser.close()
 
 
-def take(browser: Browser, shape: str, folder: Path) -> None:
+def screenshot_report(browser: Browser, shape: str, folder: Path) -> None:
     """Take all pictures of one report."""
     html = shape_pages(shape).html
     for width, scheme in VIEWS:
@@ -122,7 +122,7 @@ def report_on_a_real_move() -> str:
         return report.read_text()
 
 
-def take_top(browser: Browser, html: str, picture: Path) -> None:
+def screenshot_report_top(browser: Browser, html: str, picture: Path) -> None:
     """Take a picture of a report from its verdict to the end of its timeline."""
     page = browser.new_page(viewport={"width": SCREEN, "height": 800}, color_scheme="light")
     page.set_content(html)
@@ -168,7 +168,7 @@ def main() -> None:
         browser_program()
         html = report_on_a_real_move()
         with chromium() as browser:
-            take_top(browser, html, asked.folder)
+            screenshot_report_top(browser, html, asked.folder)
         return
     unknown = set(asked.kind) - set(PAGES)
     if unknown:
@@ -176,7 +176,7 @@ def main() -> None:
     asked.folder.mkdir(parents=True, exist_ok=True)
     with chromium() as browser:
         for shape in asked.kind:
-            take(browser, shape, asked.folder)
+            screenshot_report(browser, shape, asked.folder)
     print(f"{(len(VIEWS) + 1) * len(asked.kind)} pictures in {asked.folder}")
 
 

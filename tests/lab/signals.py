@@ -15,7 +15,7 @@ _asked: list[int] = []
 _waiting = False
 
 
-def listen() -> None:
+def install_signal_handlers() -> None:
     """From now on, let Ctrl-C, SIGTERM and a lost terminal end the program only within `interruptible`, and only once."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, _hear)
@@ -34,7 +34,7 @@ def interruptible() -> Iterator[None]:
         _waiting = False
 
 
-def wait_until_told_to_end() -> None:
+def wait_for_stop_signal() -> None:
     """Wait for Ctrl-C or SIGTERM. After that, neither of them is heard any more, so nothing disturbs the clean-up.
 
     `signal.pause` and `signal.sigwait` would not do: they sleep on if the kernel gives the signal to another thread.

@@ -12,7 +12,7 @@ import ssl
 import pytest
 import redis
 
-from lab.runners.playbooks import Workspace, files_with
+from lab.runners.playbooks import Workspace, files_containing
 from lab.sites.example_site import ExampleSite
 from lab.sites.ssh_site import SECRET
 
@@ -26,7 +26,7 @@ def site(request):
         made = ExampleSite(workspace, *request.cls.LAYOUT)
         yield made
         made.close()
-        assert files_with(workspace.folder, [SECRET]) == []
+        assert files_containing(workspace.folder, [SECRET]) == []
 
 
 def restarted(site, before):

@@ -14,7 +14,7 @@ import subprocess
 
 import pytest
 
-from lab.runners.playbooks import Workspace, files_with
+from lab.runners.playbooks import Workspace, files_containing
 from lab.sites.ssh_site import PLAYBOOK, SECRET, SPARE, STAGING, Site, wait_until
 
 exhaustive = pytest.mark.exhaustive
@@ -28,7 +28,7 @@ def project():
         made.on(made.master(), "redis-cli SET kept yes")
         yield made
         made.close()
-        assert files_with(workspace.folder, [SECRET]) == []
+        assert files_containing(workspace.folder, [SECRET]) == []
 
 
 @pytest.fixture

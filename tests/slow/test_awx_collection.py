@@ -14,10 +14,10 @@ from http import HTTPStatus
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from lab.awx.fake_api import need_modules
+from lab.awx.fake_api import require_awx_modules
 from lab.checkout import CHECKOUT, COLLECTIONS
-from lab.runners.manual_pages import command_of_a_page
-from lab.servers.web_server import Answer, Asked, WebServer
+from lab.runners.manual_pages import documented_command
+from lab.servers.web_server import Answer, HttpRequest, WebServer
 
 
 class Galaxy(WebServer):
@@ -45,7 +45,7 @@ class Galaxy(WebServer):
         self._files = {path: json.dumps(page).encode() for path, page in pages.items()}
         self._files[f"/{archive.name}"] = archive.read_bytes()
 
-    def _answer(self, asked: Asked) -> Answer:
+    def _answer(self, asked: HttpRequest) -> Answer:
         found = self._files.get(urlsplit(asked.path).path)
         return (HTTPStatus.OK, found) if found else (HTTPStatus.NOT_FOUND, b"{}")
 
@@ -62,7 +62,7 @@ def archive_of(installed: Path, folder: Path) -> Path:
 
 
 def test_the_playbook_is_understood_after_the_command_and_not_before(tmp_path: Path) -> None:
-    need_modules()
+    require_awx_modules()
     archive = archive_of(COLLECTIONS / "ansible_collections/awx/awx", tmp_path)
     understood = "ansible-playbook --syntax-check awx/setup.yml"
     with Galaxy(archive) as galaxy:
@@ -74,6 +74,6 @@ def test_the_playbook_is_understood_after_the_command_and_not_before(tmp_path: P
         }
         codes = [
             subprocess.run(["bash", "-c", command], cwd=CHECKOUT, env=environment, check=False).returncode
-            for command in (understood, command_of_a_page("ansible-galaxy collection install awx.awx"), understood)
+            for command in (understood, documented_command("ansible-galaxy collection install awx.awx"), understood)
         ]
     assert codes == [4, 0, 0]

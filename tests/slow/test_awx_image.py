@@ -20,13 +20,13 @@ import yaml
 from lab import Deployment
 from lab.awx.jobs import survey_answers
 from lab.checkout import CHECKOUT, copy_tracked, git
-from lab.containers.images import CERTIFICATES, REPOSITORY, Image, build, ensure_base, pulled
+from lab.containers.images import CERTIFICATES, REPOSITORY, Image, build, ensure_base_image, pull_if_missing
 from lab.containers.leftovers import RUN_LABEL, docker
 from lab.errors import NotAvailableError, may_skip
-from lab.runners.manual_pages import command_of_a_page
+from lab.runners.manual_pages import documented_command
 from lab.runners.playbooks import AWX
 from lab.servers.ports import PortReservation
-from lab.servers.web_server import Answer, Asked, WebServer
+from lab.servers.web_server import Answer, HttpRequest, WebServer
 
 STAND_IN = f"{REPOSITORY}:for-awx"
 REGISTRY = Image("registry", "bookworm", "docker-registry")
@@ -38,12 +38,12 @@ DOCKER = '#!/bin/sh\n[ "$1" != build ] || {{ shift; set -- build --network=host 
 def base_image(docker_host: str, tmp_path: Path) -> str:
     """The name of the base image, or of a stand-in if no registry has it. With CI=true no stand-in will do."""
     name = yaml.safe_load((AWX / "execution-environment.yml").read_text())["images"]["base_image"]["name"]
-    if pulled(name):
+    if pull_if_missing(name):
         return str(name)
     missing = NotAvailableError(f"the base image {name}, for which a Debian stood in: open the way to its registry")
     if not may_skip(missing):
         raise missing
-    ensure_base("trixie")
+    ensure_base_image("trixie")
     context = tmp_path / "base"
     context.mkdir()
     shutil.copy(CERTIFICATES, context)
@@ -82,7 +82,7 @@ def checkout(tmp_path: Path) -> Iterator[Path]:
     git(folder, "tag", asked["version"])
     git(folder, "gc", "--quiet")
 
-    def serve(asked: Asked) -> Answer:
+    def serve(asked: HttpRequest) -> Answer:
         file = folder / ".git" / urlsplit(asked.path).path.removeprefix("/redis_ha.sentinel.git/")
         return (HTTPStatus.OK, file.read_bytes()) if file.is_file() else (HTTPStatus.NOT_FOUND, b"")
 
@@ -98,7 +98,7 @@ def image(base_image: str, docker_host: str, registry: str, checkout: Path, tmp_
     (tmp_path / "docker").chmod(0o755)
     environment = {**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"}
     for beginning in ("ansible-builder build", "docker push"):
-        command = command_of_a_page(beginning).replace("images.example", registry)
+        command = documented_command(beginning).replace("images.example", registry)
         subprocess.run(["bash", "-c", command], cwd=checkout, env=environment, check=True)
     name = command.split()[-1]
     docker(docker_host, "image", "rm", name)

@@ -13,7 +13,7 @@ import redis
 from lab.clients.recorder import Recorder
 from lab.containers.images import Image, build
 from lab.containers.leftovers import RUN_LABEL, docker
-from lab.runners.manual_pages import command_of_a_page
+from lab.runners.manual_pages import documented_command
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 from lab.servers.ports import PortReservation
@@ -83,7 +83,7 @@ def test_every_server_runs_the_new_version_and_nothing_is_lost(ports: tuple[int,
     assert versions(ports) == {"7.0"}
     reached = "ansible_connection=community.docker.docker ansible_python_interpreter=/usr/bin/python3"
     inventory = "".join(f"{run_name}-{host} redis_ha_address={host} {reached}\n" for host in HOSTS)
-    command = command_of_a_page(COMMAND).replace("192.0.2.11:26379", sentinels[0])
+    command = documented_command(COMMAND).replace("192.0.2.11:26379", sentinels[0])
     with (
         Workspace(pipelining=False) as workspace,
         Recorder(sentinels, "mymaster", nodes=nodes, pause_ms=25.0, max_s=LONGEST_S) as recorder,

@@ -19,7 +19,7 @@ from tools.matrix import ENDS, ROOT, environments_of, variables
 from tools.parts import PARTS, short_run_of
 from tools.suites import LINTERS, SCENARIOS, SUITES, Program, Step
 
-from lab.containers.engine import lacking
+from lab.containers.engine import missing_docker_requirement
 from lab.errors import SKIPPED_FILE, NotAvailableError, may_skip
 
 # What runs if the command line selects nothing, as with a plain `make matrix`.
@@ -34,7 +34,7 @@ def run_step(session: nox.Session, step: Step, skipped_file: str) -> bool:
     """
     program, *words = step.words(session.posargs)
     environment = {SKIPPED_FILE: skipped_file, **step.variables}
-    if isinstance(step, Program) and step.line.startswith(SCENARIOS) and (missing := lacking()):
+    if isinstance(step, Program) and step.line.startswith(SCENARIOS) and (missing := missing_docker_requirement()):
         raise NotAvailableError(f"{missing}; then run `make molecule`")
     if step.case:
         tests, modules = environments_of(step.case)

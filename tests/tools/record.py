@@ -24,7 +24,7 @@ from tools.surface import unpacked
 from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.errors import LabError
-from lab.releases.plays import CASES, outcome, plays_of
+from lab.releases.plays import CASES, outcome, recorded_play_names
 from lab.releases.records import (
     COMMITS,
     FOLDER,
@@ -150,7 +150,9 @@ def record_plays(tree: Path, folder: Path, patterns: Sequence[str]) -> None:
     """Keep how the plays end whose names match one of some patterns."""
     path = folder / "plays.json"
     with two_deployments() as servers:
-        for name in (name for name in plays_of(folder.name) if any(fnmatchcase(name, pattern) for pattern in patterns)):
+        for name in (
+            name for name in recorded_play_names(folder.name) if any(fnmatchcase(name, pattern) for pattern in patterns)
+        ):
             with CASES[name].site(*servers) as site:
                 ended = CASES[name].run(site, ANSIBLE_COLLECTIONS_PATH=str(tree.parents[2]))
                 found = {**(json.loads(path.read_text()) if path.exists() else {}), name: outcome(site, ended)}

@@ -33,7 +33,7 @@ from pathlib import Path
 from tools.matrix import CASES, Case
 
 from lab.errors import NotAvailableError, may_skip
-from lab.runners.interpreters import FLOOR, SUITES, interpreter, make_environment, pip_for_others
+from lab.runners.interpreters import FLOOR, SUITES, interpreter, make_environment, pip_for_other_python
 
 ROOT = Path(__file__).resolve().parents[2]
 HOME = ROOT / ".cache" / "sanity"
@@ -115,7 +115,9 @@ def prepare_home() -> None:
     cache = HOME / ".ansible" / "test" / "cache"
     cache.mkdir(parents=True, exist_ok=True)
     for version in PIP_VERSIONS:
-        (cache / f"get_pip_{version}.py").write_text(GET_PIP.format(home=str(HOME / "pip"), pip=pip_for_others(LOG)))
+        (cache / f"get_pip_{version}.py").write_text(
+            GET_PIP.format(home=str(HOME / "pip"), pip=pip_for_other_python(LOG))
+        )
     folder = HOME / ".config" / "pip"
     folder.mkdir(parents=True, exist_ok=True)
     with (folder / "pip.conf").open("w") as config:

@@ -41,19 +41,19 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from lab.containers.engine import EngineUnusableError, answers, end_with_parent, own_engine
+from lab.containers.engine import EngineUnusableError, end_with_parent, engine_is_running, private_engine
 from lab.containers.leftovers import (
     RUN_LABEL,
-    EngineTroubleError,
-    Swept,
+    CleanupResult,
+    DockerCommandError,
+    clean_up_engine,
+    clean_up_run,
     docker,
+    find_leftovers,
     folder_of_this_run,
     remove_folders_of_dead_runs,
-    sweep_engine,
-    sweep_run,
-    traces,
 )
-from lab.signals import interruptible, listen
+from lab.signals import install_signal_handlers, interruptible
 
 ROOT = Path(__file__).resolve().parents[2]
 IN_PARALLEL = ("--workers=3", "--continue-on-failure")
@@ -126,7 +126,7 @@ class Run:
         if recap := _RECAP.match(line):
             self.failed[recap["name"]] = self.failed.get(recap["name"], False) or recap["failed"] != "0"
 
-    def swept(self, swept: Swept, *, expected: bool) -> None:
+    def swept(self, swept: CleanupResult, *, expected: bool) -> None:
         """Record what was removed after the run. It counts as left behind unless it was `expected`. What could not be removed always counts."""
         if expected:
             for what in swept.removed:
@@ -138,22 +138,22 @@ class Run:
 
 def main(words: Sequence[str]) -> int:
     """Run Molecule, or another command. Return its exit code, or 1 if something is left behind or a scenario did not run."""
-    listen()
-    before = traces(used=True)
+    install_signal_handlers()
+    before = find_leftovers(used=True)
     run = Run()
     wanted = scenarios_of(words)
     # The scenario `site` selects its tests by this.
     os.environ.setdefault("LAB_MARKERS", "not exhaustive" if list(words) in ([], ["rest"]) else "")
     try:
         code = _do(_commands_for(wanted) or [words], run)
-    except (EngineTroubleError, EngineUnusableError, TroubleError) as trouble:
+    except (DockerCommandError, EngineUnusableError, TroubleError) as trouble:
         print(f"scenarios: {trouble}", file=sys.stderr)
         code = 1
     except SystemExit as end:
         print(f"scenarios: ended by {signal.Signals(int(end.code or 0) - 128).name}", file=sys.stderr)
         code = int(end.code or 0)
     # What a process still uses belongs to another run, because all processes of this one have ended.
-    run.left += sorted(traces(used=False) - before)
+    run.left += sorted(find_leftovers(used=False) - before)
     _tell(run.figures)
     for name, seconds in run.took_s.items():
         print(f"{'FAILED' if run.failed.get(name, True) else 'passed'}  {name:<24} {seconds:6.1f} s")
@@ -193,7 +193,7 @@ def words_for(scenarios: set[str]) -> list[str]:
 def _do(commands: Sequence[Sequence[str]], run: Run) -> int:
     """Build the images, and run all commands on one engine. Return the exit code of the first one that failed, or 0."""
     docker_host = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")
-    theirs = answers(docker_host)
+    theirs = engine_is_running(docker_host)
     images = _DEFAULT_IMAGES if list(commands) == [_PLAIN_TEST] else ()
     code = _make_images(docker_host if theirs else None, run, images)
     if code or commands[0][0] == "images":
@@ -201,7 +201,7 @@ def _do(commands: Sequence[Sequence[str]], run: Run) -> int:
     with contextlib.ExitStack() as stack:
         inside: Sequence[str] = ()
         if not theirs:
-            docker_host, inside = stack.enter_context(own_engine(isolated=True))
+            docker_host, inside = stack.enter_context(private_engine(isolated=True))
             _clear(docker_host)
         codes = [_beside(words, run, docker_host, inside) for words in commands]
     return next(filter(None, codes), 0)
@@ -224,7 +224,7 @@ def _beside(words: Sequence[str], run: Run, docker_host: str, inside: Sequence[s
             code = molecule(words, run, environment, inside)
             ended = True
         finally:
-            run.swept(sweep_run(docker_host, run.name, isolated=bool(inside)), expected=not ended)
+            run.swept(clean_up_run(docker_host, run.name, isolated=bool(inside)), expected=not ended)
         results = sorted(Path(environment["LAB_RESULTS"]).glob("*.json"))
         run.figures += [json.loads(path.read_text()) for path in results]
     return code
@@ -245,8 +245,8 @@ def _run_in_lab(words: Sequence[str], run: Run, environment: Mapping[str, str], 
         engine("network", "create", f"--{label}", *addresses, run.name)
         octets = {"LAB_SECOND_OCTET": str(second), "LAB_THIRD_OCTET": str(third)}
         code = _watch([*_together(inside), "molecule", *words], {**environment, **octets}, run)
-        # Docker may refuse (see `sweep_run`). The caller's sweep reports what is really left.
-        with contextlib.suppress(EngineTroubleError):
+        # Docker may refuse (see `clean_up_run`). The caller's sweep reports what is really left.
+        with contextlib.suppress(DockerCommandError):
             for container in engine("ps", "--all", "--quiet", "--filter", label).split():
                 engine("rm", "--force", "--volumes", container)
             engine("network", "rm", run.name)
@@ -256,7 +256,7 @@ def _run_in_lab(words: Sequence[str], run: Run, environment: Mapping[str, str], 
 def _make_images(docker_host: str | None, run: Run, names: Sequence[str]) -> int:
     """Make these images, or all, on the engine that answers. If none does, start one that can reach the same network as this machine."""
     if docker_host is None:
-        with own_engine(isolated=False) as (own_host, inside):
+        with private_engine(isolated=False) as (own_host, inside):
             _clear(own_host)
             return _build(own_host, inside, run, names, ours=True)
     return _build(docker_host, (), run, names, ours=False)
@@ -274,14 +274,14 @@ def _build(docker_host: str, inside: Sequence[str], run: Run, names: Sequence[st
         finally:
             # A rebuilt image leaves the previous one without a name, so something is removed even after a success.
             mark = f"LAB_RUN={run.name}\0"
-            swept = sweep_engine(docker_host, mark) if ours else sweep_run(docker_host, run.name)
+            swept = clean_up_engine(docker_host, mark) if ours else clean_up_run(docker_host, run.name)
             run.swept(swept, expected=not ended or code == 0)
     return code
 
 
 def _clear(docker_host: str) -> None:
     """Remove what killed runs have left: their processes, their folders, and what is theirs on the engine of this checkout."""
-    swept = sweep_engine(docker_host, f"LAB_ROOT={ROOT}\0")
+    swept = clean_up_engine(docker_host, f"LAB_ROOT={ROOT}\0")
     for what in (*swept.removed, *remove_folders_of_dead_runs()):
         print(f"removed from an earlier run: {what}")
     if swept.remaining:

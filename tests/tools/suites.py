@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 
 from tools.matrix import ENDS, Case
 
-from lab.servers.binaries import SERVERS_VARIABLE, further_specs
+from lab.servers.binaries import SERVERS_VARIABLE, conda_forge_specs
 from lab.servers.deployment import FOLDER_VARIABLE
 
 
@@ -113,8 +113,8 @@ def on_further_servers(tests: Pytest) -> Pytest:
     return replace(
         tests.only(MAIN),
         paths=["tests/integration/modules"],
-        options=["-k", " or ".join(further_specs())],
-        variables={**tests.variables, SERVERS_VARIABLE: ",".join(further_specs())},
+        options=["-k", " or ".join(conda_forge_specs())],
+        variables={**tests.variables, SERVERS_VARIABLE: ",".join(conda_forge_specs())},
     )
 
 

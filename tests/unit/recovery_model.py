@@ -24,7 +24,7 @@ from unit.faults import Killed
 from unit.membership_model import Pool
 from unit.runs import assert_plain
 
-from lab.faults.write_commands import changes
+from lab.faults.write_commands import mutating_commands
 
 NAME = "mymaster"
 NODES = [Address(f"10.0.0.{number}", 6379) for number in (1, 2, 3)]
@@ -57,7 +57,7 @@ class Node:
     started_s: float = 0.0
     killed_s: float = 0.0
     loads_until_s: float = 0.0
-    changes: int = 0
+    mutating_commands: int = 0
     saves: int = 0
     served: int = 0
     loaded: int = 0
@@ -84,7 +84,7 @@ class Sentinel:
 
 
 class Model(Clock):
-    """Implements `lab.faults.random_outages.Stage`. With `modern`, a master that loads a snapshot keeps its history, as from Redis 7.0 on.
+    """Implements `lab.faults.random_outages.FaultTarget`. With `modern`, a master that loads a snapshot keeps its history, as from Redis 7.0 on.
 
     Attributes:
         before_order: Called before each command that changes something, with the server and the command.
@@ -282,7 +282,7 @@ class Model(Clock):
             return ReplyError(str(address), "NOPERM", "no permission")
         if words[:2] == ["CONFIG", "SET"] and isinstance(server, Node) and self._is_loading(server) and not self.modern:
             return ReplyError(str(address), "ERR", "Only CONFIG GET is allowed during loading")
-        if changes([words]):
+        if mutating_commands([words]):
             self.before_order(address, " ".join(words))
             self.orders.append(f"{address} {' '.join(words)}")
         return self._of_node(server, words) if isinstance(server, Node) else self._of_sentinel(address, server, words)

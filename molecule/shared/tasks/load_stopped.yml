@@ -27,7 +27,7 @@
       - recording.writes_acknowledged >= 20 * load_writers | default(4) | int
       - recording.resynchronizations.unread == []
       - not recording.timed_out
-      - recording.longest_gap_s < recording.times_slower * load_longest_gap_s | default(60)
+      - recording.longest_gap_s < recording.slowdown_factor * load_longest_gap_s | default(60)
     fail_msg: "{{ recording | to_json }}"
     quiet: true
 

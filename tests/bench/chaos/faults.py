@@ -23,8 +23,8 @@ from bench.chaos.wire import answer
 from bench.chaos.writers import Writers, held_by
 from bench.strategies import MASTER
 from lab import LabError, Process
-from lab.faults.latency import Distance, Link, Tap
-from lab.faults.write_commands import Transactions, changes, commands_of
+from lab.faults.latency import LatencyProxy, Link, TrafficHook
+from lab.faults.write_commands import Transactions, mutating_commands, parse_commands
 
 _FENCES = ("CLIENT PAUSE", "CONFIG SET min-replicas-")
 _BETWEEN_STUTTERS_S = 0.25
@@ -33,7 +33,7 @@ _ARRIVAL_S = 0.2
 """How long a server gets to act on a message that was held up."""
 
 
-class Saboteur(Tap):
+class Saboteur(TrafficHook):
     """The faults of one run of the module.
 
     Attributes:
@@ -49,7 +49,7 @@ class Saboteur(Tap):
         meddled: Whether something else than the module may have changed roles.
     """
 
-    def __init__(self, faults: Sequence[Fault], servers: Servers, proxy: Distance, writers: Writers) -> None:
+    def __init__(self, faults: Sequence[Fault], servers: Servers, proxy: LatencyProxy, writers: Writers) -> None:
         self.pid: Future[int] = Future()
         self.log: list[tuple[float, str]] = []
         self.orders = 0
@@ -74,14 +74,14 @@ class Saboteur(Tap):
         if self.killed or self._run_ended.is_set():
             return False
         commands = self._transactions.run_by(link, data)
-        order = "; ".join(" ".join(command) for command in changes(commands))
+        order = "; ".join(" ".join(command) for command in mutating_commands(commands))
         if any(command[0].upper() in ("INFO", "ROLE") for command in commands):
             self.looked_s[link.server] = time.monotonic()
         if order or not self.looked_s:
             self._writers.hurry()
         if not self.orders and not any(fence in order for fence in _FENCES):
             return True
-        words = order or "; ".join(" ".join(command[:2]) for command in commands_of(data))
+        words = order or "; ".join(" ".join(command[:2]) for command in parse_commands(data))
         self._count(order)
         self.log.append((time.monotonic(), f"{self._messages} to {link.server}: {words}"))
         passes = True

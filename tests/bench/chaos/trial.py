@@ -21,8 +21,8 @@ from bench.chaos.servers import Servers, saved_master, servers_of
 from bench.chaos.writers import Writers, held_by
 from bench.strategies import MASTER
 from lab import LabError
-from lab.faults.latency import Distance
-from lab.machine_load import times_slower
+from lab.faults.latency import LatencyProxy
+from lab.machine_load import slowdown_factor
 from lab.runners.modules import RunningModule
 
 KILLED = "killed"
@@ -93,7 +93,7 @@ def _attempt_once(plan: Plan, collections: Path, evidence: Path) -> Verdict:
     with servers_of(plan) as servers:
         nodes = [node.address for node in servers.nodes]
         with (
-            Distance([process.address for process in servers.by_name.values()], 0) as proxy,
+            LatencyProxy([process.address for process in servers.by_name.values()], 0) as proxy,
             Writers(nodes, servers.deployment.sentinel_addresses) as writers,
         ):
             trial = _Trial(plan, servers, proxy, writers, collections)
@@ -105,7 +105,7 @@ def _attempt_once(plan: Plan, collections: Path, evidence: Path) -> Verdict:
 
 
 class _Trial:
-    def __init__(self, plan: Plan, servers: Servers, proxy: Distance, writers: Writers, collections: Path) -> None:
+    def __init__(self, plan: Plan, servers: Servers, proxy: LatencyProxy, writers: Writers, collections: Path) -> None:
         self.verdict = Verdict(plan, plan.single)
         self._plan, self._servers, self._proxy, self._writers = plan, servers, proxy, writers
         self._collections = collections
@@ -197,7 +197,7 @@ class _Trial:
         with RunningModule("failover", collections=self._collections, **options) as running:
             saboteur.pid.set_result(running.process.pid)
             try:
-                return running.result(_RUN_S * times_slower())
+                return running.result(_RUN_S * slowdown_factor())
             except LabError as error:
                 if not saboteur.killed:
                     self._find(UNTRUE, str(error))
@@ -225,7 +225,7 @@ class _Trial:
 
     def _repeat_the_command(self) -> bool:
         """Run the module until it succeeds. Return whether it did."""
-        deadline_s = time.monotonic() + _HEAL_S * times_slower()
+        deadline_s = time.monotonic() + _HEAL_S * slowdown_factor()
         while True:
             self._run(())
             if self.verdict.outcomes[-1] in _DONE:
@@ -247,7 +247,7 @@ class _Trial:
 def _comes(condition: Callable[[], object]) -> bool:
     began_s = time.monotonic()
     while not condition():
-        if time.monotonic() - began_s > _HEAL_S * times_slower():
+        if time.monotonic() - began_s > _HEAL_S * slowdown_factor():
             return False
         time.sleep(_POLL_S)
     return True

@@ -19,7 +19,7 @@ from bench.outages.oracle import MOST_COMMANDS, Run, Writes
 from bench.outages.plans import Plan
 from bench.outages.reading import Orders, first_command, orders_in, remedies_of
 from bench.outages.stage import Stage
-from lab.faults.node_faults import dropping_packets
+from lab.faults.node_faults import blackhole_address
 from lab.servers.queries import NAME
 
 STATUS_INTERVAL_S = 3.0
@@ -108,7 +108,7 @@ class Operator:
         assert orders.command
         stage, (module, options) = self._stage, orders.command
         self._note("runs", f"{module} {options}")
-        with dropping_packets() as nowhere, self._reading_progress() as environment:
+        with blackhole_address() as nowhere, self._reading_progress() as environment:
             isolation = {"address_map": {stage.isolated.address: nowhere}, "timeout": 25} if stage.isolated else {}
             result = self._run_module(module, environment=environment, **{**options, **isolation})
         ended_s, after = time.time() - self._arrived_s, stage.readable()

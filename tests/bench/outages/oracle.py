@@ -12,7 +12,12 @@ from itertools import pairwise
 from typing import Any
 
 from bench.outages.plans import Plan
-from lab.runners.remedies import all_printed, names_a_loss, pastes_unsaid_loss, words_besides_commands
+from lab.runners.remedies import (
+    offers_accept_loss_without_warning,
+    printed_commands,
+    warns_of_data_loss,
+    words_besides_commands,
+)
 
 Writes = frozenset[int]
 ByNode = Mapping[str, Writes]
@@ -151,7 +156,7 @@ def _is_green(runs: Sequence[Run]) -> bool:
 
 
 def _gone_by_paste(record: Record) -> Writes:
-    if len(record.runs) < 2 or names_a_loss(record.runs[0].result["msg"]) or record.runs[1].is_loss_named:
+    if len(record.runs) < 2 or warns_of_data_loss(record.runs[0].result["msg"]) or record.runs[1].is_loss_named:
         return frozenset()
     pasted = record.runs[1]
     earlier = frozenset(number for number, at_s in record.acknowledged_s.items() if at_s < pasted.ended_s)
@@ -202,11 +207,13 @@ def _of_rules(run: Run, _record: Record) -> Iterator[tuple[str, str]]:
     result = run.result
     if run.promotable:
         yield "promotable", f"Sentinel may promote the held {run.promotable}"
-    if pastes_unsaid_loss(result["msg"]):
+    if offers_accept_loss_without_warning(result["msg"]):
         yield "unsaid loss", result["msg"]
     if result["outcome"] == "refused":
         has_choices = result["certainty"] == "unknown"
-        if len(words_besides_commands(result)) > MOST_WORDS or (all_printed(result["msg"])[1:] and not has_choices):
+        if len(words_besides_commands(result)) > MOST_WORDS or (
+            printed_commands(result["msg"])[1:] and not has_choices
+        ):
             yield "long refusal", result["msg"]
 
 

@@ -9,7 +9,7 @@ import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from lab.runners.remedies import all_printed, names_a_loss
+from lab.runners.remedies import printed_commands, warns_of_data_loss
 
 _START = re.compile(
     r"(?P<veto>[Dd]o not start)|[Ss]tart \S+:\d+ as it is|Start it[.,]"
@@ -42,9 +42,9 @@ def gives_consent(options: Mapping[str, Any]) -> bool:
 
 def first_command(text: str) -> Orders:
     """The orders for an operator who can only paste."""
-    command = next(iter(all_printed(text)), None)
+    command = next(iter(printed_commands(text)), None)
     label = text.partition("ansible localhost")[0]
-    is_named = names_a_loss(text) or bool(re.search(r"Only if .*\b(lost|loses?)\b", label))
+    is_named = warns_of_data_loss(text) or bool(re.search(r"Only if .*\b(lost|loses?)\b", label))
     return Orders(command=command, is_loss_named=bool(command and gives_consent(command[1]) and is_named))
 
 

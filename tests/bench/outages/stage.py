@@ -22,9 +22,9 @@ import redis
 from bench.outages.network import ADDRESSES, NAMES, resolve, set_firewall
 from bench.outages.plans import Plan, Step
 from lab import Deployment, Process, find_server
-from lab.servers.deployment import Place
-from lab.servers.files import configure
-from lab.servers.queries import NAME, reported
+from lab.servers.deployment import ProcessSlot
+from lab.servers.files import edit_config_file
+from lab.servers.queries import NAME, reported_master
 
 WRITE_INTERVAL_S = 0.2
 BALLAST_KEYS = 5000
@@ -111,7 +111,7 @@ class Application:
 
     def master(self) -> Process | None:
         running = [sentinel for sentinel in self._sentinels if sentinel.alive]
-        return self._deployment.process(reported(running[0])) if running else None
+        return self._deployment.process(reported_master(running[0])) if running else None
 
     @contextmanager
     def writing(self) -> Iterator[None]:
@@ -135,7 +135,7 @@ def deployment_of(plan: Plan) -> Deployment:
     """A deployment with the plan's persistence. A full sync begins as late as it does by default."""
     is_since_7 = find_server(plan.server).version >= (7, 0, 0)
 
-    def lines(place: Place) -> list[str]:
+    def lines(place: ProcessSlot) -> list[str]:
         found = ["repl-backlog-size 1mb", *["repl-diskless-sync yes", "repl-diskless-sync-delay 5"] * is_since_7]
         found += ["min-replicas-to-write 1"] * (plan.trait == "min-replicas")
         found += [f"replica-announce-ip {place.host}"] * (plan.hosts == "names")
@@ -143,7 +143,7 @@ def deployment_of(plan: Plan) -> Deployment:
             return [*found, "appendonly yes"]
         return [*found, "save 3600 1"] if _saves(plan, place.index) else found
 
-    def sentinel_lines(place: Place) -> list[str]:
+    def sentinel_lines(place: ProcessSlot) -> list[str]:
         by_name = ("resolve-hostnames yes", "announce-hostnames yes", f"announce-ip {place.host}")
         return [f"sentinel {line}" for line in by_name if plan.hosts == "names"]
 
@@ -359,14 +359,14 @@ class Stage:
             f"sentinel monitor {NAME} {first.host} {first.port} 2",
             f"sentinel down-after-milliseconds {NAME} {self._plan.down_after_ms}",
         ]
-        configure(sentinel, ["sentinel "], own)
+        edit_config_file(sentinel, ["sentinel "], own)
 
     def reset_node(self, host: int) -> None:
         self.stop_node(host)
         self._configure_master(host, self.nodes[0] if host else None)
 
     def _configure_master(self, host: int, master: Process | None) -> None:
-        configure(self.nodes[host], ["replicaof"], [f"replicaof {master.host} {master.port}"] if master else [])
+        edit_config_file(self.nodes[host], ["replicaof"], [f"replicaof {master.host} {master.port}"] if master else [])
 
     def boot_as_replica(self, host: int) -> None:
         self._configure_master(host, self.application.master())
@@ -374,7 +374,7 @@ class Stage:
         self.deployment.wait_for(lambda: self.nodes[host].command("ROLE")[3] == "connected", 60, "the link")
 
     def boot_with(self, host: int, lines: Iterable[str]) -> None:
-        configure(self.nodes[host], add=list(lines))
+        edit_config_file(self.nodes[host], add=list(lines))
         self.boot(host)
 
     def boot(self, host: int) -> None:
@@ -388,7 +388,7 @@ class Stage:
             shutil.rmtree(f"{folder}.boot", ignore_errors=True)
             shutil.copytree(folder, f"{folder}.boot")
             if self._plan.loads_slowly and node.server.version >= (7, 0, 0):
-                configure(node, add=["key-load-delay 700", "loading-process-events-interval-bytes 1024"])
+                edit_config_file(node, add=["key-load-delay 700", "loading-process-events-interval-bytes 1024"])
             self.booted_s[node] = time.time()
             node.launch()
             self.deployment.wait_for(lambda: node.command("INFO", "server", timeout_s=60), 30, "the node to answer")

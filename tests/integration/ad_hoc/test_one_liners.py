@@ -17,8 +17,8 @@ import pytest
 
 from lab import Deployment
 from lab.runners.ad_hoc import read_results
-from lab.runners.manual_pages import is_as_shown, with_addresses
-from lab.runners.playbooks import CommandLines, Workspace
+from lab.runners.manual_pages import matches_documented_output, replace_example_addresses
+from lab.runners.playbooks import ProcessListScanner, Workspace
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGE = "".join((ROOT / "docs/guides" / name).read_text() for name in ("switchover.md", "connecting.md"))
@@ -79,8 +79,10 @@ def session() -> Iterator[Session]:
     ):
         deployment.ask_every_second()
         _fill(workspace)
-        script = "set -euo pipefail\n" + f"echo '{END}'\n".join(with_addresses(deployment, block) for block in blocks())
-        with CommandLines(list(PASSWORDS.values())) as processes:
+        script = "set -euo pipefail\n" + f"echo '{END}'\n".join(
+            replace_example_addresses(deployment, block) for block in blocks()
+        )
+        with ProcessListScanner(list(PASSWORDS.values())) as processes:
             ran = subprocess.run(
                 ["bash"],
                 input=script,
@@ -138,7 +140,7 @@ def test_each_does_what_the_page_says(session: Session) -> None:
     (left,) = session.block("avoid=192.0.2.21").results
     assert (left["outcome"], left["lossless"], left["old_master"]["host"]) == ("switched", True, first.host)
     assert left["new_master"]["host"] != first.host
-    assert is_as_shown("docs/guides/switchover.md", session.block("avoid=192.0.2.21").output)
+    assert matches_documented_output("docs/guides/switchover.md", session.block("avoid=192.0.2.21").output)
     (back,) = session.block("target=192.0.2.21:6379 brief").results
     assert back["new_master"] == {"host": first.host, "port": first.port}
     (elsewhere,) = session.block("expected_master=").results

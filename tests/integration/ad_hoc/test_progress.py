@@ -20,7 +20,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.steps import STEPS
 
 from lab import Deployment
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 from lab.runners.ad_hoc import ad_hoc_command
 from lab.runners.modules import PYTHON
 from lab.runners.playbooks import Workspace
@@ -146,7 +146,7 @@ def test_a_run_tells_each_step_while_it_lasts() -> None:
         result = shown.first("localhost | CHANGED")
         assert result.at_s - shown.first(" s  settle ").at_s > 2.0, "it was shown while it lasted"
         assert all(line.at_s <= result.at_s for line in shown.told)
-        assert shown.longest_silence_s <= MAX_SILENCE_S * times_slower(), shown.text
+        assert shown.longest_silence_s <= MAX_SILENCE_S * slowdown_factor(), shown.text
         assert not list((workspace.home / "ansible").glob("tmp/*")), "the file is gone"
 
         fenced = ad_hoc(workspace, arguments)
@@ -163,7 +163,7 @@ def test_a_run_that_hangs_says_that_it_is_at_work() -> None:
         shown = at_a_terminal(command, {**os.environ, **workspace.environment()}, silent.see)
     assert '"error": "sentinel_unreachable"' in shown.text
     assert "the reply timed out" not in shown.text, "the line was shown twice before the time was up"
-    assert shown.longest_silence_s <= MAX_SILENCE_S * times_slower(), shown.text
+    assert shown.longest_silence_s <= MAX_SILENCE_S * slowdown_factor(), shown.text
 
 
 def test_a_job_of_awx_tells_it_too() -> None:

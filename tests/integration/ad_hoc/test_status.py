@@ -19,7 +19,7 @@ from lab.runners.ad_hoc import ad_hoc_command, read_results
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 from lab.servers.ports import PortReservation
-from lab.servers.queries import keys_of, reported
+from lab.servers.queries import keys_of, reported_master
 
 NAMES = ("cache", "queue", "{{7*7}}")
 
@@ -68,7 +68,7 @@ def test_healthy_masters_get_a_row_each_and_no_more(deployment: Deployment) -> N
 
 
 def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_pasted():
-    with broken_deployments.patient_deployment() as sick, Workspace() as workspace:
+    with broken_deployments.deployment_with_passive_sentinels() as sick, Workspace() as workspace:
         state = broken_deployments.master_and_two_sentinels_are_dead(sick)
         sentinels = ",".join(sick.sentinel_addresses)
         sick.wait_for(
@@ -85,7 +85,7 @@ def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_paste
         (offer,) = [row for row in output.splitlines() if row.lstrip().startswith("ansible-playbook")]
         code, output = workspace.type(offer)
         assert code == 0, output
-        assert reported(sick.sentinels[0]) == state.master.address
+        assert reported_master(sick.sentinels[0]) == state.master.address
         assert keys_of(state.master) == state.keys
 
 

@@ -14,13 +14,13 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.awx.jobs import Workflow, launched
+from lab.awx.jobs import Workflow, api_launch_variables
 from lab.releases.records import HOSTS, inventory
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.runners.prompt import at_the_prompt
-from lab.runners.remedies import without_slow_saves
-from lab.servers.replica_priority import priority, shown_priorities
+from lab.runners.remedies import strip_slow_save_warnings
+from lab.servers.replica_priority import priorities_seen_by_sentinels, priority
 
 
 @pytest.fixture
@@ -57,7 +57,7 @@ def let_die(deployment: Deployment, replica: Process) -> None:
 def test_a_server_that_dies_after_the_plan_is_not_forgotten(deployment: Deployment, workspace: Workspace) -> None:
     first, second = deployment.replicas()
     let_die(deployment, first)
-    job = launched("forget", sentinels=deployment.sentinel_addresses[0], forget_dead_for=1)
+    job = api_launch_variables("forget", sentinels=deployment.sentinel_addresses[0], forget_dead_for=1)
     planned = workspace.run("forget.yml", job, check=True)
     assert plan_of(planned)["changes"] == [f"forget {first.address}"]
     let_die(deployment, second)
@@ -84,7 +84,9 @@ def test_a_server_that_dies_during_the_prompt_is_not_forgotten(deployment: Deplo
 @pytest.mark.exhaustive
 def test_the_deadline_of_a_cordon_counts_from_its_plan(deployment: Deployment, workspace: Workspace) -> None:
     replica = deployment.replicas()[0]
-    job = launched("cordon", sentinels=deployment.sentinel_addresses[0], cordon_hosts=replica.host, not_after="1h")
+    job = api_launch_variables(
+        "cordon", sentinels=deployment.sentinel_addresses[0], cordon_hosts=replica.host, not_after="1h"
+    )
     planned = workspace.run("cordon.yml", job, check=True)
     plan = plan_of(planned)
     # The hour passes while the approval waits. The survey's answer is still 1h.
@@ -130,7 +132,7 @@ def test_a_failback_node_may_follow_the_window(playbook: str, deployment: Deploy
     assert not plan_of(*workflow.run("failover"))
     assert deployment.master() is not master
     deployment.wait_ready()
-    job = launched(playbook, **asked, target=master.address, move_back_targets=f"mymaster={master.address}")
+    job = api_launch_variables(playbook, **asked, target=master.address, move_back_targets=f"mymaster={master.address}")
     run = workspace.run(f"{playbook}.yml", {**job, **workflow.artifacts, **asked})
     assert run.succeeded, run.stdout
     assert deployment.master() is master
@@ -153,9 +155,10 @@ def test_the_failback_node_of_the_manual_works_whatever_was_answered(
     assert deployment.master() is target
     deployment.wait_ready()
     run = workspace.run(
-        "move_back.yml", {**launched("move_back"), **workflow.artifacts, **launched("workflow", **answers)}
+        "move_back.yml",
+        {**api_launch_variables("move_back"), **workflow.artifacts, **api_launch_variables("workflow", **answers)},
     )
-    assert (run.succeeded, "WARNING" in without_slow_saves(run.stdout)) == (True, False), run.stdout
+    assert (run.succeeded, "WARNING" in strip_slow_save_warnings(run.stdout)) == (True, False), run.stdout
     assert "possible secrets" not in run.stdout
     assert deployment.master() is master
 
@@ -165,10 +168,12 @@ def test_a_limit_is_enough_to_launch_a_job_and_one_without_it_says_what_it_lacks
     deployment: Deployment, workspace: Workspace
 ) -> None:
     group = f"[shop]\nredis-1\n[shop:vars]\nredis_ha_sentinels={deployment.sentinel_addresses[0]}\nredis_ha_master_name=mymaster\n"
-    refusal = workspace.run("precheck.yml", launched("precheck"), inventory=group).message
+    refusal = workspace.run("precheck.yml", api_launch_variables("precheck"), inventory=group).message
     assert ("set redis_ha_master_name" in refusal, "as with --limit shop." in refusal) == (True, True), refusal
     assert 'answer the question "Name of the master"' in refusal
-    assert workspace.run("precheck.yml", launched("precheck"), inventory=group, options="--limit shop").succeeded
+    assert workspace.run(
+        "precheck.yml", api_launch_variables("precheck"), inventory=group, options="--limit shop"
+    ).succeeded
 
 
 @pytest.mark.exhaustive
@@ -176,7 +181,7 @@ def test_a_limit_is_enough_to_launch_a_job_and_one_without_it_says_what_it_lacks
 def test_the_confirmed_replica_is_promoted(playbook: str, deployment: Deployment, workspace: Workspace) -> None:
     def prefer(replica: Process, value: int) -> None:
         replica.command("CONFIG", "SET", "replica-priority", value)
-        deployment.wait_for(lambda: shown_priorities(deployment, replica) == {value}, 30, "the priority")
+        deployment.wait_for(lambda: priorities_seen_by_sentinels(deployment, replica) == {value}, 30, "the priority")
 
     confirmed, other = deployment.replicas()
     prefer(confirmed, 50)
@@ -232,9 +237,11 @@ def test_the_printed_answers_undo_a_failback_within_one_host(workspace: Workspac
         one_host.ask_every_second()
         master, replica = one_host.master(), one_host.replicas()[0]
         answers = {"sentinels": one_host.sentinel_addresses[0], "move_back_targets": f"mymaster={replica.address}"}
-        run = workspace.run("move_back.yml", launched("move_back", **answers))
+        run = workspace.run("move_back.yml", api_launch_variables("move_back", **answers))
         assert one_host.master() is replica, run.stdout
         (printed,) = re.findall(r"launch Sentinel move back with (.*)\.", run.stdout)
         one_host.wait_ready()
-        run = workspace.run("move_back.yml", launched("move_back", **dict(it.split("=", 1) for it in printed.split())))
+        run = workspace.run(
+            "move_back.yml", api_launch_variables("move_back", **dict(it.split("=", 1) for it in printed.split()))
+        )
         assert (run.succeeded, one_host.master()) == (True, master), run.stdout

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.awx.jobs import launched
+from lab.awx.jobs import api_launch_variables
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.replica_priority import priority, reset_priorities
 
@@ -38,7 +38,7 @@ def deployment(servers: Deployment) -> Deployment:
 
 
 def job(workspace: Workspace, deployment: Deployment, name: str, check: bool = False, **answers: Any) -> PlaybookRun:
-    variables = launched(name, sentinels=deployment.sentinel_addresses[0], **answers)
+    variables = api_launch_variables(name, sentinels=deployment.sentinel_addresses[0], **answers)
     return workspace.run(f"{name}.yml", variables, inventory=INVENTORY, check=check)
 
 

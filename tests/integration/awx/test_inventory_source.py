@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.awx.jobs import injected
+from lab.awx.jobs import credential_environment
 from lab.runners.inventories import list_inventory, write_source
 from lab.runners.playbooks import Workspace
 from lab.servers.certificates import make_certificates
@@ -22,7 +22,7 @@ PASSWORD = "of-the-nodes"
 def test_one_credential_has_password_and_certificates(auth_clients: bool, workspace: Workspace, tmp_path: Path) -> None:
     made = make_certificates(tmp_path, auth_clients=auth_clients)
     own = {"client_cert": made.client.cert.read_text(), "client_key": made.client.key.read_text()}
-    environment = injected(
+    environment = credential_environment(
         "Inventory source for Redis and Valkey",
         tmp_path,
         redis_password=PASSWORD,

@@ -24,8 +24,8 @@ from lab import Deployment, Process
 from lab.awx import jobs
 from lab.awx.jobs import Workflow, survey_answers
 from lab.releases.records import HOSTS, inventory
-from lab.runners.playbooks import CommandLines, PlaybookRun, Workspace, files_with
-from lab.servers.replica_priority import shown_priorities
+from lab.runners.playbooks import PlaybookRun, ProcessListScanner, Workspace, files_containing
+from lab.servers.replica_priority import priorities_seen_by_sentinels
 
 NODE_PASSWORD = f"node-{secrets.token_hex(12)}"
 SENTINEL_PASSWORD = f"sentinel-{secrets.token_hex(12)}"
@@ -63,7 +63,7 @@ def survey(name: str, deployment: Deployment, **answers: Any) -> dict[str, Any]:
 
 @pytest.fixture(scope="module")
 def injected() -> dict[str, str]:
-    return jobs.injected(redis_password=NODE_PASSWORD, sentinel_password=SENTINEL_PASSWORD)
+    return jobs.credential_environment(redis_password=NODE_PASSWORD, sentinel_password=SENTINEL_PASSWORD)
 
 
 def leaks(workspace: Workspace) -> list[str]:
@@ -76,7 +76,7 @@ def leaks(workspace: Workspace) -> list[str]:
         words = json.loads(note.read_text())["command"]
         assert not any(secret in word for secret in SECRETS for word in words)
     assert notes
-    return files_with(workspace.folder, SECRETS, but=lambda path: path.name in ("command", "vault-password"))
+    return files_containing(workspace.folder, SECRETS, but=lambda path: path.name in ("command", "vault-password"))
 
 
 def window(deployment: Deployment, workspace: Workspace, injected: dict[str, str], **answers: Any) -> Workflow:
@@ -95,7 +95,7 @@ def test_the_workflow_plans_then_makes_the_move_that_was_approved(
     shown = {**injected, "ANSIBLE_INJECT_INVOCATION": "true"}
     answers = {"postcheck_marker": "true", "report_title": "CHG0004711", "precheck_waivers": "", "not_after": "2h"}
     workflow = window(deployment, workspace, shown, **answers)
-    with CommandLines(SECRETS) as processes:
+    with ProcessListScanner(SECRETS) as processes:
         (checked,) = workflow.run("precheck", verbosity=4)
         assert checked.succeeded, checked.stdout
         assert deployment.master() is old
@@ -118,7 +118,7 @@ def test_the_workflow_plans_then_makes_the_move_that_was_approved(
     assert any("ansible-playbook" in program or "python" in program for program in processes.seen)
     assert not processes.found
     assert not leaks(workspace)
-    assert files_with(workspace.folder, SECRETS), "the search finds what is there: the runner's notes"
+    assert files_containing(workspace.folder, SECRETS), "the search finds what is there: the runner's notes"
     deployment.wait_ready()
 
     # The job is relaunched, or somebody else has made the move before the approval.
@@ -161,7 +161,7 @@ def test_the_everyday_workflow_finishes_a_cancelled_job_and_fails_back(
 
 @pytest.mark.exhaustive
 def test_a_wrong_password_names_the_field_of_the_credential(deployment: Deployment, workspace: Workspace) -> None:
-    wrong = jobs.injected(redis_password="wrong", sentinel_password=SENTINEL_PASSWORD)
+    wrong = jobs.credential_environment(redis_password="wrong", sentinel_password=SENTINEL_PASSWORD)
     run = workspace.run("failover.yml", survey("failover", deployment), environment=wrong, check=True)
     assert 'correct "Password of the data nodes" in the credential' in run.stdout
 
@@ -172,7 +172,9 @@ def prefer(deployment: Deployment, replica: Process) -> None:
     for node, priority in wanted.items():
         node.command("CONFIG", "SET", "replica-priority", priority)
     deployment.wait_for(
-        lambda: all(shown_priorities(deployment, node) == {it} for node, it in wanted.items()), 30, "the priorities"
+        lambda: all(priorities_seen_by_sentinels(deployment, node) == {it} for node, it in wanted.items()),
+        30,
+        "the priorities",
     )
 
 
@@ -237,7 +239,7 @@ def test_the_targets_of_a_failback_are_launched_through_the_api(
     target = deployment.replicas()[0]
     sent = {"sentinels": deployment.sentinel_addresses[0], "move_back_targets": f"mymaster={target.address}"}
     run = workspace.run(
-        "move_back.yml", jobs.launched("move_back", **sent, rewrite_config="false"), environment=injected
+        "move_back.yml", jobs.api_launch_variables("move_back", **sent, rewrite_config="false"), environment=injected
     )
     assert run.succeeded, run.stdout
     assert deployment.master() is target
@@ -249,7 +251,7 @@ def test_the_status_job_fails_as_fail_on_says(
 ) -> None:
     deployment.wait_ready()
     sent = {"sentinels": deployment.sentinel_addresses[0], "min_sentinels": 4, "fail_on": "critical"}
-    run = workspace.run("status.yml", jobs.launched("status", **sent), environment=injected)
+    run = workspace.run("status.yml", jobs.api_launch_variables("status", **sent), environment=injected)
     assert (run.status, run.artifacts["redis_ha_status"]["unhealthy"]) == ("failed", ["mymaster"])
 
 
@@ -289,7 +291,7 @@ def test_the_status_job_shows_everything_with_passwords_from_a_vault(
         check=False,
     )
     assert encrypted.returncode == 0, encrypted.stderr
-    with CommandLines(SECRETS) as processes:
+    with ProcessListScanner(SECRETS) as processes:
         run = workspace.run(
             "status.yml",
             survey("status", deployment, master_name=""),

@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 
-from lab.awx.fake_api import Awx, need_modules
+from lab.awx.fake_api import FakeAwx, require_awx_modules
 from lab.awx.jobs import TEMPLATES
 from lab.checkout import CHECKOUT
-from lab.runners.manual_pages import command_of_a_page
+from lab.runners.manual_pages import documented_command
 from lab.runners.playbooks import PlaybookRun, Workspace
 
 # The playbook has many tasks, and each of them starts a module.
@@ -28,10 +28,10 @@ ONLY_THE_PROJECT: dict[str, Any] = {"job_templates": [], "deployments_job_templa
 
 
 @pytest.fixture
-def awx(request: pytest.FixtureRequest) -> Iterator[Awx]:
-    need_modules()
+def awx(request: pytest.FixtureRequest) -> Iterator[FakeAwx]:
+    require_awx_modules()
     prefix = getattr(request, "param", "/api/")
-    with Awx(prefix, organizations=["Default"], inventories=["Hosts", "Deployments"]) as it:
+    with FakeAwx(prefix, organizations=["Default"], inventories=["Hosts", "Deployments"]) as it:
         it.make(
             "job_templates", {"name": "Sentinel status", "organization": it.named("organizations")["Default"]["id"]}
         )
@@ -42,14 +42,14 @@ def awx(request: pytest.FixtureRequest) -> Iterator[Awx]:
         yield it
 
 
-def try_to_set_up(workspace: Workspace, awx: Awx, **more: Any) -> PlaybookRun:
+def try_to_set_up(workspace: Workspace, awx: FakeAwx, **more: Any) -> PlaybookRun:
     """Run the command of docs/guides/awx.md, with further variables, which get the prefix `awx_setup_`."""
     given = json.dumps({f"awx_setup_{name}": value for name, value in more.items()})
-    command = f"{command_of_a_page('ansible-playbook awx/setup.yml')} -e '{given}'"
+    command = f"{documented_command('ansible-playbook awx/setup.yml')} -e '{given}'"
     return workspace.run_typed(command, inventory="", folder=CHECKOUT, environment=awx.environment)
 
 
-def set_up(workspace: Workspace, awx: Awx, **more: Any) -> PlaybookRun:
+def set_up(workspace: Workspace, awx: FakeAwx, **more: Any) -> PlaybookRun:
     """At no moment may a launch of a new workflow run only a part of it, or its nodes in another order."""
     earlier = awx.named("workflow_job_templates")
     run = try_to_set_up(workspace, awx, **more)
@@ -61,7 +61,7 @@ def set_up(workspace: Workspace, awx: Awx, **more: Any) -> PlaybookRun:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("awx", ["/api/", "/api/controller/"], indirect=True)
-def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: Awx, workspace: Workspace) -> None:
+def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: FakeAwx, workspace: Workspace) -> None:
     status, by_hand = awx.named("job_templates")["Sentinel status"], [awx.named("credentials")["Root"]["id"]]
     awx.belonging[status["url"], "credentials"] = list(by_hand)
     set_up(workspace, awx)
@@ -96,7 +96,7 @@ def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: Awx, works
 
 
 @pytest.mark.exhaustive
-def test_all_of_it_and_a_second_time(awx: Awx, workspace: Workspace) -> None:
+def test_all_of_it_and_a_second_time(awx: FakeAwx, workspace: Workspace) -> None:
     awx.make("credentials", {"name": "Sentinel", "credential_type": "Other"})
     more: dict[str, Any] = {
         "hosts_inventory": "Hosts",
@@ -125,7 +125,7 @@ def test_all_of_it_and_a_second_time(awx: Awx, workspace: Workspace) -> None:
     assert len(awx.items["project_updates"]) == updates + 1, "nothing else fetches a new version"
 
 
-def test_a_rerun_keeps_approvals_and_the_nodes_and_credentials_of_users(awx: Awx, workspace: Workspace) -> None:
+def test_a_rerun_keeps_approvals_and_the_nodes_and_credentials_of_users(awx: FakeAwx, workspace: Workspace) -> None:
     """AWX holds the workflow of an earlier release, to which a user has added two nodes. Only the templates of the workflows are set up."""
     organization = awx.named("organizations")["Default"]["id"]
     jobs = {
@@ -175,7 +175,7 @@ def test_a_rerun_keeps_approvals_and_the_nodes_and_credentials_of_users(awx: Awx
 
 @pytest.mark.exhaustive
 def test_the_teams_get_their_roles_and_an_administrator_of_the_organization_can_rerun(
-    awx: Awx, workspace: Workspace
+    awx: FakeAwx, workspace: Workspace
 ) -> None:
     galaxy = awx.make("credentials", {"name": "Ansible Galaxy", "credential_type": "Galaxy"})
     awx.belonging[awx.named("organizations")["Default"]["url"], "galaxy_credentials"] = [galaxy["id"]]
@@ -207,7 +207,7 @@ def test_the_teams_get_their_roles_and_an_administrator_of_the_organization_can_
     ("more", "cause"), [({}, "only a system administrator"), ({"approvers_team": "Aprovers"}, "has no team Aprovers")]
 )
 def test_a_refusal_names_its_cause_and_changes_nothing(
-    more: dict[str, str], cause: str, awx: Awx, workspace: Workspace
+    more: dict[str, str], cause: str, awx: FakeAwx, workspace: Workspace
 ) -> None:
     awx.is_system_administrator, before = False, json.dumps(awx.items)
     run = try_to_set_up(workspace, awx, **more)
@@ -230,7 +230,7 @@ def test_a_refusal_names_its_cause_and_changes_nothing(
     ],
 )
 def test_bad_input_gets_one_error_before_any_change(
-    more: dict[str, Any], cause: str, awx: Awx, workspace: Workspace
+    more: dict[str, Any], cause: str, awx: FakeAwx, workspace: Workspace
 ) -> None:
     awx.make("credentials", {"name": "Git", "credential_type": "SCM"})
     awx.make("inventories", {"name": "Taken", "organization": awx.make("organizations", {"name": "Other"})["id"]})
@@ -240,7 +240,7 @@ def test_bad_input_gets_one_error_before_any_change(
 
 
 @pytest.mark.exhaustive
-def test_ids_vaults_and_unused_names_are_not_refused(awx: Awx, workspace: Workspace) -> None:
+def test_ids_vaults_and_unused_names_are_not_refused(awx: FakeAwx, workspace: Workspace) -> None:
     for name in ("Vault 1", "Vault 2"):
         awx.make("credentials", {"name": name, "credential_type": "Vault", "kind": "vault"})
     git = awx.named("credentials")["Git"]["id"]
@@ -250,7 +250,7 @@ def test_ids_vaults_and_unused_names_are_not_refused(awx: Awx, workspace: Worksp
 
 
 @pytest.mark.exhaustive
-def test_a_failed_project_update_is_undone_so_that_jobs_still_start(awx: Awx, workspace: Workspace) -> None:
+def test_a_failed_project_update_is_undone_so_that_jobs_still_start(awx: FakeAwx, workspace: Workspace) -> None:
     awx.missing_branches = {""}
     assert "No job can start" in try_to_set_up(workspace, awx).stdout
     assert "No job can start" in try_to_set_up(workspace, awx).stdout, "the earlier settings fail, too"
@@ -263,7 +263,7 @@ def test_a_failed_project_update_is_undone_so_that_jobs_still_start(awx: Awx, wo
 
 
 @pytest.mark.exhaustive
-def test_a_rerun_restores_a_lost_link_and_keeps_the_machine_credential(awx: Awx, workspace: Workspace) -> None:
+def test_a_rerun_restores_a_lost_link_and_keeps_the_machine_credential(awx: FakeAwx, workspace: Workspace) -> None:
     few = {"job_templates": [TEMPLATES["Sentinel failover"]], "hosts_job_templates": [TEMPLATES[ROLLING]]}
     assert (
         "WARNING: no credential"
@@ -288,7 +288,7 @@ def test_a_rerun_restores_a_lost_link_and_keeps_the_machine_credential(awx: Awx,
     assert attached(awx, ROLLING) == {"Sentinel", "Root"}
 
 
-def attached(awx: Awx, template: str) -> set[str]:
+def attached(awx: FakeAwx, template: str) -> set[str]:
     """The names of the credentials of a job template."""
     ids = awx.belonging[awx.named("job_templates")[template]["url"], "credentials"]
     return {awx.items["credentials"][it]["name"] for it in ids}

@@ -22,7 +22,7 @@ from lab.checkout import CHECKOUT, COLLECTIONS
 from lab.clients.application import Application
 from lab.clients.libraries import CLUSTER_CLIENTS
 from lab.runners.make import REAL, checkout_for_make, environment_of_make
-from lab.runners.manual_pages import command_of_a_page
+from lab.runners.manual_pages import documented_command
 from lab.servers.cluster import Cluster
 from lab.servers.deployment import TEMPORARY_VARIABLES
 
@@ -36,7 +36,7 @@ def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) ->
     temporary.mkdir()
     page, out = tmp_path / "page.md", tmp_path / "moves.jsonl"
     shutil.copy(CHECKOUT / "docs/internals/benchmarks.md", page)
-    command = command_of_a_page("make bench BENCH_ARGS='--page docs/internals/benchmarks.md'")
+    command = documented_command("make bench BENCH_ARGS='--page docs/internals/benchmarks.md'")
     # The working tree stands in for the baseline, which a shallow clone lacks.
     briefly = command.replace(
         "docs/internals/benchmarks.md", f"{page} --cases proxy-1 --runs 1 --baseline= --out {out}"

@@ -17,9 +17,9 @@ import yaml
 
 from lab import Deployment
 from lab.clients.application import Application
-from lab.clients.libraries import find
+from lab.clients.libraries import find_library
 from lab.clients.runtimes import runtime
-from lab.runners.manual_pages import blocks
+from lab.runners.manual_pages import code_blocks
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 from lab.servers.binaries import specs_to_test
@@ -52,7 +52,7 @@ def test_idle_workers_do_not_exit_and_run_a_job_afterwards(server: str) -> None:
         # Celery pops anew each second, and at its defaults it exits if a fence by settings refuses that pop. docs/reference/clients.md has the setting.
         by_settings = deployment.server.version < (6, 2, 6)
         names = ("celery-5.5/channel-retry" if by_settings else "celery-5.5", "rq-2.6")
-        applications = [stack.enter_context(Application(find(name), deployment, ["idle"])) for name in names]
+        applications = [stack.enter_context(Application(find_library(name), deployment, ["idle"])) for name in names]
         for application in applications:
             application.wait_until_all_is_read(_PATIENCE_S)
         deployment.wait_ready()
@@ -72,7 +72,9 @@ def test_idle_workers_do_not_exit_and_run_a_job_afterwards(server: str) -> None:
 
 def hook(name: str, folder: Path) -> str:
     """Write a task file of docs/reference/clients.md as it stands there, and return its path."""
-    (block,) = (it for it in blocks() if it.page == "docs/reference/clients.md" and it.text.startswith(f"# {name},"))
+    (block,) = (
+        it for it in code_blocks() if it.page == "docs/reference/clients.md" and it.text.startswith(f"# {name},")
+    )
     (folder / name).write_text(block.text)
     return str(folder / name)
 
@@ -89,7 +91,7 @@ def celery_command(application: Application, folder: Path) -> Path:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["celery", "celery-5.5"])
 def test_the_hooks_of_the_manual_pause_and_resume_celery(name: str, workspace: Workspace, tmp_path: Path) -> None:
-    library = find(name)
+    library = find_library(name)
     with Deployment(down_after_ms=_DOWN_AFTER_MS) as deployment, Application(library, deployment, ["light"]) as celery:
         old_master, queue = deployment.master(), celery.works[0].queue
         # The queue fills up only if the worker has paused.

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment, LabError
-from lab.runners.inventories import Listing, list_inventory, read_by_a_play, write_source
+from lab.runners.inventories import InventoryListing, list_inventory, load_inventory_in_playbook, write_source
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 
@@ -42,7 +42,7 @@ def shared() -> Iterator[Deployment]:
         yield deployment
 
 
-def listing(workspace: Workspace, folder: Path, options: dict[str, Any], **environment: str) -> Listing:
+def listing(workspace: Workspace, folder: Path, options: dict[str, Any], **environment: str) -> InventoryListing:
     found = list_inventory(workspace, write_source(folder, options), {**CREDENTIALS, **environment})
     for secret in (PASSWORD, SENTINEL_PASSWORD):
         assert secret not in json.dumps(found.variables) + found.warnings
@@ -143,9 +143,9 @@ def test_what_is_kept_in_the_cache_is_used_until_it_is_flushed(
     again = listing(workspace, tmp_path, options, REDIS_SENTINEL_PASSWORD="wrong")
     assert (again.variables, again.groups) == (first.variables, first.groups)
     wrong = {**CREDENTIALS, "REDIS_SENTINEL_PASSWORD": "wrong"}
-    read_by_a_play(workspace, tmp_path / "sentinel.yml", wrong)
+    load_inventory_in_playbook(workspace, tmp_path / "sentinel.yml", wrong)
     with pytest.raises(LabError, match="refuses the login"):
-        read_by_a_play(workspace, tmp_path / "sentinel.yml", wrong, "--flush-cache")
+        load_inventory_in_playbook(workspace, tmp_path / "sentinel.yml", wrong, "--flush-cache")
 
 
 @pytest.mark.parametrize(

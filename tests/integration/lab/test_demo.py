@@ -17,8 +17,8 @@ from typing import Any
 import pytest
 
 from lab.clients.recorder import Recording
-from lab.demo import WIDTH, find_troubles
-from lab.machine_load import times_slower
+from lab.demo import WIDTH, find_problems
+from lab.machine_load import slowdown_factor
 from lab.runners.make import REAL, checkout_for_make, environment_of_make
 from lab.servers.deployment import TEMPORARY_VARIABLES
 
@@ -99,7 +99,7 @@ def test_it_ends_well_and_loses_nothing(shown: subprocess.CompletedProcess[str])
 def test_its_figures_are_those_of_the_two_ways(shown: subprocess.CompletedProcess[str]) -> None:
     plain, fenced = figures(shown.stdout, "longest gap without a lasting write")
     assert float(plain.replace(",", "")) > 5000
-    assert float(fenced.replace(",", "")) < 400 * times_slower()
+    assert float(fenced.replace(",", "")) < 400 * slowdown_factor()
     assert figures(shown.stdout, "outcome unknown to the application")[1] == "0"
     assert figures(shown.stdout, "full resynchronizations")[1] == "0"
 
@@ -116,7 +116,7 @@ def test_the_timeline_tells_the_order(shown: subprocess.CompletedProcess[str]) -
     # On a busy machine the last acknowledgement reaches its writer late. Then the line of the fence stands before the marked lines.
     assert timeline.find("acknowledges no more writes") < timeline.index(stopped[0]) + len(stopped[0])
     assert "the first write that lasts" in stopped[-2]
-    assert int(re.findall(r"(\d+) ms$", stopped[-1])[0]) < 400 * times_slower()
+    assert int(re.findall(r"(\d+) ms$", stopped[-1])[0]) < 400 * slowdown_factor()
 
 
 def test_it_fits_a_terminal_and_is_plain_text(shown: subprocess.CompletedProcess[str]) -> None:
@@ -176,5 +176,5 @@ def test_a_server_that_does_not_exist_is_named() -> None:
     ],
 )
 def test_what_makes_it_fail(result: dict[str, Any], flaw: dict[str, Any], trouble: str) -> None:
-    assert find_troubles({}, FLAWLESS) == []
-    assert find_troubles(result, replace(FLAWLESS, **flaw)) == [trouble]
+    assert find_problems({}, FLAWLESS) == []
+    assert find_problems(result, replace(FLAWLESS, **flaw)) == [trouble]

@@ -26,8 +26,8 @@ from redis.retry import Retry
 from lab import Deployment, LabError, NotReadyError, Process, find_server
 from lab.servers.binaries import known_specs
 from lab.servers.certificates import make_certificates
-from lab.servers.deployment import Place
-from lab.servers.ports import PortReservation, row_for_a_lab
+from lab.servers.deployment import ProcessSlot
+from lab.servers.ports import PortReservation, free_port_range
 
 
 def runs(pid: int) -> bool:
@@ -206,7 +206,7 @@ def test_nodes_are_spread_over_hosts() -> None:
 
 
 def test_configuration_lines_may_depend_on_the_place() -> None:
-    def priority(place: Place) -> list[str]:
+    def priority(place: ProcessSlot) -> list[str]:
         return [f"replica-priority {10 * (place.index + 1)}"]
 
     with Deployment(
@@ -225,7 +225,7 @@ def _value(answer: Any) -> str:
 
 
 def test_base_port_gives_a_row_of_ports() -> None:
-    with row_for_a_lab() as base_port, Deployment(base_port=base_port) as deployment:
+    with free_port_range() as base_port, Deployment(base_port=base_port) as deployment:
         assert [process.port for process in deployment.processes] == list(range(base_port, base_port + 6))
         with pytest.raises(LabError, match=f"port {base_port} is in use"):
             Deployment(base_port=base_port).start()

@@ -13,7 +13,7 @@ import pytest
 
 PROGRAM = """
 import signal, sys, threading
-from lab.signals import wait_until_told_to_end
+from lab.signals import wait_for_stop_signal
 
 number = signal.Signals[sys.argv[1]]
 ended = threading.Event()
@@ -25,7 +25,7 @@ def take_signals():
 signal.signal(number, lambda *_: None)
 taker = threading.Thread(target=take_signals)
 taker.start()
-wait_until_told_to_end()
+wait_for_stop_signal()
 ended.set()
 taker.join()
 signal.raise_signal(number)

@@ -27,7 +27,7 @@ from lab.clients.recorder import (
     resynchronizations,
     writer_program,
 )
-from lab.clients.recorder_writer import format_address, parse_address, reachable
+from lab.clients.recorder_writer import format_address, parse_address, reachable_address
 from lab.servers.certificates import make_certificates
 from lab.servers.deployment import TEMPORARY_VARIABLES
 from lab.servers.process import Process
@@ -358,6 +358,6 @@ def test_addresses_are_read_as_they_are_written(host: str, port: int, text: str)
 
 def test_an_address_is_mapped_whole_or_by_its_host() -> None:
     address_map = {"10.0.0.1:6379": "127.0.0.1:7001", "10.0.0.1": "127.0.0.2"}
-    assert reachable("10.0.0.1", 6379, address_map) == ("127.0.0.1", 7001)
-    assert reachable("10.0.0.1", 6380, address_map) == ("127.0.0.2", 6380)
-    assert reachable("10.0.0.3", 6379, address_map) == ("10.0.0.3", 6379)
+    assert reachable_address("10.0.0.1", 6379, address_map) == ("127.0.0.1", 7001)
+    assert reachable_address("10.0.0.1", 6380, address_map) == ("127.0.0.2", 6380)
+    assert reachable_address("10.0.0.3", 6379, address_map) == ("10.0.0.3", 6379)

@@ -13,11 +13,11 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.faults.interrupted_run import run_with
-from lab.faults.node_faults import fill
+from lab.faults.interrupted_run import run_failover_with_hooks
+from lab.faults.node_faults import fill_with_keys
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import run_in_subprocess, run_module
-from lab.runners.remedies import printed
+from lab.runners.remedies import first_printed_command
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 
@@ -32,7 +32,7 @@ def ask(deployment: Deployment, **options: Any) -> dict[str, Any]:
 
 def disturbed(deployment: Deployment, actions: Mapping[str, Callable[[], object]], **options: Any) -> dict[str, Any]:
     asked = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
-    return run_with({moment: lambda _run, act=act: act() for moment, act in actions.items()}, asked)
+    return run_failover_with_hooks({moment: lambda _run, act=act: act() for moment, act in actions.items()}, asked)
 
 
 def master_in_file(node: Process) -> str | None:
@@ -237,7 +237,7 @@ def test_a_joined_failover_keeps_mapped_addresses_to_itself_and_saves_the_roles(
 def test_a_leader_that_waits_for_a_dead_new_master_is_named_with_a_way_out_that_works() -> None:
     with Deployment("redis-7.0", host=HOSTS) as deployment:
         leader, dying, last = deployment.sentinels
-        fill(deployment)
+        fill_with_keys(deployment)
         for sentinel in deployment.sentinels:
             sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", 2000)
         new, other = begin_failover_that_lingers(deployment, leader)
@@ -252,8 +252,8 @@ def test_a_leader_that_waits_for_a_dead_new_master_is_named_with_a_way_out_that_
         for result in (joined, later):
             assert result["msg"].startswith(f"No node takes writes: the new master {new.address} is down"), result
             assert result["remedy"].startswith("Waiting does not help, and do not start it yet")
-        module, options = printed(later["remedy"])
-        assert (module, printed(joined["remedy"])[0]) == ("recover", "recover")
+        module, options = first_printed_command(later["remedy"])
+        assert (module, first_printed_command(joined["remedy"])[0]) == ("recover", "recover")
         recovered = run_module(module, **options)
         assert not recovered.get("failed"), recovered["msg"]
         deployment.wait_for(lambda: named_by(leader) == named_by(last) == deployment.master().address, 30, "one master")

@@ -15,11 +15,11 @@ import pytest
 
 from lab import Deployment, LabError, Process, find_server
 from lab.errors import NotAvailableError
-from lab.faults.node_faults import fill
+from lab.faults.node_faults import fill_with_keys
 from lab.runners.modules import run_module
 from lab.servers.binaries import MAIN_SPECS, known_specs, specs_to_test
-from lab.servers.deployment import Place
-from lab.servers.spares import Spares
+from lab.servers.deployment import ProcessSlot
+from lab.servers.spares import SpareServers
 
 A, B, C = HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 SAVING = ["save 3600 1"]
@@ -89,10 +89,10 @@ def assert_fails_over(deployment: Deployment, also_killed: list[Process]) -> Non
 @pytest.mark.parametrize("server", servers(*MAIN_SPECS))
 def test_nothing_is_found_on_healthy_servers(server: str) -> None:
     # Before 7.0 a server cannot choose the source address of its connections, so it must announce its own.
-    def node(place: Place) -> list[str]:
+    def node(place: ProcessSlot) -> list[str]:
         return [*SAVING, f"replica-announce-ip {place.host}", "min-replicas-to-write 1"]
 
-    def sentinel(place: Place) -> list[str]:
+    def sentinel(place: ProcessSlot) -> list[str]:
         return [f"sentinel announce-ip {place.host}"]
 
     with Deployment(server, host=HOSTS, node_config=node, sentinel_config=sentinel) as deployment:
@@ -118,7 +118,7 @@ def test_two_of_three_sentinels_on_the_host_of_the_new_master() -> None:
 def test_with_a_sentinel_on_a_third_host_the_loss_of_any_is_survived() -> None:
     with (
         Deployment("redis-7.0", host=(A, B, A), replicas=1, node_config=SAVING, **QUICK) as deployment,
-        Spares(deployment) as spares,
+        SpareServers(deployment) as spares,
     ):
         assert f"on {A}," in findings(deployment)["sentinel_placement"]["detail"]
         spares.sentinel(C)
@@ -143,7 +143,7 @@ def crash_and_return(deployment: Deployment) -> list[int]:
 
 def test_a_master_that_saves_nothing() -> None:
     with Deployment("redis-7.0", down_after_ms=30_000) as deployment:
-        fill(deployment)
+        fill_with_keys(deployment)
         keys = deployment.master().command("DBSIZE")
         (found,) = findings(deployment).values()
         assert (found["name"], found["status"]) == ("persistence", "warning")
@@ -159,7 +159,7 @@ def test_a_master_that_saves_nothing() -> None:
 def test_the_reboot_period_of_sentinel_does_not_save_the_data() -> None:
     lines = ["sentinel master-reboot-down-after-period {name} 100"]
     with Deployment("redis-7.0", sentinel_master_config=lines) as deployment:
-        fill(deployment)
+        fill_with_keys(deployment)
         master = deployment.master()
         master.kill()
         master.start()
@@ -278,7 +278,7 @@ def test_only_modules_on_the_command_line_get_the_warning(server: str, tmp_path:
 
 
 def test_masters_with_passwords_of_their_own() -> None:
-    def lines(place: Place) -> list[str]:
+    def lines(place: ProcessSlot) -> list[str]:
         password = f"secret-of-{place.master_name}"
         return [f"requirepass {password}", f"masterauth {password}", "user lab on >everywhere ~* &* +@all"]
 
@@ -315,7 +315,7 @@ def test_the_way_from_redis_5() -> None:
             replica.restart(new)
         deployment.ask_every_second()
         deployment.wait_ready(60)
-        fill(deployment)
+        fill_with_keys(deployment)
         keys = old.command("DBSIZE")
         refused = ask(deployment, "failover")
         assert refused["error"] == "server_too_old"

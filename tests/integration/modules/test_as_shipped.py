@@ -17,10 +17,10 @@ import pytest
 from lab import Deployment, Process
 from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
-from lab.clients.remote_view import FromElsewhere
+from lab.clients.remote_view import RemoteClientProxy
 from lab.runners.modules import run_module
-from lab.runners.remedies import unexpected
-from lab.servers.deployment import Place
+from lab.runners.remedies import unexpected_checks
+from lab.servers.deployment import ProcessSlot
 
 Result = dict[str, Any]
 PASSWORD = "not-a-secret"
@@ -50,9 +50,9 @@ def moves_under_load(deployment: Deployment, warnings: Sequence[str] = (), **opt
     """The pre-check has these warnings alone, and the master is moved without a lost write."""
     connection = {name: value for name, value in options.items() if name != "rewrite_config"}
     checks = run("health_check", deployment, **connection)["checks"]
-    assert [(it["name"], it["status"]) for it in unexpected(checks)] == [(name, "warning") for name in warnings], str(
-        checks
-    )
+    assert [(it["name"], it["status"]) for it in unexpected_checks(checks)] == [
+        (name, "warning") for name in warnings
+    ], str(checks)
     access = Access(**{name: value for name, value in options.items() if name.endswith(("_username", "_password"))})
     old_master = deployment.master()
     with Recorder(deployment.sentinel_addresses, "mymaster", writers=2, access=access) as recorder:
@@ -129,7 +129,7 @@ def test_bitnami(tmp_path: Path) -> None:
 
 
 def test_dandydeveloper() -> None:
-    def lines(place: Place) -> list[str]:
+    def lines(place: ProcessSlot) -> list[str]:
         service = f"127.0.1.{place.index + 1}"
         announced = [f"bind {place.host} {service}", f"replica-announce-ip {service}"]
         return [*announced, "min-replicas-to-write 1", "min-replicas-max-lag 5"]
@@ -154,7 +154,7 @@ def test_toolforge() -> None:
     commands = ("CLIENT", "CONFIG", "REPLICAOF", "SLAVEOF", "DEBUG", "FLUSHALL", "FLUSHDB", "KEYS", "MONITOR")
     renamed = {name: f"hidden-{name.lower()}" for name in (*commands, "RANDOMKEY", "SCAN", "SHUTDOWN")}
 
-    def lines(place: Place) -> list[str]:
+    def lines(place: ProcessSlot) -> list[str]:
         own = [f"replica-priority {1 + 49 * place.index}", "maxmemory 200mb", "maxmemory-policy allkeys-lru"]
         return [*own, *(f"rename-command {name} {new}" for name, new in renamed.items())]
 
@@ -203,7 +203,7 @@ def test_itential() -> None:
 def test_davidwittman() -> None:
     lines = {"node_config": ["tcp-keepalive 0"], "sentinel_config": ["protected-mode yes"]}
     with started("redis-7.0", 30, 180, **lines) as deployment:
-        with FromElsewhere(deployment.sentinels[0]) as elsewhere:
+        with RemoteClientProxy(deployment.sentinels[0]) as elsewhere:
             refused = run("failover", deployment, sentinels=[elsewhere.address])
         assert (refused["outcome"], "protected mode" in refused["msg"]) == ("refused", True), str(refused)
         assert "run the module on that host" in refused["remedy"]
@@ -211,7 +211,7 @@ def test_davidwittman() -> None:
 
 
 def test_puppet() -> None:
-    def lines(place: Place) -> list[str]:
+    def lines(place: ProcessSlot) -> list[str]:
         own = [f"requirepass {PASSWORD}", "protected-mode yes", "repl-backlog-size 1mb"]
         return [*own, f"masterauth {PASSWORD}"] if place.index else own
 

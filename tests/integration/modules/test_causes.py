@@ -14,7 +14,7 @@ import pytest
 
 from lab import Deployment, Process
 from lab.runners.modules import run_module
-from lab.runners.remedies import unexpected
+from lab.runners.remedies import unexpected_checks
 from lab.servers.binaries import specs_to_test
 
 SERVERS = specs_to_test("redis-7.0")
@@ -56,7 +56,7 @@ def refused(deployment: Deployment, **options: Any) -> dict[str, Any]:
         key: value for key, value in options.items() if key in ("min_sentinels", "redis_password", "connect_timeout")
     }
     health = module("health_check", deployment, phase="before", patience=0, **asked)
-    wrong = unexpected(health["checks"])
+    wrong = unexpected_checks(health["checks"])
     assert wrong
     # Where the strategy `coordinated` can be used, an obstacle to `fenced` alone is only a warning.
     others_go = "strategy" in options and module(

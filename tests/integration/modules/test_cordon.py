@@ -13,7 +13,7 @@ import pytest
 from lab import Deployment, Process
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import RunningModule, run_module
-from lab.servers.replica_priority import priority, reset_priorities, shown_priorities
+from lab.servers.replica_priority import priorities_seen_by_sentinels, priority, reset_priorities
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 NAME, OTHER = "mymaster", "other"
@@ -59,7 +59,7 @@ def test_every_node_of_a_host_is_cordoned_shown_and_restored_exactly(deployment:
     result = ask(deployment, "cordon", hosts=host, diff=True)
     assert (result["changed"], result["diff"]) == (True, planned["diff"]), result
     assert priorities(deployment) == {**before, master.address: CORDON + 100, replica.address: CORDON + 42}
-    assert shown_priorities(deployment, replica) == {CORDON + 42}
+    assert priorities_seen_by_sentinels(deployment, replica) == {CORDON + 42}
     assert ask(deployment, "cordon", hosts=host)["changed"] is False
 
     status = ask(deployment, "status_info")
@@ -69,7 +69,7 @@ def test_every_node_of_a_host_is_cordoned_shown_and_restored_exactly(deployment:
     assert [node["address"] for node in nodes if node["cordoned"]] == [master.address, replica.address]
 
     assert ask(deployment, "cordon", hosts=host, state="absent")["changed"] is True
-    assert (priorities(deployment), shown_priorities(deployment, replica)) == (before, {42})
+    assert (priorities(deployment), priorities_seen_by_sentinels(deployment, replica)) == (before, {42})
     assert ask(deployment, "cordon", hosts=host, state="absent")["changed"] is False
 
 
@@ -129,7 +129,7 @@ def test_a_killed_run_is_finished_by_the_next(deployment: Deployment) -> None:
         deployment.wait_for(lambda: priority(first) > CORDON, 60, "the first cordon")
     assert run_module("cordon", **options)["error"] is None
     for node in (first, second):
-        assert shown_priorities(deployment, node) == {CORDON + 100}
+        assert priorities_seen_by_sentinels(deployment, node) == {CORDON + 100}
         assert f"replica-priority {CORDON + 100}" in node.config_path.read_text()
 
 

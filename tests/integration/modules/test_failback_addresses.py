@@ -11,9 +11,9 @@ from typing import Any
 
 from lab import Deployment
 from lab.runners.modules import run_module
-from lab.runners.remedies import follow
+from lab.runners.remedies import follow_remedy
 from lab.servers.binaries import find_server
-from lab.servers.host_names import looking_up_in
+from lab.servers.host_names import with_hosts_file
 
 NAME = "redis-master.invalid"
 
@@ -45,7 +45,7 @@ def test_the_remedy_for_a_second_listing_keeps_the_address_that_the_failback_nam
         assert refused["error"] == "one_address"
         assert f"replica-announce-ip {old.host}," in refused["remedy"]
 
-        follow(refused["remedy"], old)
+        follow_remedy(refused["remedy"], old)
         old.command("CLIENT", "KILL", "TYPE", "master")
         new = deployment.master()
         deployment.wait_for(lambda: old.host in [row[0] for row in new.command("ROLE")[2]], 30, "the new address")
@@ -60,7 +60,7 @@ def test_a_failback_to_a_node_that_announces_its_name_has_no_warning(tmp_path: P
     hosts = tmp_path / "hosts"
     hosts.write_text(f"::1 {NAME}\n")
     with Deployment(
-        looking_up_in(find_server("redis-7.0"), hosts),
+        with_hosts_file(find_server("redis-7.0"), hosts),
         host="::1",
         node_config=['bind-source-addr ""'],
         sentinel_config=["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"],
@@ -93,5 +93,5 @@ def test_a_dry_run_warns_if_the_failback_would_be_refused_and_its_remedy_prevent
         planned = run_module("failover", **asked)
         assert ("Warning: " in planned["msg"], "a failback would be refused" in planned["msg"]) == (True, True), planned
         (note,) = (it for it in planned["notes"] if it.startswith("warning"))
-        follow(note, deployment.master())
+        follow_remedy(note, deployment.master())
         assert "Warning" not in run_module("failover", **asked)["msg"]

@@ -14,9 +14,9 @@ import redis.retry
 import redis.sentinel
 
 from lab import Deployment, Process
-from lab.background import Background
+from lab.background import BackgroundThread
 from lab.clients.recorder import Recorder
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 from lab.runners.modules import run_in_subprocess, run_module
 from lab.servers.binaries import known_specs, specs_to_test
 from lab.servers.resyncs import assert_no_needless_full_sync, expected_full_syncs
@@ -46,7 +46,7 @@ def test_no_acknowledged_write_is_lost(server: str) -> None:
         deployment.wait_ready()
         assert (result["outcome"], result["lossless"], result["changed"]) == ("switched", True, True), str(result)
         assert (recording.writes_lost, recording.unknown, recording.denied_but_present) == (0, 0, 0)
-        assert recorder.stopped_s(result) < LONGEST_GAP_S * times_slower()
+        assert recorder.stopped_s(result) < LONGEST_GAP_S * slowdown_factor()
         assert recording.resynchronizations is not None
         assert recording.resynchronizations.full == expected_full_syncs(result)
         assert_no_needless_full_sync(result)
@@ -75,7 +75,7 @@ def test_sentinel_promotes_where_that_is_asked_for_and_nothing_is_lost() -> None
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel"), str(result)
     assert result["leader"] == sentinels[1], "clients that ask the leader first would wait longer"
     assert (recording.writes_lost, recording.unknown) == (0, 0)
-    assert recorder.stopped_s(result) < BY_SENTINEL_S * times_slower()
+    assert recorder.stopped_s(result) < BY_SENTINEL_S * slowdown_factor()
 
 
 @pytest.mark.timed
@@ -90,10 +90,10 @@ def test_writes_of_a_client_that_stays_until_it_is_sent_away() -> None:
             recording = recorder.finish(deployment.master().address)
     assert (result["outcome"], result["lossless"]) == ("switched", True), str(result)
     assert (recording.writes_lost, recording.unknown) == (0, 0)
-    assert recorder.stopped_s(result) < LONGEST_GAP_S * times_slower()
+    assert recorder.stopped_s(result) < LONGEST_GAP_S * slowdown_factor()
 
 
-class ScriptWriter(Background):
+class ScriptWriter(BackgroundThread):
     """An application that writes by a script, as fast as it can. Once a script has begun, the server does not check whether it may write."""
 
     SCRIPT = "redis.call('SADD', KEYS[1], ARGV[1]) return 1"

@@ -14,7 +14,7 @@ import redis
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 
 from lab import Deployment, Process
-from lab.faults.interrupted_run import run_with
+from lab.faults.interrupted_run import run_failover_with_hooks
 from lab.runners.modules import run_module
 from lab.servers.binaries import specs_to_test
 
@@ -93,7 +93,7 @@ def test_a_failback_right_after_a_switchover_is_not_refused(deployment: Deployme
 @pytest.mark.smoke
 def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
     master, replicas = copying.master(), copying.replicas()
-    result = run_with(
+    result = run_failover_with_hooks(
         {"demote": lambda _run: write_ahead(master, replicas), "fence_lifted": lambda _run: let_go(replicas)},
         options(copying),
     )
@@ -105,7 +105,7 @@ def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
 def test_a_write_that_the_copy_has_overwritten_is_told(copying: Deployment) -> None:
     """Somebody ends the pause, which no clock shows. Then this host stands still until the copy has come."""
     master, replicas = copying.master(), copying.replicas()
-    result = run_with(
+    result = run_failover_with_hooks(
         {
             "demote": lambda _run: break_the_fence(master, replicas),
             "late_writes": lambda _run: wait_until_overwritten(copying, master),
@@ -138,7 +138,7 @@ def test_a_roll_back_gives_way_to_a_failover(copying: Deployment) -> None:
         leader.command("SENTINEL", "FAILOVER", "mymaster")
         wait_for_a_promotion(copying, master)
 
-    result = run_with(
+    result = run_failover_with_hooks(
         {"demote": lambda _run: break_the_fence(master, replicas), "late_writes": fail_over_by_hand}, options(copying)
     )
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt"), str(result)
@@ -161,7 +161,7 @@ def test_a_failover_by_hand_between_the_demotion_and_the_trigger_is_joined(deplo
         # The hellos of the Sentinels are replicated, too.
         deployment.wait_for(has_gone_on, 60, "the old master to get something from the new one")
 
-    result = run_with({"demoted": fail_over_by_hand}, options(deployment))
+    result = run_failover_with_hooks({"demoted": fail_over_by_hand}, options(deployment))
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel"), str(result)
     assert "triggered" not in [entry["kind"] for entry in result["timeline"]]
 
@@ -178,7 +178,7 @@ def test_a_new_master_that_another_failover_has_made_a_replica_is_restored_at_on
         other.command("REPLICAOF", new_master.host, new_master.port)
         new_master.command("REPLICAOF", other.host, other.port)
 
-    result = run_with({"follow": lead_each_to_the_other}, options(copying))
+    result = run_failover_with_hooks({"follow": lead_each_to_the_other}, options(copying))
     assert (result["outcome"], result["lossless"]) == ("switched", False), str(result)
     assert "another failover has made" in result["lossless_reason"]
     assert copying.master().port == result["new_master"]["port"]
@@ -197,7 +197,7 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
 
         with redis.Redis(master.host, master.port, client_name="application") as application:
             application.ping()
-            result = run_with({"catch_up": freeze}, options(running))
+            result = run_failover_with_hooks({"catch_up": freeze}, options(running))
             assert "application" not in master.command("CLIENT", "LIST"), str(result)
         assert (result["error"], result["lossless"]) == ("rival_won", False), str(result)
         assert master.command("ROLE")[0] == "slave"
@@ -215,10 +215,10 @@ def test_a_new_master_that_comes_back_empty_does_not_overwrite_the_old_master() 
             wait_for_a_promotion(deployment, old)
             new.come_back_empty()
 
-        result = run_with({"promoted": crash}, options(deployment, promotion="sentinel"))
+        result = run_failover_with_hooks({"promoted": crash}, options(deployment, promotion="sentinel"))
         assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
         assert (new.command("ROLE")[0], new.command("DBSIZE")) == ("master", 0)
-        assert not run_with({}, options(deployment, target=new.address))["repaired"]
+        assert not run_failover_with_hooks({}, options(deployment, target=new.address))["repaired"]
         assert old.command("ROLE")[:3] == ["slave", old.host, old.port]
         assert old.command("GET", "early") == "acknowledged"
         assert old.command("SAVE"), "its data can be saved"
@@ -236,10 +236,10 @@ def test_a_run_that_finishes_a_move_notices_that_the_new_master_has_loaded_an_ol
         new.kill()
         new.start()
 
-        result = run_with({}, options(deployment))
+        result = run_failover_with_hooks({}, options(deployment))
         assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
         assert (new.command("GET", "early"), old.command("GET", "early")) == (None, "acknowledged")
-        assert run_with({}, options(deployment))["error"] == "last_copy"
+        assert run_failover_with_hooks({}, options(deployment))["error"] == "last_copy"
 
 
 @pytest.mark.parametrize("is_written_to", [False, True], ids=["idle", "written to"])
@@ -272,7 +272,7 @@ def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_
 
     def move_if_passed_over():
         """A Sentinel lists a dead replica as connected until it notices, and during each attempt to reconnect. The run is then refused."""
-        result = run_with(moments, options(copying, promotion="sentinel"))
+        result = run_failover_with_hooks(moments, options(copying, promotion="sentinel"))
         return None if (result["phase"], result["error"]) == ("check", "node_unreachable") else result
 
     result = copying.wait_for(move_if_passed_over, 3, "the Sentinels to list the replica as disconnected")
@@ -288,7 +288,7 @@ def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_agai
         deployment.wait_for(lambda: history(sibling) == history(target), 30, "the new history to reach both")
         deployment.replicas()[-1].command("REPLICAOF", "NO", "ONE")
 
-    result = run_with({"follow": promote_the_other}, options(deployment))
+    result = run_failover_with_hooks({"follow": promote_the_other}, options(deployment))
     assert "stray_demoted" in [entry["kind"] for entry in result["timeline"]], str(result)
 
 

@@ -15,10 +15,10 @@ import redis
 
 from lab import Deployment, Process
 from lab.clients.recorder import Recorder
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.binaries import find_server, specs_to_test
-from lab.servers.host_names import looking_up_in
+from lab.servers.host_names import with_hosts_file
 
 MOST_BY_SENTINEL_S = 4.0
 """How long writes may stand still where Sentinel promotes. On an idle machine it is 1.2 s."""
@@ -70,7 +70,7 @@ def test_a_sentinel_alone_cannot_be_told_by_anybody() -> None:
         )
         assert deployment.sentinel_addresses[0] in result["promotion_reason"]
         assert recorder.recording.writes_lost == 0
-        assert recorder.stopped_s(result) < MOST_BY_SENTINEL_S * times_slower()
+        assert recorder.stopped_s(result) < MOST_BY_SENTINEL_S * slowdown_factor()
         refused = fail_over(deployment, promotion="program")
         assert (refused["outcome"], refused["error"]) == ("refused", "news_closed"), str(refused)
 
@@ -105,7 +105,7 @@ def test_one_sentinel_does_not_permit_publish(number: int) -> None:
         )
         assert muted.address in result["promotion_reason"]
         assert (recorder.recording.writes_lost, recorder.recording.unknown) == (0, 0)
-        assert recorder.stopped_s(result) < MOST_BY_SENTINEL_S * times_slower()
+        assert recorder.stopped_s(result) < MOST_BY_SENTINEL_S * slowdown_factor()
         assert_all_name_the_master(deployment)
 
 
@@ -207,7 +207,7 @@ def test_a_sentinel_that_cannot_look_up_the_new_master(server: str, tmp_path: Pa
     hosts, hosts_of_one = tmp_path / "all", tmp_path / "one"
     for file in (hosts, hosts_of_one):
         file.write_text("".join(f"127.0.0.1 {host}\n" for host in ("localhost", *NAMES)))
-    everybody, one = (looking_up_in(find_server(server), file) for file in (hosts, hosts_of_one))
+    everybody, one = (with_hosts_file(find_server(server), file) for file in (hosts, hosts_of_one))
     with Deployment(
         everybody,
         node_config=lambda place: [f"replica-announce-ip {NAMES[place.index]}"] if place.index else [],
@@ -232,7 +232,7 @@ def test_a_sentinel_that_cannot_look_up_the_new_master(server: str, tmp_path: Pa
         assert result["msg"].count(f"Sentinel {unresolving.address}") == 1
         assert f"its host cannot resolve {new}" in result["msg"]
         assert not [other for other in deployment.sentinels[:2] if other.address in result["msg"]]
-        assert result["timeline"][-1]["at_ms"] < MOST_IN_VAIN_MS * times_slower()
+        assert result["timeline"][-1]["at_ms"] < MOST_IN_VAIN_MS * slowdown_factor()
         # This Sentinel still reports the old master, and the next run says why.
         assert names(unresolving, old)
         refused = fail_over(deployment, **options)

@@ -23,8 +23,8 @@ import redis
 from lab import Deployment, Process
 from lab.checkout import CHECKOUT, COLLECTIONS
 from lab.clients.recorder import Recorder, Recording
-from lab.faults.interrupted_run import Disturbance, fail_over_by_hand, run_with
-from lab.machine_load import times_slower
+from lab.faults.interrupted_run import Disturbance, fail_over_by_hand, run_failover_with_hooks
+from lab.machine_load import slowdown_factor
 from lab.runners.modules import RunningModule, run_module
 
 DOWN_AFTER_MS = 2000
@@ -187,7 +187,7 @@ def finished_by_the_next_run(deployment: Deployment, step: str, **more: Any) -> 
         else:
             finished = result["outcome"] in {"switched", "unchanged"} or result["error"] == "expected_master_mismatch"
             assert finished, str(result)
-        assert took_s < FINISHED_S * times_slower(), "finishing is a matter of seconds"
+        assert took_s < FINISHED_S * slowdown_factor(), "finishing is a matter of seconds"
         recording = recording_after(deployment, recorder)
     assert deployment.master().address != old_master
     assert recording.writes_lost == 0
@@ -347,7 +347,7 @@ def test_a_replica_that_stops_behind_the_fence_costs_no_longer_than_the_bound(de
     assert deployment.master().address == old_master
     assert recording.writes_lost == 0
     stopped_s = recorder.stopped_s(result, until="fence_lifted")
-    assert stopped_s < DOWN_AFTER_MS / 1000 * times_slower(), (
+    assert stopped_s < DOWN_AFTER_MS / 1000 * slowdown_factor(), (
         "writes continue before Sentinel would call the master down"
     )
     assert_nothing_left(deployment)
@@ -470,7 +470,7 @@ def test_a_leader_that_stands_still_and_goes_into_tilt_does_not_hold_up_writes_u
 
         timers: list[threading.Timer] = []
         with writers(deployment) as recorder:
-            result = run_with({"triggered": stand_still}, options(deployment, promotion=promotion))
+            result = run_failover_with_hooks({"triggered": stand_still}, options(deployment, promotion=promotion))
             timers[0].join()
             recorder.wait_until_all_write()
             recording = recorder.finish(deployment.master().address)
@@ -509,7 +509,7 @@ def test_an_operators_failover_before_the_fence_wins_and_the_run_changes_nothing
     def fail_over(_run: object) -> None:
         struck.append(deployment.wait_for(has_promoted, 60, "the operator's failover"))
 
-    result = run_with({"probe": fail_over}, options(deployment))
+    result = run_failover_with_hooks({"probe": fail_over}, options(deployment))
     assert struck, str(result)
     assert (result["outcome"], result["changed"], result["lossless"]) == ("refused", False, None), str(result)
     assert "fence_raised" not in {entry["kind"] for entry in result["timeline"]}
@@ -619,7 +619,7 @@ def test_sentinels_that_name_two_masters_of_one_epoch_are_brought_together(
             # On a slow host Sentinel promotes, and the run sends no hello.
             assert time.monotonic() < deadline_s
             deployment.wait_ready()
-            result = run_with(actions, options(deployment))
+            result = run_failover_with_hooks(actions, options(deployment))
         rows = [row_of(sentinel) for sentinel in deployment.sentinels]
         master = deployment.master()
         recording = recording_after(deployment, recorder)

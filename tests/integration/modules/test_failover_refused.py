@@ -15,7 +15,7 @@ import pytest
 
 from lab import Deployment
 from lab.runners.modules import run_module
-from lab.servers.deployment import Place
+from lab.servers.deployment import ProcessSlot
 
 NOBODY = "127.0.0.1:1"
 
@@ -205,7 +205,7 @@ def test_replica_read_only_no(deployment: Deployment) -> None:
 
 
 def test_old_master_could_not_log_in_to_the_new_one() -> None:
-    def lines(place: Place) -> list[str]:
+    def lines(place: ProcessSlot) -> list[str]:
         return ["requirepass of-the-nodes", *(["masterauth of-the-nodes"] if place.index else [])]
 
     with Deployment(

@@ -14,7 +14,7 @@ from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.runners.interpreters import FLOOR, interpreter, make_environment
 from lab.runners.modules import RunningModule
-from lab.servers.binaries import locked
+from lab.servers.binaries import install_lock
 
 REDIS_PY = "3.5.3"
 # The last ansible-core that runs on this Python. It stands in for the part of ansible-core that a managed host gets with a module.
@@ -26,7 +26,7 @@ LOG = CHECKOUT / ".cache" / "floor.log"
 @pytest.fixture(scope="module")
 def floor_python() -> str:
     """The Python of a private environment with the oldest redis-py."""
-    with locked("floor"):
+    with install_lock("floor"):
         make_environment((f"redis=={REDIS_PY}", ANSIBLE_CORE), FOLDER, interpreter(FLOOR, LOG), LOG)
     return str(FOLDER / "bin/python")
 

@@ -15,10 +15,10 @@ import pytest
 
 from lab import Deployment
 from lab.errors import NotAvailableError
-from lab.faults.interrupted_run import run_with
-from lab.runners.remedies import without_slow_saves
+from lab.faults.interrupted_run import run_failover_with_hooks
+from lab.runners.remedies import strip_slow_save_warnings
 from lab.servers.binaries import Server, find_server
-from lab.servers.deployment import Place
+from lab.servers.deployment import ProcessSlot
 from lab.servers.resyncs import assert_no_needless_full_sync
 
 SLOW_FSYNC = """
@@ -42,7 +42,7 @@ def with_slow_fsync(folder: Path, delay_ms: int) -> Server:
 
 def move(deployment: Deployment, actions: dict[str, Any] | None = None, **options: Any) -> dict[str, Any]:
     given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
-    result = run_with(actions or {}, given)
+    result = run_failover_with_hooks(actions or {}, given)
     assert (result["outcome"], result["lossless"]) == ("switched", True), result
     return result
 
@@ -56,7 +56,7 @@ def test_a_slow_disk_is_named_and_corrects_the_forecast(tmp_path: Path, delay_ms
     (note,) = (it for it in result["notes"] if "its disk is slow" in it)
     assert result["plan"]["expected_write_stop_ms"] >= 5 * delay_ms
     assert note.startswith("warning: ") or delay_ms < 300
-    assert without_slow_saves(note) == ("" if note.startswith("warning: ") else note)
+    assert strip_slow_save_warnings(note) == ("" if note.startswith("warning: ") else note)
 
 
 def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> None:
@@ -78,7 +78,7 @@ def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> N
 
 
 def test_a_full_sync_is_in_the_notes() -> None:
-    def lines(place: Place) -> list[str]:
+    def lines(place: ProcessSlot) -> list[str]:
         # If Sentinel is faster than the run, it must choose the target too.
         return ["repl-diskless-sync-delay 0", f"replica-priority {10 if place.index == 1 else 100}"]
 

@@ -9,10 +9,10 @@ import re
 import pytest
 
 from lab import Deployment
-from lab.background import Background
+from lab.background import BackgroundThread
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.binaries import known_specs, specs_to_test
-from lab.servers.spares import Spares, listed
+from lab.servers.spares import SpareServers, listed_by_sentinel
 
 A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 PATIENT = {"down_after_ms": 20000}
@@ -35,7 +35,7 @@ def kill_replica(deployment, name=None):
     return replica
 
 
-class Lacking(Background):
+class Lacking(BackgroundThread):
     """Counts how many Sentinels lack a living replica at one moment. It asks twice, so that two resets in a row do not look like two at once."""
 
     def __init__(self, sentinels, living):
@@ -43,7 +43,11 @@ class Lacking(Background):
         self.sentinels, self.living, self.most = sentinels, living, 0
 
     def now(self):
-        return {it for it in self.sentinels if any(not want <= listed(it, name) for name, want in self.living.items())}
+        return {
+            it
+            for it in self.sentinels
+            if any(not want <= listed_by_sentinel(it, name) for name, want in self.living.items())
+        }
 
     def work(self):
         while not self.over.wait(0.1):
@@ -78,7 +82,9 @@ def test_a_dead_host_is_forgotten_by_one_sentinel_at_a_time(server):
         ]
         for sentinel in staying:
             assert resets(sentinel) == ["ca*"]
-            assert listed(sentinel, "ca*") == living["ca*"] | {it.address for it in staying if it is not sentinel}
+            assert listed_by_sentinel(sentinel, "ca*") == living["ca*"] | {
+                it.address for it in staying if it is not sentinel
+            }
             assert not re.search(rf"ca\* \S+ {dead.port}\b", sentinel.config_path.read_text())
         assert forget(deployment, **options)["changed"] is False
 
@@ -97,7 +103,7 @@ def test_many_masters_share_one_wait_for_each_sentinel(count):
         assert sum("has rediscovered all" in line for line in result["progress"]) == 2
         for sentinel in deployment.sentinels[:2]:
             assert sorted(resets(sentinel)) == sorted(names)
-            assert not any(it.startswith(C) for name in names for it in listed(sentinel, name))
+            assert not any(it.startswith(C) for name in names for it in listed_by_sentinel(sentinel, name))
 
 
 @pytest.fixture
@@ -155,7 +161,7 @@ def test_a_killed_run_is_finished_by_the_next_and_no_sentinel_is_reset_twice(qui
     assert not result.get("failed"), result
     assert lacking.most <= 1
     assert [resets(it) for it in quick.sentinels] == [["mymaster"]] * 3
-    assert not any(dead.address in listed(it) for it in quick.sentinels)
+    assert not any(dead.address in listed_by_sentinel(it) for it in quick.sentinels)
 
 
 def test_the_stale_one_of_two_addresses_is_forgotten():
@@ -173,7 +179,7 @@ def test_the_stale_one_of_two_addresses_is_forgotten():
         deployment.wait_for(is_doubled, 30, "both addresses in every Sentinel")
         result = forget(deployment, servers=[replica.address])
         assert [it["address"] for it in result["forgotten"]] == [replica.address], result
-        assert [listed(it, kinds=["REPLICAS"]) for it in deployment.sentinels] == [{second}] * 3
+        assert [listed_by_sentinel(it, kinds=["REPLICAS"]) for it in deployment.sentinels] == [{second}] * 3
 
 
 @pytest.mark.parametrize("done", [1, *(pytest.param(it, marks=pytest.mark.exhaustive) for it in (0, 2, 3))])
@@ -192,7 +198,7 @@ def test_if_the_master_dies_no_further_sentinel_is_reset_and_a_replica_can_be_pr
         assert result["changed"] is bool(reset)
         assert result.get("failed") or len(reset) == 3, result
         assert (
-            sum(replica.address not in listed(it) for it in deployment.sentinels) <= 1
+            sum(replica.address not in listed_by_sentinel(it) for it in deployment.sentinels) <= 1
             or replica.command("ROLE")[0] == "master"
         )
 
@@ -224,7 +230,7 @@ def test_the_remedy_promotes_a_replica_although_one_sentinel_knows_none():
 
 
 def test_a_node_of_another_deployment_is_forgotten_and_not_touched(quick):
-    with Spares(quick) as spares:
+    with SpareServers(quick) as spares:
         stranger, other_master = quick.replicas()[0], spares.node()
         other_master.command("SET", "their", "data")
         stranger.command("REPLICAOF", other_master.host, other_master.port)
@@ -241,7 +247,7 @@ def test_the_old_run_id_of_a_sentinel_is_forgotten():
         renewed.kill()
         renewed.config_path.write_text(re.sub(r"sentinel myid .*\n", "", renewed.config_path.read_text()))
         renewed.start()
-        deployment.wait_for(lambda: all("127.0.0.1:0" in listed(it) for it in others), 30, "the old run id")
+        deployment.wait_for(lambda: all("127.0.0.1:0" in listed_by_sentinel(it) for it in others), 30, "the old run id")
         result = forget(deployment)
         assert [it["address"] for it in result["forgotten"]] == ["127.0.0.1:0"], result
-        assert not any("127.0.0.1:0" in listed(it) for it in others)
+        assert not any("127.0.0.1:0" in listed_by_sentinel(it) for it in others)

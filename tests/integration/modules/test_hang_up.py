@@ -14,7 +14,7 @@ import pytest
 
 from lab import Deployment
 from lab.checkout import COLLECTIONS
-from lab.faults.command_proxy import Tripwire
+from lab.faults.command_proxy import CommandFaultProxy
 from lab.runners.modules import MODULES, PYTHON, environment_of_modules
 
 
@@ -23,7 +23,7 @@ def test_a_move_whose_terminal_is_hung_up_in_the_write_pause_is_finished(tmp_pat
     sshd, terminal = os.openpty()
     with Deployment(replicas=1) as deployment:
         old = deployment.master()
-        with Tripwire([old.address], "PAUSE", instead=lambda: os.close(sshd)) as wire:
+        with CommandFaultProxy([old.address], "PAUSE", instead=lambda: os.close(sshd)) as wire:
             options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
             arguments = tmp_path / "arguments.json"
             arguments.write_text(json.dumps({"ANSIBLE_MODULE_ARGS": {**options, "address_map": wire.address_map}}))

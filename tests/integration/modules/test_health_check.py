@@ -17,13 +17,13 @@ import yaml
 from ansible_collections.redis_ha.sentinel.plugins.modules import health_check, topology_info
 
 from lab import Deployment, Process
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 from lab.runners.modules import run_module
-from lab.runners.remedies import unexpected
-from lab.runners.return_docs import mismatches
+from lab.runners.remedies import unexpected_checks
+from lab.runners.return_docs import return_doc_mismatches
 from lab.servers.binaries import known_specs, specs_to_test
 from lab.servers.certificates import make_certificates
-from lab.servers.deployment import Place
+from lab.servers.deployment import ProcessSlot
 
 OUR_PASSWORD = "our-very-secret-word"
 SENTINELS_PASSWORD = "another-very-secret-word"
@@ -59,7 +59,7 @@ def look(deployment: Deployment, phase: str = "before", **options: Any) -> dict[
 def wrong(result: dict[str, Any]) -> dict[str, str]:
     """The checks that are not ok: the worst status of each, by its name."""
     statuses: dict[str, str] = {}
-    for check in unexpected(result["checks"]):
+    for check in unexpected_checks(result["checks"]):
         assert check["remedy"], check
         statuses[check["name"]] = (
             "critical" if "critical" in (check["status"], statuses.get(check["name"])) else "warning"
@@ -87,7 +87,7 @@ def row(sentinel: Process) -> dict[str, str]:
 # ---- healthy deployments ---------------------------------------------------------------------------------------------
 
 
-def prefer_node_1(place: Place) -> Sequence[str]:
+def prefer_node_1(place: ProcessSlot) -> Sequence[str]:
     return [f"replica-priority {FIRST_CHOICE}"] if place.index == 1 else []
 
 
@@ -234,14 +234,16 @@ def assert_documented(result: dict[str, Any]) -> None:
     """Check that the result has exactly the keys of RETURN, and that its snapshot has the keys that `topology_info` returns."""
     returned = {name: value for name, value in result.items() if name not in ("changed", "msg", "invocation")}
     assert (
-        mismatches(returned, {name: entry for name, entry in DOCUMENTED.items() if entry["returned"] == "success"})
+        return_doc_mismatches(
+            returned, {name: entry for name, entry in DOCUMENTED.items() if entry["returned"] == "success"}
+        )
         == []
     )
     one_master = yaml.safe_load(topology_info.RETURN)["masters"]["contains"]
     snapshot = {
         name: value for name, value in result["snapshot"].items() if name not in ("format", "master_name", "taken_at")
     }
-    assert mismatches(snapshot, one_master) == []
+    assert return_doc_mismatches(snapshot, one_master) == []
 
 
 # ---- bad states ------------------------------------------------------------------------------------------------------
@@ -677,7 +679,7 @@ def test_something_wrong_is_looked_at_again_until_it_is_right(sick: Deployment) 
     replica.command("CLIENT", "PAUSE", "2500", "WRITE")
     began_s = time.monotonic()
     assert wrong(look_at(sick, "after", patience=30)) == {}
-    assert 1.0 < time.monotonic() - began_s < 20 * times_slower()
+    assert 1.0 < time.monotonic() - began_s < 20 * slowdown_factor()
 
 
 # ---- SENTINEL FAILOVER alone -----------------------------------------------------------------------------------------
@@ -736,7 +738,7 @@ def test_it_fails_only_where_nothing_can_be_asked(shared: Deployment) -> None:
         extra = {
             name: value for name, value in result.items() if name not in ("changed", "failed", "msg", "invocation")
         }
-        assert mismatches(extra, failing) == []
+        assert return_doc_mismatches(extra, failing) == []
         return result["error"], result["msg"]
 
     assert error(master_name="other")[0] == "master_unknown"

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import patient_deployment, start_as, write
-from lab.faults.node_faults import unleash
+from lab.faults.broken_deployments import deployment_with_passive_sentinels, start_with_role, write_keys
+from lab.faults.node_faults import allow_sentinel_role_changes
 from lab.runners.modules import run_module
-from lab.runners.remedies import printed
+from lab.runners.remedies import first_printed_command
 from lab.servers.files import delete_snapshot
 from lab.servers.queries import NAME, keys_of
 
@@ -48,21 +48,21 @@ def remedy_of_all_modules(deployment: Deployment, node: Process, status: str) ->
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0", "redis-8.2", "valkey-9.1"])
 def test_only_recover_ends_a_hold(server: str) -> None:
-    with patient_deployment(server) as deployment:
+    with deployment_with_passive_sentinels(server) as deployment:
         deployment.ask_every_second()
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "common", [b, c])
+        keys = write_keys(deployment, a, "common", [b, c])
         b.kill()
         delete_snapshot(b)
-        start_as(b, None)
-        own = write(deployment, b, "own")
+        start_with_role(b, None)
+        own = write_keys(deployment, b, "own")
         assert run(deployment, "recover", nodes=[b.address])["held"] == [b.address]
 
-        module, options = printed(remedy_of_all_modules(deployment, b, "critical"))
+        module, options = first_printed_command(remedy_of_all_modules(deployment, b, "critical"))
         assert run(deployment, "failover", target=c.address)["error"] == "node_held"
         assert run_module(module, **options, target=a.address, keep_diverged=True)["kept"] == [b.address]
         # If Sentinel is faster than the move, its failover waits this long for the held node.
-        unleash(deployment, "failover-timeout", 15_000)
+        allow_sentinel_role_changes(deployment, "failover-timeout", 15_000)
 
         def is_known() -> bool:
             rows = [row for sentinel in deployment.sentinels for row in sentinel.client().sentinel_slaves(NAME)]
@@ -75,7 +75,7 @@ def test_only_recover_ends_a_hold(server: str) -> None:
         assert (moved["outcome"], moved["lossless"], deployment.master()) == ("switched", True, c), moved["msg"]
         deployment.wait_for(lambda: run(deployment, "wait_for_replicas")["settled"], 60, "the move to settle")
         deployment.wait_for(is_known, 60, "the Sentinels to reconnect")
-        module, options = printed(remedy_of_all_modules(deployment, b, "warning"))
+        module, options = first_printed_command(remedy_of_all_modules(deployment, b, "warning"))
         assert keys_of(b) == own
 
         assert run_module(module, **options)["held"] == []

@@ -12,12 +12,12 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 
 from lab import Deployment
-from lab.faults.broken_deployments import write
-from lab.faults.command_proxy import Tripwire
-from lab.faults.outages import acting, arguments, exhaustive, hurry
+from lab.faults.broken_deployments import write_keys
+from lab.faults.command_proxy import CommandFaultProxy
+from lab.faults.outages import deployment_with_default_timers, exhaustive, module_arguments, shorten_down_after
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import RunningModule, run_module
-from lab.servers.queries import info, keys_of, reported, setting
+from lab.servers.queries import config_get, info, keys_of, reported_master
 
 
 def warnings(result: dict[str, Any]) -> str:
@@ -27,7 +27,7 @@ def warnings(result: dict[str, Any]) -> str:
 @pytest.mark.timeout(300)
 def test_a_handover_without_the_password_names_its_risk_and_how_to_unblock_sentinel() -> None:
     login = ["requirepass secret", "masterauth secret"]
-    with acting(
+    with deployment_with_default_timers(
         "valkey-9.1",
         node_config=login,
         node_auth=(None, "secret"),
@@ -35,19 +35,19 @@ def test_a_handover_without_the_password_names_its_risk_and_how_to_unblock_senti
     ) as deployment:
         a = deployment.master()
         assert "rejected" not in warnings(
-            run_module("failover", **arguments(deployment, redis_password="secret", check_mode=True))
+            run_module("failover", **module_arguments(deployment, redis_password="secret", check_mode=True))
         )
         a.command("CONFIG", "SET", "masterauth", "")
-        planned = run_module("failover", **arguments(deployment, check_mode=True))
+        planned = run_module("failover", **module_arguments(deployment, check_mode=True))
         assert (planned["outcome"], planned["strategy"]) == ("planned", "coordinated"), planned
-        failed = run_module("failover", **arguments(deployment))
+        failed = run_module("failover", **module_arguments(deployment))
         for result in (planned, failed):
             assert re.search("without checking masterauth .* Set redis_password", warnings(result)), result
         assert failed["failed"]
         assert "no automatic failover of mymaster for 360 s" in warnings(failed), failed
 
         a.kill()
-        hurry(deployment)
+        shorten_down_after(deployment)
         deployment.wait_for(
             lambda: any("Next failover delay" in it.log_text() for it in deployment.sentinels),
             60,
@@ -56,7 +56,7 @@ def test_a_handover_without_the_password_names_its_risk_and_how_to_unblock_senti
         (command,) = re.findall(r"SENTINEL SET [^,]+", warnings(failed))
         for sentinel in deployment.sentinels:
             sentinel.command(*command.split())
-        deployment.wait_for(lambda: reported(deployment.sentinels[0]) != a.address, 150, "Sentinel's failover")
+        deployment.wait_for(lambda: reported_master(deployment.sentinels[0]) != a.address, 150, "Sentinel's failover")
 
 
 def leave_second_choice_behind(deployment: Deployment) -> set[str]:
@@ -64,7 +64,7 @@ def leave_second_choice_behind(deployment: Deployment) -> set[str]:
     a, b, c = deployment.nodes()
     c.command("CONFIG", "SET", "masterauth", "wrong")
     c.command("CLIENT", "KILL", "TYPE", "master")
-    return write(deployment, a, "missed", [b])
+    return write_keys(deployment, a, "missed", [b])
 
 
 def ranked(place: Any) -> list[str]:
@@ -74,12 +74,14 @@ def ranked(place: Any) -> list[str]:
 @pytest.mark.timeout(300)
 @pytest.mark.timed
 def test_after_a_killed_switchover_sentinel_does_not_promote_a_stale_second_choice() -> None:
-    with acting(node_config=ranked, down_after_ms=10_000, failover_timeout_ms=15_000) as deployment:
+    with deployment_with_default_timers(
+        node_config=ranked, down_after_ms=10_000, failover_timeout_ms=15_000
+    ) as deployment:
         _a, _b, c = deployment.nodes()
         keys = leave_second_choice_behind(deployment)
         with (
-            Tripwire(deployment.addresses, "NO ONE") as wire,
-            RunningModule("failover", **arguments(deployment, address_map=wire.address_map)) as running,
+            CommandFaultProxy(deployment.addresses, "NO ONE") as wire,
+            RunningModule("failover", **module_arguments(deployment, address_map=wire.address_map)) as running,
         ):
             running.process.communicate(timeout=120)
         assert wire.struck
@@ -93,37 +95,43 @@ def test_after_a_killed_switchover_sentinel_does_not_promote_a_stale_second_choi
 @exhaustive
 @pytest.mark.parametrize("may_set", [True, False])
 def test_a_stale_second_choice_does_not_stop_a_switchover_and_keeps_its_priority(may_set: bool) -> None:
-    with acting(node_config=ranked) as deployment:
+    with deployment_with_default_timers(node_config=ranked) as deployment:
         _a, b, c = deployment.nodes()
         leave_second_choice_behind(deployment)
         if not may_set:
             c.command("ACL", "SETUSER", "default", "-config|set")
-        result = run_module("failover", **arguments(deployment, timeout=15))
-        assert (deployment.master(), result["lossless"], setting(c, "replica-priority")) == (b, True, "50"), result
+        result = run_module("failover", **module_arguments(deployment, timeout=15))
+        assert (deployment.master(), result["lossless"], config_get(c, "replica-priority")) == (b, True, "50"), result
         assert (c.address in result["plan"]["steering"]) == may_set
 
 
 def test_a_cordon_or_its_end_that_could_not_be_saved_is_saved_by_the_next_run() -> None:
-    with acting(replicas=1, sentinels=1, host=["127.0.0.11", "127.0.0.12"]) as deployment:
+    with deployment_with_default_timers(replicas=1, sentinels=1, host=["127.0.0.11", "127.0.0.12"]) as deployment:
         replica = deployment.nodes()[1]
         for state, priority in (("present", "2000000100"), ("absent", "100")):
-            options = arguments(deployment, hosts=[replica.host], state=state)
+            options = module_arguments(deployment, hosts=[replica.host], state=state)
             with unwritable_files(deployment):
                 failed = [run_module("cordon", **options) for _run in range(2)]
             assert [it["changed"] for it in failed] == [True, False], failed
             assert all("and run this again" in it["notes"][-1] for it in failed), failed
             assert [run_module("cordon", **options)["changed"] for _run in range(2)] == [True, False]
             replica.restart()
-            assert [setting(replica, it) for it in ("replica-priority", "cluster-migration-barrier")] == [priority, "1"]
+            assert [config_get(replica, it) for it in ("replica-priority", "cluster-migration-barrier")] == [
+                priority,
+                "1",
+            ]
             deployment.wait_for(lambda: info(replica)["master_link_status"] == "up", 30, "the link")
 
 
 def test_the_plan_warns_that_node_redis_can_apply_writes_twice() -> None:
-    with acting("valkey-9.1", replicas=1, sentinels=1) as deployment, deployment.master().client() as client:
+    with (
+        deployment_with_default_timers("valkey-9.1", replicas=1, sentinels=1) as deployment,
+        deployment.master().client() as client,
+    ):
         for library in ("go-redis", "node-redis"):
             client.execute_command("CLIENT", "SETINFO", "LIB-NAME", library)
             client.set("key", 1)
-            planned = run_module("failover", **arguments(deployment, check_mode=True))
+            planned = run_module("failover", **module_arguments(deployment, check_mode=True))
             assert planned["outcome"] == "planned", planned
             assert ("can apply pipelined writes twice" in warnings(planned)) == (library == "node-redis")
 

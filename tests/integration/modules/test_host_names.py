@@ -18,10 +18,10 @@ from lab import Deployment
 from lab.runners.inventories import list_inventory, write_source
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
-from lab.runners.remedies import follow, unexpected
+from lab.runners.remedies import follow_remedy, unexpected_checks
 from lab.servers.binaries import find_server, specs_to_test
-from lab.servers.deployment import Place
-from lab.servers.host_names import looking_up_in
+from lab.servers.deployment import ProcessSlot
+from lab.servers.host_names import with_hosts_file
 from lab.servers.ports import PortReservation
 from lab.servers.process import Access, Process
 
@@ -37,7 +37,7 @@ def by_name(folder: Path, server: str = "redis-7.0", *, announce: bool = False, 
     hosts.write_text("".join(f"{host} {name}\n" for host, name in zip(HOSTS, NAMES, strict=True)))
     ports = []
 
-    def config(place: Place) -> list[str]:
+    def config(place: ProcessSlot) -> list[str]:
         ports.append(place.port)
         announced = [f"replica-announce-ip {NAMES[place.index]}"] if announce else []
         # The tests move the master between the first two nodes, also if Sentinel is faster than the module.
@@ -45,7 +45,9 @@ def by_name(folder: Path, server: str = "redis-7.0", *, announce: bool = False, 
         return [f"replicaof {NAMES[0]} {ports[0]}", priority, *announced] if place.index else []
 
     options.setdefault("sentinel_config", ["sentinel resolve-hostnames yes"])
-    with Deployment(looking_up_in(find_server(server), hosts), host=HOSTS, node_config=config, **options) as deployment:
+    with Deployment(
+        with_hosts_file(find_server(server), hosts), host=HOSTS, node_config=config, **options
+    ) as deployment:
         deployment.ask_every_second()
         deployment.master().command("SET", "key", "kept")
         deployment.wait_for(lambda: all(it.command("GET", "key") for it in deployment.nodes()), 20, "the key")
@@ -78,8 +80,8 @@ def test_a_healthy_deployment_needs_no_option(server: str, announce: bool, tmp_p
         assert b.command("ROLE")[1] == NAMES[0]
         succeed(deployment, "status_info", fail_on="warning")
         before = succeed(deployment, "health_check")
-        assert unexpected(before["checks"]) == []
-        assert unexpected(succeed(deployment, "health_check", phase="after")["checks"]) == []
+        assert unexpected_checks(before["checks"]) == []
+        assert unexpected_checks(succeed(deployment, "health_check", phase="after")["checks"]) == []
         assert len(before["snapshot"]["nodes"]) == 3
         succeed(deployment, "wait_for_replicas", timeout=20)
         assert not succeed(deployment, "recover")["changed"]
@@ -220,11 +222,11 @@ def listed_hosts(deployment: Deployment) -> list[list[str]]:
 def test_the_warning_about_the_announced_name_makes_both_directions_work(server: str, tmp_path: Path) -> None:
     with monitored_by_name(tmp_path, server) as deployment:
         a, b, _c = deployment.nodes()
-        (warning,) = unexpected(succeed(deployment, "health_check", **MAP)["checks"])
+        (warning,) = unexpected_checks(succeed(deployment, "health_check", **MAP)["checks"])
         assert (warning["name"], warning["status"]) == ("announced_name", "warning")
         assert warning["remedy"] in " ".join(succeed(deployment, "failover", check_mode=True, **MAP)["notes"])
         assert warning["detail"] in succeed(deployment, "status_info", fail_on="warning", **MAP)["msg"]
-        follow(warning["remedy"], a)
+        follow_remedy(warning["remedy"], a)
         assert findings(deployment, **MAP) == {}
         switch(deployment, b, **MAP)
         assert sorted(row[0] for row in b.command("ROLE")[2]) == [HOSTS[2], NAMES[0]]
@@ -254,7 +256,7 @@ def test_the_remedy_for_an_old_master_that_is_listed_twice(
         deployment.wait_for(lambda: listed_hosts(deployment) == [[a.host, c.host, NAMES[0]]] * 3, 40, "both entries")
         refused = run(deployment, "failover", target=a.address, **MAP)
         assert refused["error"] == "one_address"
-        follow(refused["remedy"], a)
+        follow_remedy(refused["remedy"], a)
 
         too_early = run(deployment, "forget", servers=[a.address], **MAP)
         assert (too_early["error"], too_early["changed"]) == ("server_in_use", False)

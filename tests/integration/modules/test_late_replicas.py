@@ -12,7 +12,7 @@ import pytest
 from lab import Deployment
 from lab.faults import node_faults
 from lab.runners.modules import RunningModule, run_module
-from lab.servers.deployment import Place
+from lab.servers.deployment import ProcessSlot
 
 
 def named(deployment: Deployment) -> dict[str, Any]:
@@ -20,13 +20,13 @@ def named(deployment: Deployment) -> dict[str, Any]:
 
 
 def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -> None:
-    def priorities(place: Place) -> list[str]:
+    def priorities(place: ProcessSlot) -> list[str]:
         return [f"replica-priority {0 if place.index == 3 else 100}"]
 
     with Deployment("redis-7.0", replicas=3, node_config=priorities, down_after_ms=30_000) as deployment:
         deployment.ask_every_second()
         remote = deployment.nodes()[3]
-        with node_faults.cut_off(remote) as address_map:
+        with node_faults.unreachable_for_module(remote) as address_map:
             asked = {**named(deployment), "address_map": address_map}
             deployment.wait_for(lambda: run_module("status_info", **asked)["status"] == "ok", 30, "a green status")
             before = run_module("health_check", **asked)
@@ -50,11 +50,11 @@ def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -
 def test_a_replica_that_is_loading_shows_progress_and_is_told_when_it_has_loaded() -> None:
     with Deployment("redis-7.0", down_after_ms=30_000, failover_timeout_ms=600_000) as deployment:
         _old, new, late = deployment.nodes()
-        node_faults.fill(deployment)
-        node_faults.save(late)
+        node_faults.fill_with_keys(deployment)
+        node_faults.save_snapshot(late)
         late.command("CONFIG", "SET", "replica-priority", "0")
         late.command("CONFIG", "REWRITE")
-        node_faults.restart_loading(deployment, late)
+        node_faults.restart_and_load_slowly(deployment, late)
 
         def mark() -> str:
             return str(run_module("wait_for_servers", sentinels=deployment.sentinel_addresses)["mark"].split(" | ")[0])

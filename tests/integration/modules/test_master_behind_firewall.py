@@ -10,8 +10,15 @@ from functools import partial
 import pytest
 
 from bench.outages.network import ADDRESSES, NAMES, in_own_network, require_namespaces, resolve, set_firewall
-from lab.faults.broken_deployments import write
-from lab.faults.outages import acting, assert_whole, printed, recover, status, wait_until_unheard
+from lab.faults.broken_deployments import write_keys
+from lab.faults.outages import (
+    assert_fully_recovered,
+    deployment_with_default_timers,
+    master_status,
+    printed_recover_options,
+    recover,
+    wait_until_sentinels_miss_master,
+)
 from lab.servers.queries import info
 
 MASTER = ADDRESSES[0]
@@ -29,9 +36,11 @@ def cut_off_and_look(answer, drops_links):
     Meanwhile an application writes to the master. Once the network is back, every node must have those writes.
     """
     named = {"host": NAMES, "sentinel_config": by_name, "node_config": lambda it: [f"replica-announce-ip {it.host}"]}
-    with acting("redis-7.0", quorum=3, **({"host": ADDRESSES} if answer else named)) as deployment:
+    with deployment_with_default_timers(
+        "redis-7.0", quorum=3, **({"host": ADDRESSES} if answer else named)
+    ) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "before", [b, c])
+        keys = write_keys(deployment, a, "before", [b, c])
         with a.client(60) as application:
             port = application.client_info()["addr"].rpartition(":")[2]
             if answer:
@@ -43,9 +52,9 @@ def cut_off_and_look(answer, drops_links):
             for kind in ("normal", "pubsub", "replica") if drops_links else ():
                 application.client_kill_filter(_type=kind, skipme=True)
             if drops_links:
-                wait_until_unheard(deployment, deployment.sentinels[1:])
+                wait_until_sentinels_miss_master(deployment, deployment.sentinels[1:])
             application.set("apart", 1)
-            row = status(deployment, connect_timeout=2)
+            row = master_status(deployment, connect_timeout=2)
             refused = recover(deployment, connect_timeout=2, timeout=8 if drops_links else 600)
         assert [info(it)["role"] for it in (b, c)] == ["slave", "slave"], refused
         set_firewall()
@@ -53,7 +62,7 @@ def cut_off_and_look(answer, drops_links):
         for replica in (b, c):
             replica.command("CLIENT", "KILL", "TYPE", "master")
         deployment.wait_for(lambda: all(it.command("EXISTS", "apart") for it in (b, c)), 60, "the replicas")
-        assert_whole(deployment, a, keys | {"apart"})
+        assert_fully_recovered(deployment, a, keys | {"apart"})
     return row, refused
 
 
@@ -75,7 +84,10 @@ def test_without_a_quorum_a_master_that_is_cut_off_is_not_replaced(answer, cause
     assert row["state"]["detail"].startswith("No server reaches the master")
     for text in (row["state"]["remedy"], refused["msg"]):
         assert (cause in text, "Repair the network" in text) == (True, True), text
-    assert ("To give up writes only on" in refused["remedy"], "target" in printed(refused["remedy"])[0]) == (True, True)
+    assert (
+        "To give up writes only on" in refused["remedy"],
+        "target" in printed_recover_options(refused["remedy"])[0],
+    ) == (True, True)
     assert not (answer and "is dead" in str(row["findings"]))
 
 

@@ -6,9 +6,9 @@
 from __future__ import annotations
 
 from lab import Deployment
-from lab.faults.command_proxy import Tripwire
+from lab.faults.command_proxy import CommandFaultProxy
 from lab.runners.modules import run_module
-from lab.servers.files import configure
+from lab.servers.files import edit_config_file
 
 LOAD_FOR_TWO_SECONDS = ["key-load-delay 1000", "loading-process-events-interval-bytes 1024"]
 
@@ -18,13 +18,13 @@ def test_it_is_demoted_by_the_run_when_it_has_loaded() -> None:
         old = deployment.master()
         old.command("MSET", *(word for key in range(2000) for word in (key, "v" * 100)))
         old.command("SAVE")
-        configure(old, add=LOAD_FOR_TWO_SECONDS)
+        edit_config_file(old, add=LOAD_FOR_TWO_SECONDS)
 
         def restart() -> None:
             old.kill()
             old.launch()
 
-        with Tripwire([old.address], "CLIENT KILL TYPE", instead=restart) as wire:
+        with CommandFaultProxy([old.address], "CLIENT KILL TYPE", instead=restart) as wire:
             result = run_module(
                 "failover",
                 sentinels=deployment.sentinel_addresses,

@@ -13,46 +13,48 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import write
-from lab.faults.latency import Distance
-from lab.faults.node_faults import NOT_YET
+from lab.faults.broken_deployments import write_keys
+from lab.faults.latency import LatencyProxy
+from lab.faults.node_faults import NO_ROLE_CHANGES
 from lab.faults.outages import (
     APPEND_ONLY,
     SLOW_SYNC,
-    acting,
-    arguments,
-    assert_whole,
-    cut_link,
+    assert_fully_recovered,
+    cut_replication_link,
+    deployment_with_default_timers,
     exhaustive,
-    follow,
-    hurry,
+    kill_master_and_await_failover,
+    make_split_brain,
+    master_status,
+    module_arguments,
     on_every_version,
-    printed,
+    printed_recover_options,
     recover,
-    replace_master,
-    split_brain,
-    status,
-    until_it_waits,
-    wait_until_turned_away,
-    wait_until_unheard,
+    run_printed_recover,
+    shorten_down_after,
+    wait_for_rejected_sync,
+    wait_until_module_polls,
+    wait_until_sentinels_miss_master,
 )
 from lab.runners.modules import RunningModule
 from lab.runners.remedies import words_besides_commands
 from lab.servers.certificates import make_certificates
-from lab.servers.files import configure, delete_snapshot
-from lab.servers.queries import entry, info, keys_of
+from lab.servers.files import delete_snapshot, edit_config_file
+from lab.servers.queries import info, keys_of, sentinel_master_entry
 
 
 def kill_master_after_its_links(deployment: Deployment) -> tuple[set[str], set[str]]:
     """The replicas lose their links, and later the master dies. Return their keys, and the master's."""
     a, b, c = deployment.nodes()
-    keys = write(deployment, a, "saved", [b, c])
+    keys = write_keys(deployment, a, "saved", [b, c])
     a.command("SAVE")
-    keys |= write(deployment, a, "replicated", [b, c])
-    cut_link(deployment, b, 0)
-    cut_link(deployment, c, 7)
-    missed = write(deployment, a, "missed")
-    deployment.wait_for(lambda: int(entry(deployment.sentinels[1])["last-ok-ping-reply"]) < 1000, 30, "a ping")
+    keys |= write_keys(deployment, a, "replicated", [b, c])
+    cut_replication_link(deployment, b, 0)
+    cut_replication_link(deployment, c, 7)
+    missed = write_keys(deployment, a, "missed")
+    deployment.wait_for(
+        lambda: int(sentinel_master_entry(deployment.sentinels[1])["last-ok-ping-reply"]) < 1000, 30, "a ping"
+    )
     a.kill()
     for replica in (b, c):
         replica.command("CONFIG", "SET", "masterauth", "")
@@ -60,18 +62,18 @@ def kill_master_after_its_links(deployment: Deployment) -> tuple[set[str], set[s
 
 
 def start_as_advised(node: Process, advice: str) -> None:
-    configure(node, add=re.findall(r"`([^`]+)`", advice))
+    edit_config_file(node, add=re.findall(r"`([^`]+)`", advice))
     node.start()
 
 
 @on_every_version
 def test_a_master_with_writes_that_no_replica_has_is_started_and_not_replaced(spec: str) -> None:
-    with acting(spec, quorum=3, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, quorum=3, node_config=APPEND_ONLY) as deployment:
         a, b, _c = deployment.nodes()
         deployment.sentinels[0].kill()
         _replicated, keys = kill_master_after_its_links(deployment)
-        wait_until_unheard(deployment)
-        advice = status(deployment)["state"]["remedy"]
+        wait_until_sentinels_miss_master(deployment)
+        advice = master_status(deployment)["state"]["remedy"]
         refusals = [recover(deployment, check_mode=True), recover(deployment, timeout=5, min_sentinels=2)]
         assert [(it["error"], it["changed"]) for it in refusals] == [("loss_not_accepted", False)] * 2, refusals
         for text in (advice, *(it["msg"] for it in refusals)):
@@ -79,21 +81,21 @@ def test_a_master_with_writes_that_no_replica_has_is_started_and_not_replaced(sp
         assert f"To give up writes only on {a.address}" in refusals[1]["remedy"]
         assert (len(words_besides_commands(refusals[1])) <= 70, info(b)["role"]) == (True, "slave")
         start_as_advised(a, advice)
-        assert follow(advice)["outcome"] == "unchanged"
-        assert_whole(deployment, a, keys)
+        assert run_printed_recover(advice)["outcome"] == "unchanged"
+        assert_fully_recovered(deployment, a, keys)
 
 
 @on_every_version
 @pytest.mark.parametrize("newest", ["replicas", pytest.param("snapshot", marks=exhaustive)])
 def test_a_master_with_only_a_snapshot_is_started_so_that_the_newer_data_win(spec: str, newest: str) -> None:
-    with acting(spec, quorum=3) as deployment:
+    with deployment_with_default_timers(spec, quorum=3) as deployment:
         a, b, c = deployment.nodes()
         deployment.sentinels[0].kill()
         if newest == "snapshot":
-            write(deployment, a, "replicated", [b, c])
-            cut_link(deployment, b, 0)
-            cut_link(deployment, c, 7)
-            write(deployment, a, "missed")
+            write_keys(deployment, a, "replicated", [b, c])
+            cut_replication_link(deployment, b, 0)
+            cut_replication_link(deployment, c, 7)
+            write_keys(deployment, a, "missed")
             a.command("SAVE")
             keys = keys_of(a)
             a.kill()
@@ -101,80 +103,85 @@ def test_a_master_with_only_a_snapshot_is_started_so_that_the_newer_data_win(spe
                 replica.command("CONFIG", "SET", "masterauth", "")
         else:
             keys, _lost = kill_master_after_its_links(deployment)
-        wait_until_unheard(deployment)
-        advice = status(deployment)["state"]["remedy"]
+        wait_until_sentinels_miss_master(deployment)
+        advice = master_status(deployment)["state"]["remedy"]
         start = re.search(rf"Start {a.address} with `replicaof .* in the configuration", advice)[0]
         assert start in recover(deployment, check_mode=True)["msg"]
         start_as_advised(a, start)
-        result = follow(advice)
+        result = run_printed_recover(advice)
         assert (result["outcome"], result["discarded"]) == ("switched", []), result
         assert (deployment.master() is a) == (newest == "snapshot")
-        assert_whole(deployment, deployment.master(), keys)
+        assert_fully_recovered(deployment, deployment.master(), keys)
 
 
 def test_a_stale_replica_is_left_to_sentinel_and_the_run_says_so() -> None:
-    with acting(node_config=APPEND_ONLY, down_after_ms=300_000) as deployment:
+    with deployment_with_default_timers(node_config=APPEND_ONLY, down_after_ms=300_000) as deployment:
         a, _b, _c = deployment.nodes()
         _replicated, keys = kill_master_after_its_links(deployment)
-        wait_until_unheard(deployment)
-        assert "Sentinel is going to promote one" in status(deployment)["state"]["remedy"]
+        wait_until_sentinels_miss_master(deployment)
+        assert "Sentinel is going to promote one" in master_status(deployment)["state"]["remedy"]
         refused = recover(deployment, timeout=5)
         assert (refused["error"], refused["changed"]) == ("loss_not_accepted", False), refused
         assert "Hurry, Sentinel is going to promote" in refused["msg"]
         (said, *_later) = (line for line in refused["progress"] if "going to promote old data" in line)
-        with RunningModule("recover", **arguments(deployment)) as running:
-            until_it_waits(deployment, running)
+        with RunningModule("recover", **module_arguments(deployment)) as running:
+            wait_until_module_polls(deployment, running)
             start_as_advised(a, said)
             result = running.result()
         while result["error"] or result["held"]:
-            assert printed(result["msg"])[0]["target"] == a.address, result
-            result = follow(result["msg"])
-        assert_whole(deployment, a, keys)
+            assert printed_recover_options(result["msg"])[0]["target"] == a.address, result
+            result = run_printed_recover(result["msg"])
+        assert_fully_recovered(deployment, a, keys)
 
 
 def test_the_printed_start_is_safe_if_only_the_replicas_have_an_append_only_file() -> None:
-    with acting(node_config=lambda place: APPEND_ONLY if place.index else [], down_after_ms=300_000) as deployment:
+    with deployment_with_default_timers(
+        node_config=lambda place: APPEND_ONLY if place.index else [], down_after_ms=300_000
+    ) as deployment:
         a, b, c = deployment.nodes()
         replicated, _lost = kill_master_after_its_links(deployment)
         delete_snapshot(a)
-        wait_until_unheard(deployment)
-        advice = status(deployment)["state"]["remedy"]
+        wait_until_sentinels_miss_master(deployment)
+        advice = master_status(deployment)["state"]["remedy"]
         start_as_advised(a, advice)
-        wait_until_turned_away(deployment, a)
+        wait_for_rejected_sync(deployment, a)
         assert (keys_of(b), keys_of(c)) == (replicated, replicated)
-        assert follow(advice)["outcome"] == "switched"
-        assert_whole(deployment, deployment.master(), replicated)
+        assert run_printed_recover(advice)["outcome"] == "switched"
+        assert_fully_recovered(deployment, deployment.master(), replicated)
 
 
 def test_the_first_command_names_the_replica_that_has_every_write() -> None:
-    with acting(down_after_ms=300_000) as deployment:
+    with deployment_with_default_timers(down_after_ms=300_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c])
-        cut_link(deployment, c, 0)
-        keys |= write(deployment, a, "second", [b], count=200)
+        keys = write_keys(deployment, a, "first", [b, c])
+        cut_replication_link(deployment, c, 0)
+        keys |= write_keys(deployment, a, "second", [b], count=200)
         a.kill()
         c.command("CONFIG", "SET", "masterauth", "")
         refused = recover(deployment, target=c.address)
-        assert [options["target"] for options in printed(refused["remedy"])] == [b.address, c.address], refused
-        assert follow(refused["remedy"])["outcome"] == "switched"
-        assert_whole(deployment, b, keys)
+        assert [options["target"] for options in printed_recover_options(refused["remedy"])] == [
+            b.address,
+            c.address,
+        ], refused
+        assert run_printed_recover(refused["remedy"])["outcome"] == "switched"
+        assert_fully_recovered(deployment, b, keys)
 
 
 def test_a_replaced_master_is_started_as_a_replica() -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
-        new = replace_master(deployment, a)
+        keys = write_keys(deployment, a, "key", [b, c])
+        new = kill_master_and_await_failover(deployment, a)
         remedies = deployment.wait_for(
-            lambda: {it["remedy"] for it in status(deployment)["findings"] if "Add `replicaof" in it["remedy"]},
+            lambda: {it["remedy"] for it in master_status(deployment)["findings"] if "Add `replicaof" in it["remedy"]},
             30,
             "the advice",
         )
-        assert not [it for it in status(deployment)["findings"] if it["remedy"].startswith("Start it")]
+        assert not [it for it in master_status(deployment)["findings"] if it["remedy"].startswith("Start it")]
         start_as_advised(a, remedies.pop())
         with pytest.raises(redis.ReadOnlyError):
             a.command("SET", "lost", 1)
-        assert_whole(deployment, new, keys)
+        assert_fully_recovered(deployment, new, keys)
 
 
 def test_a_dead_host_behind_a_forwarded_tls_port_is_replaced_with_consent(tmp_path: Path) -> None:
@@ -182,65 +189,68 @@ def test_a_dead_host_behind_a_forwarded_tls_port_is_replaced_with_consent(tmp_pa
     files = certificates.client_options()
     login = {"tls": True, "ca_certs": files["ssl_ca_certs"]}
     login |= {"client_cert_file": files["ssl_certfile"], "client_key_file": files["ssl_keyfile"]}
-    with acting(tls=certificates, quorum=3) as deployment, Distance(deployment.addresses, 0) as forwarded:
+    with (
+        deployment_with_default_timers(tls=certificates, quorum=3) as deployment,
+        LatencyProxy(deployment.addresses, 0) as forwarded,
+    ):
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         login["address_map"] = forwarded.address_map
         deployment.sentinels[0].kill()
         a.kill()
-        wait_until_unheard(deployment)
+        wait_until_sentinels_miss_master(deployment)
         refused = recover(deployment, **login, check_mode=True)
         assert (refused["error"], "certificate" in refused["msg"]) == ("master_heard", False), refused
-        assert "certificate" not in status(deployment, **login)["state"]["detail"]
+        assert "certificate" not in master_status(deployment, **login)["state"]["detail"]
         result = recover(deployment, **login, target=b.address, accept_loss=True)
         assert result["outcome"] == "switched", result
-        assert_whole(deployment, b, keys)
+        assert_fully_recovered(deployment, b, keys)
 
 
 def test_without_a_quorum_the_wait_for_a_dead_master_fits_into_the_timeout() -> None:
-    with acting(quorum=3) as deployment:
+    with deployment_with_default_timers(quorum=3) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         deployment.sentinels[0].kill()
         a.kill()
-        hurry(deployment)
+        shorten_down_after(deployment)
         result = recover(deployment, timeout=25)
         assert result["outcome"] == "switched", result
-        assert_whole(deployment, deployment.master(), keys)
+        assert_fully_recovered(deployment, deployment.master(), keys)
 
 
 def test_the_result_says_that_a_replica_was_assumed_to_be_current() -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "key", [b, c])
+        write_keys(deployment, a, "key", [b, c])
         a.kill()
         for sentinel in deployment.sentinels:
             sentinel.restart()
-        wait_until_unheard(deployment)
+        wait_until_sentinels_miss_master(deployment)
         planned = recover(deployment, check_mode=True)
         assert (planned["outcome"], "only assumed" in planned["lossless_reason"]) == ("planned", True), planned
 
 
 def test_a_function_library_is_data() -> None:
-    with acting("redis-7.0") as deployment:
+    with deployment_with_default_timers("redis-7.0") as deployment:
         a, b, c = deployment.nodes()
         a.command("FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('one', function() return 1 end)")
         deployment.wait_for(lambda: all(info(it)["number_of_libraries"] for it in (b, c)), 30, "the library")
         a.kill()
         delete_snapshot(a)
-        configure(a, add=SLOW_SYNC)
+        edit_config_file(a, add=SLOW_SYNC)
         a.start()
         deployment.wait_for(lambda: info(a)["connected_slaves"] == 2, 30, "the replicas to ask for a full resync")
-        assert "This is urgent" in status(deployment)["state"]["remedy"]
+        assert "This is urgent" in master_status(deployment)["state"]["remedy"]
         result = recover(deployment)
         assert result["outcome"] == "switched", result
-        assert_whole(deployment, deployment.master(), set())
+        assert_fully_recovered(deployment, deployment.master(), set())
         assert [info(node)["number_of_libraries"] for node in (a, b, c)] == [1, 1, 1]
 
 
 def test_the_last_screen_of_a_brief_refusal_has_the_cause_the_table_and_the_command() -> None:
-    with acting(sentinel_master_config=NOT_YET) as deployment:
-        split_brain(deployment)
+    with deployment_with_default_timers(sentinel_master_config=NO_ROLE_CHANGES) as deployment:
+        make_split_brain(deployment)
         refused = recover(deployment, brief=True)
         # This is how Ansible prints the result of an ad-hoc command.
         screen = "\n".join(json.dumps(refused, indent=4, sort_keys=True).splitlines()[-40:])

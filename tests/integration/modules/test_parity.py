@@ -16,7 +16,7 @@ import pytest
 
 from lab import Deployment, Process
 from lab.checkout import CHECKOUT
-from lab.clients.raw_sockets import ask, block, connection
+from lab.clients.raw_sockets import connection, send_blocking_command, send_command
 from lab.runners.modules import run_module
 from lab.servers.binaries import specs_to_test
 
@@ -77,7 +77,7 @@ def reading(opened: socket.socket) -> Iterator[Callable[[], str]]:
     ended, errors = threading.Event(), []
 
     def read() -> None:
-        while not ended.wait(0.005) and (reply := ask(opened, "GET key")):
+        while not ended.wait(0.005) and (reply := send_command(opened, "GET key")):
             errors.extend([reply] * reply.startswith(b"-"))
 
     def end() -> None:
@@ -95,10 +95,10 @@ def reading(opened: socket.socket) -> Iterator[Callable[[], str]]:
 def hold_connections(deployment: Deployment, node: Process, stack: ExitStack) -> dict[str, Callable[[], str]]:
     """Open a connection of each kind. Return for each the function that tells its fate."""
     opened = {kind: stack.enter_context(connection(node, "SELECT 0")) for kind in KINDS}
-    ask(opened["subscribed"], "SUBSCRIBE news")
-    block(deployment, node, opened["blocked"], "XREAD BLOCK 0 STREAMS events $")
+    send_command(opened["subscribed"], "SUBSCRIBE news")
+    send_blocking_command(deployment, node, opened["blocked"], "XREAD BLOCK 0 STREAMS events $")
     for command in ("HELLO 3", "CLIENT TRACKING ON", "GET key"):
-        assert not ask(opened["tracking"], command).startswith(b"-")
+        assert not send_command(opened["tracking"], command).startswith(b"-")
     fates = {kind: lambda it=it: fate_of(it) for kind, it in opened.items()}
     return {**fates, "reading": stack.enter_context(reading(opened["reading"]))}
 
@@ -109,7 +109,7 @@ def watch(server: str, move: Callable[[Deployment], None]) -> Seen:
         held = {node: hold_connections(deployment, node, stack) for node in deployment.nodes()}
         listeners = [stack.enter_context(connection(sentinel)) for sentinel in deployment.sentinels]
         for listener in listeners:
-            ask(listener, "PSUBSCRIBE *")
+            send_command(listener, "PSUBSCRIBE *")
         move(deployment)
         deployment.wait_ready(60)
         new = deployment.master()

@@ -10,10 +10,10 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.faults.command_proxy import Tripwire
+from lab.faults.command_proxy import CommandFaultProxy
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import RunningModule, run_module
-from lab.runners.remedies import follow
+from lab.runners.remedies import follow_remedy
 from lab.servers.binaries import specs_to_test
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -84,7 +84,7 @@ def test_the_rerun_of_a_drain_that_was_killed_at_the_promotion_of_the_only_repli
         (replica,) = deployment.replicas()
         options = {"sentinels": deployment.sentinel_addresses, "hosts": [HOSTS[0]]}
         with (
-            Tripwire(deployment.addresses, "REPLICAOF NO ONE", delivered=True) as tripwire,
+            CommandFaultProxy(deployment.addresses, "REPLICAOF NO ONE", delivered=True) as tripwire,
             RunningModule("drain", **options, address_map=tripwire.address_map, promotion="program") as killed,
         ):
             killed.process.communicate(timeout=60)
@@ -100,5 +100,5 @@ def test_the_remedy_saves_roles_of_which_the_statistics_show_nothing() -> None:
         with unwritable_files(deployment):
             result = ask(deployment)
         assert not are_roles_saved(deployment)
-        follow(result["remedy"], *deployment.nodes())
+        follow_remedy(result["remedy"], *deployment.nodes())
         assert are_roles_saved(deployment)

@@ -14,10 +14,17 @@ import pytest
 import redis
 
 from lab import Deployment, Process
-from lab.clients.raw_sockets import RoleKeeper, ask, block, connection, is_closed, rest
-from lab.faults.broken_deployments import STATES, patient_deployment
-from lab.faults.command_proxy import Tripwire
-from lab.faults.interrupted_run import run_with
+from lab.clients.raw_sockets import (
+    RoleCachingClient,
+    connection,
+    is_closed,
+    read_until_closed,
+    send_blocking_command,
+    send_command,
+)
+from lab.faults.broken_deployments import STATES, deployment_with_passive_sentinels
+from lab.faults.command_proxy import CommandFaultProxy
+from lab.faults.interrupted_run import run_failover_with_hooks
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.binaries import specs_to_test
 
@@ -31,12 +38,12 @@ def options_for(deployment: Deployment, **options: Any) -> dict[str, Any]:
 
 
 def move(deployment: Deployment, target: Process, actions: Any = None, **options: Any) -> dict[str, Any]:
-    result = run_with(actions or {}, options_for(deployment, target=target.address, **options))
+    result = run_failover_with_hooks(actions or {}, options_for(deployment, target=target.address, **options))
     assert (result["outcome"], result["lossless"]) == ("switched", True), result
     return result
 
 
-def wait_until_it_writes(deployment: Deployment, client: RoleKeeper) -> None:
+def wait_until_it_writes(deployment: Deployment, client: RoleCachingClient) -> None:
     deployment.wait_for(client.can_write, 10, "a write of the client that keeps the roles")
 
 
@@ -44,23 +51,23 @@ def wait_until_it_writes(deployment: Deployment, client: RoleKeeper) -> None:
 def test_clients_of_the_replicas_fare_as_under_sentinel(server: str) -> None:
     with Deployment(server) as deployment, ExitStack() as stack:
         target, other = deployment.replicas()
-        keeper = stack.enter_context(RoleKeeper(deployment.nodes()))
+        keeper = stack.enter_context(RoleCachingClient(deployment.nodes()))
         sentinel = redis.Sentinel([(it.host, it.port) for it in deployment.sentinels], socket_timeout=30)
         readers = [stack.enter_context(sentinel.slave_for("mymaster", protocol=2)) for _each in range(8)]
         for reader in readers:
             reader.ping()
         blocked = [stack.enter_context(connection(node)) for node in (target, other)]
         for node, opened in zip((target, other), blocked, strict=True):
-            block(deployment, node, opened, READ_STREAM)
+            send_blocking_command(deployment, node, opened, READ_STREAM)
         between_reads = stack.enter_context(connection(other))
-        ask(between_reads, "XREAD BLOCK 1 STREAMS events $")
+        send_command(between_reads, "XREAD BLOCK 1 STREAMS events $")
         had = {row["id"] for row in target.command("CLIENT LIST") if not row["name"] and row["flags"] != "M"}
 
         move(deployment, target)
 
         wait_until_it_writes(deployment, keeper)
         assert had.isdisjoint(row["id"] for row in target.command("CLIENT LIST"))
-        assert [rest(opened) for opened in (*blocked, between_reads)] == [b""] * 3
+        assert [read_until_closed(opened) for opened in (*blocked, between_reads)] == [b""] * 3
 
 
 @pytest.mark.timed
@@ -75,7 +82,7 @@ def test_the_promotion_spares_clients_that_follow_the_hello() -> None:
         }
         result = move(deployment, target, actions, promotion="program")
         assert (result["promotion"], seen["closed"]) == ("program", True)
-        assert ask(seen["early"], "INCR counter") == b":1\r\n"
+        assert send_command(seen["early"], "INCR counter") == b":1\r\n"
         (promoted,) = (it["detail"] for it in result["timeline"] if it["kind"] == "promoted")
         assert promoted.endswith("connections closed: 1")
 
@@ -84,13 +91,15 @@ def test_the_promotion_spares_clients_that_follow_the_hello() -> None:
 def test_late_closes_them_after_the_pause_unless_they_write_by_then() -> None:
     with Deployment("redis-7.0") as deployment, ExitStack() as stack:
         target = deployment.replicas()[0]
-        keeper = stack.enter_context(RoleKeeper(deployment.nodes()))
+        keeper = stack.enter_context(RoleCachingClient(deployment.nodes()))
         writer = stack.enter_context(connection(target, "SELECT 0"))
-        result = move(deployment, target, {"follow": lambda _run: ask(writer, "INCR own")}, disconnect_clients="late")
+        result = move(
+            deployment, target, {"follow": lambda _run: send_command(writer, "INCR own")}, disconnect_clients="late"
+        )
         assert result["promotion"] == "program"
         wait_until_it_writes(deployment, keeper)
         # It has written to the new master, so a close could make it resend.
-        assert ask(writer, "INCR own") == b":2\r\n"
+        assert send_command(writer, "INCR own") == b":2\r\n"
 
 
 def test_more_than_the_pause_has_time_for_are_all_closed() -> None:
@@ -98,7 +107,7 @@ def test_more_than_the_pause_has_time_for_are_all_closed() -> None:
         target = deployment.replicas()[0]
         many = [stack.enter_context(connection(target, "SELECT 0")) for _each in range(300)]
         move(deployment, target)
-        assert [rest(opened) for opened in many] == [b""] * len(many)
+        assert [read_until_closed(opened) for opened in many] == [b""] * len(many)
 
 
 @pytest.mark.timed
@@ -106,7 +115,7 @@ def test_without_the_permission_the_move_warns_and_its_advice_helps() -> None:
     with Deployment("redis-7.0", node_config=["user mover on >secret +@all"]) as deployment:
         target = deployment.replicas()[0]
         target.command("ACL", "SETUSER", "mover", "-client|kill")
-        with RoleKeeper(deployment.nodes()) as keeper:
+        with RoleCachingClient(deployment.nodes()) as keeper:
             plan = run_module("failover", check_mode=True, **options_for(deployment, target=target.address, **MOVER))
             result = move(deployment, target, **MOVER)
             (warning,) = (note for note in result["notes"] if "stay open" in note)
@@ -122,16 +131,16 @@ def test_a_rollback_leaves_no_client_that_takes_the_master_for_a_replica() -> No
     users = ["user mover on >secret +@all"]
     with Deployment("redis-7.0", replicas=1, sentinel_config=users) as deployment, ExitStack() as stack:
         old = deployment.master()
-        keepers: list[RoleKeeper] = []
+        keepers: list[RoleCachingClient] = []
 
         def connect_and_refuse_the_trigger(_run: object) -> None:
-            keepers.append(stack.enter_context(RoleKeeper([old])))
+            keepers.append(stack.enter_context(RoleCachingClient([old])))
             assert keepers[0].masters() == []
             for sentinel in deployment.sentinels:
                 sentinel.command("ACL", "SETUSER", "mover", "-sentinel|failover")
 
         login = {"sentinel_username": "mover", "sentinel_password": "secret"}
-        result = run_with({"demoted": connect_and_refuse_the_trigger}, options_for(deployment, **login))
+        result = run_failover_with_hooks({"demoted": connect_and_refuse_the_trigger}, options_for(deployment, **login))
         assert (result["outcome"], deployment.master()) == ("aborted", old), result
         wait_until_it_writes(deployment, keepers[0])
 
@@ -139,10 +148,10 @@ def test_a_rollback_leaves_no_client_that_takes_the_master_for_a_replica() -> No
 @pytest.mark.timed
 @pytest.mark.parametrize("order", ["SENTINEL FAILOVER mymaster", "REPLICAOF NO ONE"], ids=["trigger", "promotion"])
 def test_the_rerun_of_a_killed_move_closes_them(order: str) -> None:
-    with Deployment("redis-7.0") as deployment, RoleKeeper(deployment.nodes()) as keeper:
+    with Deployment("redis-7.0") as deployment, RoleCachingClient(deployment.nodes()) as keeper:
         options = options_for(deployment, target=deployment.replicas()[0].address)
         with (
-            Tripwire(deployment.addresses, order) as wire,
+            CommandFaultProxy(deployment.addresses, order) as wire,
             RunningModule("failover", **options, address_map=wire.address_map) as killed,
         ):
             killed.process.communicate(timeout=120)
@@ -155,8 +164,8 @@ def test_the_rerun_of_a_killed_move_closes_them(order: str) -> None:
 def test_a_drain_closes_them() -> None:
     with (
         Deployment("redis-7.0", host=("127.0.0.1", "127.0.0.2", "127.0.0.3"), masters=("a", "b")) as deployment,
-        RoleKeeper(deployment.nodes("a")) as first,
-        RoleKeeper(deployment.nodes("b")) as second,
+        RoleCachingClient(deployment.nodes("a")) as first,
+        RoleCachingClient(deployment.nodes("b")) as second,
     ):
         result = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=["127.0.0.1"])
         assert not result.get("failed"), result
@@ -167,12 +176,12 @@ def test_a_drain_closes_them() -> None:
 
 @pytest.mark.parametrize("server", VERSIONS)
 def test_a_recovery_closes_them(server: str) -> None:
-    with patient_deployment(server) as deployment:
+    with deployment_with_passive_sentinels(server) as deployment:
         state = STATES["all_follow_a_dead_address"](deployment)
         for node in deployment.nodes()[1:]:
             # Without a link, such a replica refuses most commands.
             node.command("CONFIG", "SET", "replica-serve-stale-data", "no")
-        with RoleKeeper(deployment.nodes()) as keeper:
+        with RoleCachingClient(deployment.nodes()) as keeper:
             result = run_module("recover", **options_for(deployment, target=state.master.address, **state.options))
             assert not result.get("failed"), result
             wait_until_it_writes(deployment, keeper)

@@ -17,7 +17,7 @@ import pytest
 from ansible.parsing.splitter import parse_kv
 
 from lab.runners.playbooks import Workspace
-from lab.sites.custom_deployment import RebuiltDeployment, printed_failback
+from lab.sites.custom_deployment import CustomDeployment, printed_failback
 from lab.sites.public_setups import PASSWORD, SETUPS
 
 
@@ -68,7 +68,7 @@ def names_of(findings: list[dict[str, Any]]) -> str:
     return " ".join(sorted({finding["name"] for finding in findings}))
 
 
-def follow_remedies(deployment: RebuiltDeployment, findings: list[dict[str, Any]]) -> set[str]:
+def follow_remedies(deployment: CustomDeployment, findings: list[dict[str, Any]]) -> set[str]:
     """Run each `CONFIG SET` that a remedy gives for a certain node. Return the names of the settings."""
     remedies = " ".join(finding["remedy"] for finding in findings).replace("<the replica's value>", PASSWORD)
     commands = re.findall(r"[Oo]n (\S+:\d+)\W+CONFIG SET (\S+) ([\w.-]*\w)", remedies)
@@ -77,7 +77,7 @@ def follow_remedies(deployment: RebuiltDeployment, findings: list[dict[str, Any]
     return {setting for _address, setting, _value in commands}
 
 
-def first_run(deployment: RebuiltDeployment) -> FirstRun:
+def first_run(deployment: CustomDeployment) -> FirstRun:
     given = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
     outcomes = []
     added: dict[str, Any] = {}
@@ -115,14 +115,14 @@ def first_run(deployment: RebuiltDeployment) -> FirstRun:
     "name", [pytest.param(it, marks=() if it in MAIN else pytest.mark.exhaustive) for it in SETUPS]
 )
 def test_the_first_run(name: str) -> None:
-    with RebuiltDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():
+    with CustomDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():
         seen = first_run(deployment)
     print(name, seen)
     assert seen == EXPECTED[name]
 
 
 def test_a_hidden_replica_is_reported_although_its_name_does_not_resolve() -> None:
-    with RebuiltDeployment(SETUPS["role-announces-names"]) as deployment:
+    with CustomDeployment(SETUPS["role-announces-names"]) as deployment:
         deployment.ask_every_second()
         deployment.nodes()[2].command("CONFIG", "SET", "replica-announced", "no")
         deployment.wait_for(
@@ -137,7 +137,7 @@ def test_a_hidden_replica_is_reported_although_its_name_does_not_resolve() -> No
 @pytest.mark.exhaustive
 def test_a_replica_is_eligible_as_soon_as_its_first_link_is_up() -> None:
     """An immediate failback sometimes meets this state on Redis 6.0. A wrong password makes it last long enough."""
-    with RebuiltDeployment(SETUPS["role-min-replicas"]) as deployment:
+    with CustomDeployment(SETUPS["role-min-replicas"]) as deployment:
         replica = deployment.nodes()[1]
         given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "target": replica.address}
 
@@ -157,7 +157,7 @@ def test_a_replica_is_eligible_as_soon_as_its_first_link_is_up() -> None:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["role-announces-names", "compose-acl-users", "valkey-compose-short-timeout"])
 def test_the_first_run_with_playbooks(name: str, workspace: Workspace) -> None:
-    with RebuiltDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():
+    with CustomDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():
         first, second, _third = deployment.nodes()
         given = f"-e sentinels={deployment.sentinel_addresses[0]}"
         switchover = f"ansible-playbook redis_ha.sentinel.failover {given} -e master_name=mymaster"

@@ -17,14 +17,14 @@ from ansible_collections.redis_ha.sentinel.plugins.modules.recover import RETURN
 from lab import Deployment, Process
 from lab.checkout import CHECKOUT
 from lab.faults import broken_deployments
-from lab.faults.broken_deployments import STATES, Broken, patient_deployment, write
-from lab.faults.command_proxy import Tripwire
-from lab.faults.node_faults import unleash
-from lab.faults.random_outages import break_down, recover_and_judge
+from lab.faults.broken_deployments import STATES, ExpectedRecovery, deployment_with_passive_sentinels, write_keys
+from lab.faults.command_proxy import CommandFaultProxy
+from lab.faults.node_faults import allow_sentinel_role_changes
+from lab.faults.random_outages import inject_random_faults, recover_and_verify
 from lab.runners.modules import RunningModule, run_module
-from lab.runners.return_docs import mismatches
-from lab.servers.files import configure, delete_snapshot, write_append_only_file
-from lab.servers.queries import NAME, entry, info, keys_of, reported
+from lab.runners.return_docs import return_doc_mismatches
+from lab.servers.files import delete_snapshot, edit_config_file, write_append_only_file
+from lab.servers.queries import NAME, info, keys_of, reported_master, sentinel_master_entry
 
 MAIN_STATES = (
     "master_loads_an_older_snapshot",
@@ -56,26 +56,28 @@ def orders(deployment: Deployment) -> list[object]:
         for name, it in node.command("INFO", "commandstats").items()
         if ORDERS.fullmatch(name) and it["calls"]
     ]
-    return [*counts, *(entry(it)["config-epoch"] for it in living(deployment.sentinels))]
+    return [*counts, *(sentinel_master_entry(it)["config-epoch"] for it in living(deployment.sentinels))]
 
 
-def run_to_the_end(deployment: Deployment, state: Broken, **more: Any) -> dict[str, Any]:
+def run_to_the_end(deployment: Deployment, state: ExpectedRecovery, **more: Any) -> dict[str, Any]:
     if state.meanwhile is None:
         return recover(deployment, **state.options, **more)
     with RunningModule("recover", **arguments(deployment, **state.options, **more)) as running:
         deployment.wait_for(
-            lambda: {reported(it) for it in deployment.sentinels} == {state.master.address}, 60, "the promotion"
+            lambda: {reported_master(it) for it in deployment.sentinels} == {state.master.address}, 60, "the promotion"
         )
         assert state.master.command("DEL", "nothing") == 0, "it takes writes while the old master still loads"
         state.meanwhile()
         return running.result()
 
 
-def assert_recovered(deployment: Deployment, state: Broken) -> None:
+def assert_recovered(deployment: Deployment, state: ExpectedRecovery) -> None:
     master = state.master
     assert deployment.master() is master
-    assert {reported(it) for it in living(deployment.sentinels)} == {master.address}
-    assert not [it for it in living(deployment.sentinels) if "failover_in_progress" in entry(it)["flags"]]
+    assert {reported_master(it) for it in living(deployment.sentinels)} == {master.address}
+    assert not [
+        it for it in living(deployment.sentinels) if "failover_in_progress" in sentinel_master_entry(it)["flags"]
+    ]
     for node in living(deployment.nodes()):
         assert keys_of(node) == state.keys, node
         assert node.command("CONFIG", "GET", "min-replicas-to-write")[1] == "0"
@@ -98,7 +100,7 @@ def save_as_advised(deployment: Deployment, refused: dict[str, Any]) -> None:
         deployment.wait_for(lambda it=node: info(it)["rdb_changes_since_last_save"] == 0, 30, "the save")
 
 
-def break_and_recover(deployment: Deployment, name: str) -> Broken:
+def break_and_recover(deployment: Deployment, name: str) -> ExpectedRecovery:
     state = STATES[name](deployment)
     if state.refusal:
         refused = recover(deployment)
@@ -115,14 +117,14 @@ def break_and_recover(deployment: Deployment, name: str) -> Broken:
     assert orders(deployment) == before
 
     result = run_to_the_end(deployment, state)
-    if state.meanwhile and not broken_deployments.knows_histories(deployment):
+    if state.meanwhile and not broken_deployments.keeps_replid_on_restart(deployment):
         # Nothing proves that the snapshot which the old master has loaded is old.
         assert (result["outcome"], result["held"]) == ("incomplete", [deployment.nodes()[0].address]), result
         state.options |= {"target": state.master.address, "accept_loss": True}
         result = recover(deployment, **state.options)
     assert (result["outcome"], result["changed"], result["lossless"]) == ("switched", True, state.lossless), result
     assert (
-        mismatches(
+        return_doc_mismatches(
             {key: result[key] for key in result.keys() - {"changed", "msg", "diff", "invocation"}},
             yaml.safe_load(RETURN),
         )
@@ -130,7 +132,7 @@ def break_and_recover(deployment: Deployment, name: str) -> Broken:
     )
     assert bool(result["discarded"]) == ("target" in state.options)
     assert_recovered(deployment, state)
-    assert {entry(it)["down-after-milliseconds"] for it in living(deployment.sentinels)} == {
+    assert {sentinel_master_entry(it)["down-after-milliseconds"] for it in living(deployment.sentinels)} == {
         str(broken_deployments.DOWN_AFTER_MS)
     }
     assert "replicaof" not in state.master.config_path.read_text()
@@ -148,7 +150,7 @@ def break_and_recover(deployment: Deployment, name: str) -> Broken:
 @pytest.mark.parametrize("name", MAIN_STATES)
 @pytest.mark.smoke
 def test_the_newest_node_becomes_the_master(name: str) -> None:
-    with patient_deployment() as deployment:
+    with deployment_with_passive_sentinels() as deployment:
         break_and_recover(deployment, name)
 
 
@@ -160,22 +162,22 @@ def test_every_state_is_recovered_and_stays_so(spec: str) -> None:
     with ExitStack() as stack:
         recovered = []
         for name in STATES:
-            deployment = stack.enter_context(patient_deployment(spec))
+            deployment = stack.enter_context(deployment_with_passive_sentinels(spec))
             recovered.append((deployment, break_and_recover(deployment, name)))
         for deployment, _state in recovered:
-            unleash(deployment, "down-after-milliseconds", 10_000, "failover-timeout", 10_000)
+            allow_sentinel_role_changes(deployment, "down-after-milliseconds", 10_000, "failover-timeout", 10_000)
             for sentinel in set(deployment.sentinels) - set(living(deployment.sentinels)):
                 sentinel.start()
-        refuses_to_replace_a_master_that_others_hear(stack.enter_context(patient_deployment(spec)))
+        refuses_to_replace_a_master_that_others_hear(stack.enter_context(deployment_with_passive_sentinels(spec)))
         time.sleep(30)
         for deployment, state in recovered:
             assert_recovered(deployment, state)
-            assert {entry(it)["num-other-sentinels"] for it in deployment.sentinels} == {"2"}
+            assert {sentinel_master_entry(it)["num-other-sentinels"] for it in deployment.sentinels} == {"2"}
 
 
 def refuses_to_replace_a_master_that_others_hear(deployment: Deployment) -> None:
     master, replica = deployment.master(), deployment.replicas()[0]
-    write(deployment, master, "key", deployment.replicas())
+    write_keys(deployment, master, "key", deployment.replicas())
     before = orders(deployment)
     away = {master.address: f"{master.host}:{broken_deployments.DEAD_PORT}"}
     result = recover(deployment, address_map=away, target=replica.address, accept_loss=True, min_sentinels=1)
@@ -184,10 +186,10 @@ def refuses_to_replace_a_master_that_others_hear(deployment: Deployment) -> None
 
 
 def test_a_working_deployment_and_its_neighbour_are_left_alone() -> None:
-    with patient_deployment(masters=(NAME, "other"), replicas=1) as deployment:
+    with deployment_with_passive_sentinels(masters=(NAME, "other"), replicas=1) as deployment:
         ours, theirs = deployment.nodes(), deployment.nodes("other")
         refuses_to_replace_a_master_that_others_hear(deployment)
-        write(deployment, theirs[0], "theirs", theirs[1:])
+        write_keys(deployment, theirs[0], "theirs", theirs[1:])
         before = orders(deployment)
         everybody = [it.address for it in (*ours, *theirs)]
         healthy = recover(deployment, nodes=everybody, accept_loss=True, brief=True)
@@ -211,18 +213,18 @@ def test_a_working_deployment_and_its_neighbour_are_left_alone() -> None:
 @pytest.mark.smoke
 def test_a_write_before_the_fence_stops_the_recovery(spec: str) -> None:
     """The first decision needs no accept_loss: the second master is empty. On Redis 6.0 a script writes even after the fence."""
-    with patient_deployment(spec) as deployment:
+    with deployment_with_passive_sentinels(spec) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         b.kill()
         delete_snapshot(b)
-        broken_deployments.start_as(b, None)
+        broken_deployments.start_with_role(b, None)
         at, late = (
             ("REPLICAOF", ("EVAL", "return redis.call('SET', 'late', 1)", 0))
             if spec == "redis-6.0"
             else ("CONFIG SET", ("SET", "late", 1))
         )
-        with Tripwire(deployment.addresses, at, instead=lambda: b.command(*late)) as wire:
+        with CommandFaultProxy(deployment.addresses, at, instead=lambda: b.command(*late)) as wire:
             result = recover(deployment, address_map=wire.address_map)
         assert (result["error"], result["lossless"]) == ("target_needed", None), result
         assert (keys_of(a), keys_of(b)) == (keys, {"late"})
@@ -254,15 +256,17 @@ def test_a_run_that_is_killed_after_the_promotion_is_finished_by_the_next() -> N
 
 def killed_and_finished(name: str, spec: str | None, at: int | str) -> bool:
     """Kill a run at an order, and run again. Return whether there was such an order."""
-    with patient_deployment(spec) as deployment:
+    with deployment_with_passive_sentinels(spec) as deployment:
         state = STATES[name](deployment)
         with (
-            Tripwire(deployment.addresses, at) as wire,
+            CommandFaultProxy(deployment.addresses, at) as wire,
             RunningModule("recover", **arguments(deployment, address_map=wire.address_map, **state.options)) as running,
         ):
             if state.meanwhile:
                 deployment.wait_for(
-                    lambda: wire.struck or reported(deployment.sentinels[0]) == state.master.address, 60, "the kill"
+                    lambda: wire.struck or reported_master(deployment.sentinels[0]) == state.master.address,
+                    60,
+                    "the kill",
                 )
                 if info(state.master)["role"] == "master":
                     state.meanwhile()
@@ -288,7 +292,7 @@ def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
         for kind in ("redis", "sentinel")
         for part, value in (("username", "failover"), ("password", "PASSWORD"))
     }
-    with patient_deployment() as deployment:
+    with deployment_with_passive_sentinels() as deployment:
         state = broken_deployments.two_masters_were_written_to(deployment)
 
         def attempt(missing: str) -> dict[str, Any]:
@@ -321,20 +325,22 @@ def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
 @pytest.mark.parametrize("spec", VERSIONS)
 def test_a_lone_sentinel_is_told_and_gains_no_peer(spec: str) -> None:
     """The replicas serve no stale data, and so refuse most commands."""
-    with patient_deployment(spec, sentinels=1, node_config=["replica-serve-stale-data no"]) as deployment:
+    with deployment_with_passive_sentinels(
+        spec, sentinels=1, node_config=["replica-serve-stale-data no"]
+    ) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c])
-        broken_deployments.cut_off(b)
-        keys |= write(deployment, a, "second", [c])
+        keys = write_keys(deployment, a, "first", [b, c])
+        broken_deployments.point_at_dead_master(b)
+        keys |= write_keys(deployment, a, "second", [c])
         a.kill()
         result = recover(deployment)
         assert result["outcome"] == "switched", result
-        assert_recovered(deployment, Broken(c, keys))
-        assert entry(deployment.sentinels[0])["num-other-sentinels"] == "0"
+        assert_recovered(deployment, ExpectedRecovery(c, keys))
+        assert sentinel_master_entry(deployment.sentinels[0])["num-other-sentinels"] == "0"
 
 
 class Servers:
-    """Implements `lab.faults.random_outages.Stage` on real servers."""
+    """Implements `lab.faults.random_outages.FaultTarget` on real servers."""
 
     def __init__(self, deployment: Deployment) -> None:
         self._deployment, self._nodes = deployment, deployment.nodes()
@@ -350,7 +356,7 @@ class Servers:
         return [number for number, role in enumerate(self._deployment.roles().values()) if role == "master"]
 
     def reported(self) -> set[str]:
-        return {reported(it) for it in self._deployment.sentinels}
+        return {reported_master(it) for it in self._deployment.sentinels}
 
     def write(self, node: int, key: str) -> None:
         self._nodes[node].command("SET", key, 1)
@@ -385,7 +391,7 @@ class Servers:
         if source == "append-only":
             write_append_only_file(process, self._last[node])
         role = [] if as_master else [f"replicaof {process.host} {broken_deployments.DEAD_PORT}"]
-        configure(
+        edit_config_file(
             process, ["replicaof", "appendonly"], [*role, f"appendonly {'yes' if source == 'append-only' else 'no'}"]
         )
         process.start()
@@ -396,7 +402,7 @@ class Servers:
     def _release_replicas(self, node: int) -> None:
         for other in living(self._nodes):
             if info(other).get("master_port") == self._nodes[node].port:
-                broken_deployments.cut_off(other)
+                broken_deployments.point_at_dead_master(other)
 
     def _settle(self) -> None:
         def have_caught_up() -> bool:
@@ -412,7 +418,7 @@ class Servers:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(50))
 def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seed: int) -> None:
-    with patient_deployment(VERSIONS[seed % len(VERSIONS)]) as deployment:
+    with deployment_with_passive_sentinels(VERSIONS[seed % len(VERSIONS)]) as deployment:
         servers = Servers(deployment)
-        break_down(servers, seed)
-        recover_and_judge(servers, seed)
+        inject_random_faults(servers, seed)
+        recover_and_verify(servers, seed)

@@ -12,10 +12,10 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import DOWN_AFTER_MS, cut_off, start_as, write
+from lab.faults.broken_deployments import DOWN_AFTER_MS, point_at_dead_master, start_with_role, write_keys
 from lab.runners.modules import run_module
-from lab.servers.files import configure
-from lab.servers.queries import NAME, entry, keys_of, reported
+from lab.servers.files import edit_config_file
+from lab.servers.queries import NAME, keys_of, reported_master, sentinel_master_entry
 
 
 def recover(deployment: Deployment, master: Process, **options: Any) -> dict[str, Any]:
@@ -35,13 +35,13 @@ def test_a_later_recovery_beats_an_epoch_that_no_running_sentinel_remembers(serv
     with Deployment(server, down_after_ms=DOWN_AFTER_MS) as deployment:
         deployment.ask_every_second()
         (a, b, c), (*staying, away) = deployment.nodes(), deployment.sentinels
-        cut_off(a)
+        point_at_dead_master(a)
         recover(deployment, b)
-        recovered_epoch = int(entry(away)["config-epoch"])
+        recovered_epoch = int(sentinel_master_entry(away)["config-epoch"])
         deployment.wait_ready()
         move = {"sentinels": deployment.sentinel_addresses, "master_name": NAME, "target": c.address}
         deployment.wait_for(lambda: not run_module("failover", **move).get("failed"), 90, "the switchover")
-        assert int(entry(away)["config-epoch"]) > recovered_epoch
+        assert int(sentinel_master_entry(away)["config-epoch"]) > recovered_epoch
         for process in (c, *deployment.sentinels):
             process.kill()
         for sentinel in staying:
@@ -49,16 +49,18 @@ def test_a_later_recovery_beats_an_epoch_that_no_running_sentinel_remembers(serv
                 f"sentinel monitor {NAME} {a.host} {a.port} 2",
                 f"sentinel down-after-milliseconds {NAME} {DOWN_AFTER_MS}",
             ]
-            configure(sentinel, ["sentinel "], own)
+            edit_config_file(sentinel, ["sentinel "], own)
             sentinel.start()
         recover(deployment, b, nodes=[a.address, b.address])
-        keys = write(deployment, b, "later", [a])
+        keys = write_keys(deployment, b, "later", [a])
 
         c.start()
         away.start()
 
-        deployment.wait_for(lambda: len(set(map(reported, deployment.sentinels))) == 1, 60, "the Sentinels to agree")
-        assert (reported(away), keys_of(b)) == (b.address, keys)
+        deployment.wait_for(
+            lambda: len(set(map(reported_master, deployment.sentinels))) == 1, 60, "the Sentinels to agree"
+        )
+        assert (reported_master(away), keys_of(b)) == (b.address, keys)
 
 
 @pytest.mark.timeout(300)
@@ -73,14 +75,18 @@ def test_scripts_hear_of_another_node_only_if_they_must_and_then_in_order(tmp_pa
         deployment.ask_every_second()
         (a, b, _c), sentinels = deployment.nodes(), deployment.sentinels
         a.stop()
-        start_as(a, b)
+        start_with_role(a, b)
         deployment.wait_for(
-            lambda: all(entry(sentinel)["role-reported"] == "slave" for sentinel in sentinels), 60, "the role"
+            lambda: all(sentinel_master_entry(sentinel)["role-reported"] == "slave" for sentinel in sentinels),
+            60,
+            "the role",
         )
         if is_down:
             # One Sentinel is no quorum. Once it asks seldom, it keeps its opinion until the announcement.
             sentinels[0].command("SENTINEL", "SET", NAME, "down-after-milliseconds", 3000)
-            deployment.wait_for(lambda: int(entry(sentinels[0])["role-reported-time"]) > 11_000, 60, "the doubt")
+            deployment.wait_for(
+                lambda: int(sentinel_master_entry(sentinels[0])["role-reported-time"]) > 11_000, 60, "the doubt"
+            )
             sentinels[0].command("SENTINEL", "DEBUG", "info-period", 600_000)
 
         result = recover(deployment, a)
@@ -94,6 +100,8 @@ def test_scripts_hear_of_another_node_only_if_they_must_and_then_in_order(tmp_pa
         assert any("client-reconfig-script" in text for text in warnings_of(result))
         assert any("+switch-master" in text for text in warnings_of(result)) == is_down
         deployment.wait_for(
-            lambda: all(entry(sentinel)["role-reported"] == "master" for sentinel in sentinels), 60, "the new role"
+            lambda: all(sentinel_master_entry(sentinel)["role-reported"] == "master" for sentinel in sentinels),
+            60,
+            "the new role",
         )
-        assert set(map(reported, sentinels)) == {a.address}
+        assert set(map(reported_master, sentinels)) == {a.address}

@@ -18,7 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.compare
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.comparison import Comparison, Difference
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import cut_off
+from lab.faults.broken_deployments import point_at_dead_master
 from lab.servers.binaries import find_server, specs_to_test
 
 Command = tuple[Any, ...]
@@ -117,7 +117,7 @@ def test_equal_data_are_proved_equal_and_each_change_is_counted(nodes: list[Proc
     fill(a)
     fill(b, order=-1)
     count = a.command("DBSIZE")
-    cut_off(a)
+    point_at_dead_master(a)
     found = compared([a, b])
     assert found.between(at(a), at(b)) == Difference(same=count), found
     assert found.proves_equal(at(a), at(b))
@@ -192,7 +192,7 @@ def test_a_missing_permission_is_named_and_no_key(nodes: list[Process], rule: st
 def test_a_replica_that_serves_no_stale_data_is_named(nodes: list[Process]) -> None:
     a, b, _c = nodes
     send(a, ("SET", "key", 1), ("CONFIG", "SET", "replica-serve-stale-data", "no"))
-    cut_off(a)
+    point_at_dead_master(a)
     assert "replica-serve-stale-data" in compared([a, b]).unread[at(a)]
 
 

@@ -12,40 +12,40 @@ import pytest
 
 from lab import Deployment, Process
 from lab.faults import broken_deployments
-from lab.faults.broken_deployments import write
-from lab.faults.node_faults import NOT_YET, dropping_packets
+from lab.faults.broken_deployments import write_keys
+from lab.faults.node_faults import NO_ROLE_CHANGES, blackhole_address
 from lab.faults.outages import (
     APPEND_ONLY,
     SLOW_SYNC,
     VERSIONS,
-    acting,
-    addresses,
+    assert_fully_recovered,
     assert_next_failover_loses_nothing,
-    assert_whole,
+    config_set_lines,
+    deployment_with_default_timers,
     exhaustive,
-    follow,
+    kill_master_and_await_failover,
     load_slowly,
+    make_split_brain,
     on_every_version,
-    printed,
+    printed_recover_options,
     recover,
-    replace_master,
-    set_all,
-    split_brain,
+    run_printed_recover,
+    sorted_addresses,
     stop,
 )
 from lab.runners.modules import run_module
 from lab.runners.remedies import words_besides_commands
 from lab.servers.certificates import make_certificates
-from lab.servers.files import configure, delete_snapshot
-from lab.servers.queries import NAME, info, keys_of, reported, setting
+from lab.servers.files import delete_snapshot, edit_config_file
+from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 
 @exhaustive
 @on_every_version
 def test_a_master_that_is_cut_off_is_not_replaced_before_the_sentinels_see_it_down(spec: str) -> None:
-    with acting(spec, down_after_ms=120_000) as deployment, dropping_packets() as nowhere:
+    with deployment_with_default_timers(spec, down_after_ms=120_000) as deployment, blackhole_address() as nowhere:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.pause()
         options = {"address_map": {a.address: nowhere}, "connect_timeout": 1}
         result = recover(deployment, timeout=15, **options)
@@ -53,15 +53,18 @@ def test_a_master_that_is_cut_off_is_not_replaced_before_the_sentinels_see_it_do
         a.resume()
         assert (result["error"], result["changed"]) == ("master_heard", False), result
         assert "strategy=plain" not in str(status)
-        assert_whole(deployment, a, keys)
+        assert_fully_recovered(deployment, a, keys)
 
 
 @exhaustive
 @on_every_version
 def test_accept_loss_gives_up_a_master_that_may_be_cut_off_only_after_a_power_cut(spec: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY, down_after_ms=600_000) as deployment, dropping_packets() as nowhere:
+    with (
+        deployment_with_default_timers(spec, node_config=APPEND_ONLY, down_after_ms=600_000) as deployment,
+        blackhole_address() as nowhere,
+    ):
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         options = {"address_map": {a.address: nowhere}, "connect_timeout": 1, "timeout": 5}
         a.kill()
         assert recover(deployment, accept_loss=True, **options)["error"] == "master_heard"
@@ -80,19 +83,19 @@ def test_accept_loss_gives_up_a_master_that_may_be_cut_off_only_after_a_power_cu
 )
 def test_a_master_that_restarts_from_its_append_only_file_is_left_alone(spec: str, kind: str) -> None:
     """Keys that may not be read stand for more keys than the comparison can read in time."""
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        jobs = write(deployment, a, "job", [b, c], count=2000)
+        jobs = write_keys(deployment, a, "job", [b, c], count=2000)
         more = {"min-replicas": ["min-replicas-to-write 1"], "unreadable": ["rename-command SCAN HIDDEN"]}
         a.stop()
-        configure(a, add=[*SLOW_SYNC, *more.get(kind, [])])
+        edit_config_file(a, add=[*SLOW_SYNC, *more.get(kind, [])])
         if kind == "loading":
             load_slowly(deployment, a)
         else:
             a.start()
         if kind in ("job queue", "unreadable"):
             a.command("DEL", *sorted(jobs)[:1990])
-            write(deployment, a, "new job")
+            write_keys(deployment, a, "new job")
         result = recover(deployment)
         assert (result["outcome"], result["changed"], result["held"]) == ("unchanged", kind == "loading", []), result
         assert_next_failover_loses_nothing(deployment, a, [b, c])
@@ -101,17 +104,22 @@ def test_a_master_that_restarts_from_its_append_only_file_is_left_alone(spec: st
 @exhaustive
 @on_every_version
 def test_after_a_forced_failover_the_old_master_keeps_its_writes_and_the_new_one_a_replica(spec: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "first", [b, c])
+        write_keys(deployment, a, "first", [b, c])
         deployment.sentinels[0].command("SENTINEL", "FAILOVER", NAME)
-        deployment.wait_for(lambda: a.address not in set(map(reported, deployment.sentinels)), 60, "the promotion")
-        new = deployment.process(reported(deployment.sentinels[0]))
-        write(deployment, a, "too late")
+        deployment.wait_for(
+            lambda: a.address not in set(map(reported_master, deployment.sentinels)), 60, "the promotion"
+        )
+        new = deployment.process(reported_master(deployment.sentinels[0]))
+        write_keys(deployment, a, "too late")
         of_a = keys_of(a)
         refused = recover(deployment)
-        assert (refused["held"], setting(a, "replica-priority")) == ([a.address], "0"), refused
-        assert (printed(refused["remedy"])[0]["target"], "accept_loss" in refused["msg"]) == (new.address, False)
+        assert (refused["held"], config_get(a, "replica-priority")) == ([a.address], "0"), refused
+        assert (printed_recover_options(refused["remedy"])[0]["target"], "accept_loss" in refused["msg"]) == (
+            new.address,
+            False,
+        )
         assert len(words_besides_commands(refused)) <= 70
         deployment.wait_for(lambda: info(a)["role"] == "slave", 60, "Sentinel to demote the old master")
         assert recover(deployment)["held"] == [a.address]
@@ -134,31 +142,37 @@ def test_an_old_master_that_returns_without_writes_rejoins(
     certificates = make_certificates(tmp_path) if has_tls else None
     # Redis 6.0 counts ROLE as a read.
     user = "user failover on >secret +@all -@read -@scripting +role"
-    with acting(spec, replicas=1, node_config=[*APPEND_ONLY, user], tls=certificates) as deployment:
+    with deployment_with_default_timers(
+        spec, replicas=1, node_config=[*APPEND_ONLY, user], tls=certificates
+    ) as deployment:
         a, b = deployment.nodes()
         login = {"redis_username": "failover", "redis_password": "secret"} if is_restricted else {}
         if certificates:
             files = certificates.client_options()
             login |= {"tls": True, "ca_certs": files["ssl_ca_certs"]}
             login |= {"client_cert_file": files["ssl_certfile"], "client_key_file": files["ssl_keyfile"]}
-        write(deployment, a, "first", [b])
-        assert replace_master(deployment, a) is b
-        write(deployment, b, "second", count=500)
+        write_keys(deployment, a, "first", [b])
+        assert kill_master_and_await_failover(deployment, a) is b
+        write_keys(deployment, b, "second", count=500)
         a.start()
         result = recover(deployment, **login)
-        assert (result["outcome"], result["changed"], printed(result["msg"])) == ("unchanged", False, []), result
+        assert (result["outcome"], result["changed"], printed_recover_options(result["msg"])) == (
+            "unchanged",
+            False,
+            [],
+        ), result
         assert_next_failover_loses_nothing(deployment, b, [a])
 
 
 @exhaustive
 def test_a_replica_that_restarts_is_left_alone_after_the_statistics_were_reset() -> None:
-    with acting(node_config=lambda place: APPEND_ONLY * (place.index > 0)) as deployment:
+    with deployment_with_default_timers(node_config=lambda place: APPEND_ONLY * (place.index > 0)) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c])
+        keys = write_keys(deployment, a, "first", [b, c])
         c.stop()
         a.command("DEL", *sorted(keys)[:5])
         a.command("CONFIG", "RESETSTAT")
-        set_all(a, SLOW_SYNC)
+        config_set_lines(a, SLOW_SYNC)
         c.start()
         result = recover(deployment)
         assert (result["outcome"], result["changed"]) == ("unchanged", False), result
@@ -167,15 +181,15 @@ def test_a_replica_that_restarts_is_left_alone_after_the_statistics_were_reset()
 @exhaustive
 @on_every_version
 def test_a_master_that_has_started_empty_and_was_given_the_same_keys_is_not_left_alone(spec: str) -> None:
-    with acting(spec, replicas=1) as deployment:
+    with deployment_with_default_timers(spec, replicas=1) as deployment:
         a, b = deployment.nodes()
-        write(deployment, a, "key", [b], size=50)
+        write_keys(deployment, a, "key", [b], size=50)
         b.command("SAVE")
         stop(a, b)
         delete_snapshot(a)
-        configure(a, add=SLOW_SYNC)
+        edit_config_file(a, add=SLOW_SYNC)
         a.start()
-        write(deployment, a, "key")
+        write_keys(deployment, a, "key")
         b.start()
         refused = recover(deployment)
         assert (refused["held"], refused["msg"].startswith(f"{a.address} has no replica")) == ([b.address], True), (
@@ -186,13 +200,13 @@ def test_a_master_that_has_started_empty_and_was_given_the_same_keys_is_not_left
 def restart_master_empty(deployment: Deployment, *settings: str, noticed_after_s: int = 0):
     """Return the master, and the 200 keys that only its replicas still have. They may notice the restart late."""
     a, b, c = deployment.nodes()
-    keys = write(deployment, a, "key", [b, c], count=200)
+    keys = write_keys(deployment, a, "key", [b, c], count=200)
     late = (b, c) if noticed_after_s else ()
     for replica in late:
         replica.pause()
     a.kill()
     delete_snapshot(a)
-    configure(a, add=[*SLOW_SYNC, *settings])
+    edit_config_file(a, add=[*SLOW_SYNC, *settings])
     a.start()
     deployment.wait_for(lambda: info(a)["uptime_in_seconds"] >= noticed_after_s, 30, "the master to age")
     for replica in late:
@@ -203,7 +217,7 @@ def restart_master_empty(deployment: Deployment, *settings: str, noticed_after_s
 
 @pytest.mark.parametrize("noticed_after_s", [pytest.param(0, marks=exhaustive), pytest.param(1, marks=exhaustive), 5])
 def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_replicas(noticed_after_s: int) -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, keys = restart_master_empty(deployment, "appendonly yes", noticed_after_s=noticed_after_s)
         for _request in range(100):
             a.command("INCR", "rate")
@@ -215,28 +229,31 @@ def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_rep
 
 @exhaustive
 def test_a_refusal_beside_an_emptied_master_says_that_its_new_writes_are_at_risk() -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, keys = restart_master_empty(deployment)
-        write(deployment, a, "new", count=5)
+        write_keys(deployment, a, "new", count=5)
         refused = recover(deployment, brief=True)
         assert len(refused["nodes"]) == 3
         assert f"{a.address} has only 5 keys, against 200" in refused["msg"], refused
         assert ("Act now" in refused["msg"], len(words_besides_commands(refused)) <= 70) == (True, True), refused
-        assert keys_of(deployment.process("{host}:{port}".format(**follow(refused["remedy"])["new_master"]))) == keys
+        assert (
+            keys_of(deployment.process("{host}:{port}".format(**run_printed_recover(refused["remedy"])["new_master"])))
+            == keys
+        )
 
 
 @exhaustive
 @on_every_version
 def test_after_a_staggered_reboot_the_run_names_the_silent_master_and_holds_it_when_it_returns(spec: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "key", [b, c])
+        write_keys(deployment, a, "key", [b, c])
         stop(b, c)
-        write(deployment, a, "last")
+        write_keys(deployment, a, "last")
         keys = keys_of(a)
         stop(a)
         for node in (b, c):
-            configure(node, add=SLOW_SYNC)
+            edit_config_file(node, add=SLOW_SYNC)
             node.start()
         refused = recover(deployment)
         assert (refused["error"], "Sentinel may promote" in refused["msg"]) == ("loss_not_accepted", True), refused
@@ -245,14 +262,16 @@ def test_after_a_staggered_reboot_the_run_names_the_silent_master_and_holds_it_w
             sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000)
 
         def promoted() -> Process | None:
-            addresses = set(map(reported, deployment.sentinels))
+            addresses = set(map(reported_master, deployment.sentinels))
             return next((node for node in (b, c) if addresses == {node.address}), None)
 
         deployment.wait_for(promoted, 120, "Sentinel to promote a replica")
-        write(deployment, promoted(), "new")
+        write_keys(deployment, promoted(), "new")
         # The failover has not ended: it waits for the other replica's full synchronization.
         result = recover(deployment)
-        assert (result["outcome"], result["held"], printed(result["msg"])) == ("unchanged", [], []), result
+        assert (result["outcome"], result["held"], printed_recover_options(result["msg"])) == ("unchanged", [], []), (
+            result
+        )
         assert f"Start {a.address} with" in result["msg"]
         a.start()
         assert (recover(deployment)["held"], keys_of(a)) == ([a.address], keys)
@@ -260,12 +279,12 @@ def test_after_a_staggered_reboot_the_run_names_the_silent_master_and_holds_it_w
 
 @exhaustive
 def test_before_redis_6_2_the_result_warns_that_a_save_defeats_the_hold() -> None:
-    with acting("redis-6.0", node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers("redis-6.0", node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "key", [b, c], count=500)
+        write_keys(deployment, a, "key", [b, c], count=500)
         stop(b, c, a)
         delete_snapshot(a)
-        configure(a, ["appendonly"], ["save 3600 1"])
+        edit_config_file(a, ["appendonly"], ["save 3600 1"])
         a.start()
         load_slowly(deployment, b, c)
         result = recover(deployment)
@@ -274,23 +293,25 @@ def test_before_redis_6_2_the_result_warns_that_a_save_defeats_the_hold() -> Non
 
 @exhaustive
 def test_a_held_node_that_the_sentinels_have_forgotten_is_found_by_nodes() -> None:
-    with acting(sentinel_master_config=NOT_YET) as deployment:
+    with deployment_with_default_timers(sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, _c = deployment.nodes()
-        split_brain(deployment)
+        make_split_brain(deployment)
         kept = recover(deployment, target=a.address, keep_diverged=True)
         assert any("its address in nodes" in note for note in kept["notes"]), kept
         broken_deployments.reset_sentinels(deployment, a.host, a.port)
         found = recover(deployment, nodes=[b.address])
         assert found["held"] == [b.address], found
-        assert follow(found["msg"])["held"] == []
+        assert run_printed_recover(found["msg"])["held"] == []
 
 
 @exhaustive
 @pytest.mark.parametrize("spec", ["redis-7.0", "redis-8.2", "valkey-9.1"])
 def test_the_comparison_leaves_the_idle_times_or_says_that_it_cannot(spec: str) -> None:
-    with acting(spec, node_config=["maxmemory-policy allkeys-lru"], sentinel_master_config=NOT_YET) as deployment:
+    with deployment_with_default_timers(
+        spec, node_config=["maxmemory-policy allkeys-lru"], sentinel_master_config=NO_ROLE_CHANGES
+    ) as deployment:
         a = deployment.master()
-        split_brain(deployment)
+        make_split_brain(deployment)
         deployment.wait_for(lambda: a.command("OBJECT", "IDLETIME", "common:0") >= 4, 30, "the key to be idle")
         result = recover(deployment, check_mode=True)
         is_noted = any("idle" in note for note in result["notes"])
@@ -303,25 +324,25 @@ def test_masters_that_each_have_their_own_sentinel_are_not_called_healthy() -> N
     with ExitStack() as stack:
         parts = [stack.enter_context(Deployment(replicas=0, sentinels=1)) for _host in range(3)]
         nodes = [part.master() for part in parts]
-        keys = [write(part, part.master(), "key") for part in parts]
-        refused = recover(parts[0], nodes=addresses(*nodes))
+        keys = [write_keys(part, part.master(), "key") for part in parts]
+        refused = recover(parts[0], nodes=sorted_addresses(*nodes))
         assert (refused["error"], refused["changed"]) == ("foreign_node", False), refused
         everybody = [address for part in parts for address in part.sentinel_addresses]
-        result = recover(parts[0], nodes=addresses(*nodes), sentinels=everybody)
+        result = recover(parts[0], nodes=sorted_addresses(*nodes), sentinels=everybody)
         assert result["outcome"] == "switched", result
         assert [keys_of(node) for node in nodes] == keys
 
 
 @exhaustive
 def test_the_manuals_way_to_part_with_a_foreign_master_keeps_its_data() -> None:
-    with acting("redis-7.0", sentinel_master_config=NOT_YET) as deployment:
+    with deployment_with_default_timers("redis-7.0", sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, c = deployment.nodes()
-        ours = write(deployment, a, "ours", [b, c])
+        ours = write_keys(deployment, a, "ours", [b, c])
         c.kill()
-        broken_deployments.start_as(c, None)
+        broken_deployments.start_with_role(c, None)
         c.command("FLUSHALL")
         c.command("DEBUG", "CHANGE-REPL-ID")
-        theirs = write(deployment, c, "theirs")
+        theirs = write_keys(deployment, c, "theirs")
         assert recover(deployment)["error"] == "foreign_node"
         forget = {"sentinels": deployment.sentinel_addresses, "servers": [c.address]}
         assert run_module("forget", **forget)["error"] == "node_held"

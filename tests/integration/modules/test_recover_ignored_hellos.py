@@ -15,19 +15,19 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import DOWN_AFTER_MS, start_as, write
-from lab.faults.latency import Distance, Link, Tap
-from lab.faults.outages import exhaustive, on_every_version, replace_master
+from lab.faults.broken_deployments import DOWN_AFTER_MS, start_with_role, write_keys
+from lab.faults.latency import LatencyProxy, Link, TrafficHook
+from lab.faults.outages import exhaustive, kill_master_and_await_failover, on_every_version
 from lab.runners.modules import run_module
-from lab.runners.remedies import printed
-from lab.servers.files import configure
-from lab.servers.queries import NAME, entry, keys_of, reported
+from lab.runners.remedies import first_printed_command
+from lab.servers.files import edit_config_file
+from lab.servers.queries import NAME, keys_of, reported_master, sentinel_master_entry
 
 PASSWORD = "Secret-0f-the-nodes"
 SETTINGS = re.compile(rf"^sentinel (?!known-|\S+-epoch|monitor)\S+ {NAME} .*", re.MULTILINE)
 
 
-class Deafness(Tap):
+class Deafness(TrafficHook):
     """Turns each hello into one about an unknown master, which Sentinel accepts and ignores."""
 
     def request(self, link: Link, data: bytes) -> bool:
@@ -47,7 +47,7 @@ def with_password(spec: str | None, *sentinel_lines: str) -> Deployment:
 
 def settings_of(sentinel: Process) -> set[str]:
     sentinel.command("SENTINEL", "FLUSHCONFIG")
-    return {entry(sentinel)["quorum"], *SETTINGS.findall(sentinel.config_path.read_text())}
+    return {sentinel_master_entry(sentinel)["quorum"], *SETTINGS.findall(sentinel.config_path.read_text())}
 
 
 def named_in(deployment: Deployment, text: str) -> list[Process]:
@@ -59,7 +59,7 @@ def edit_files(sentinels: Sequence[Process], sentence: str) -> None:
     for sentinel in sentinels:
         text = re.sub(rf"(?m)^(sentinel monitor {NAME}) \S+ \d+", rf"\1 {address}", sentinel.config_path.read_text())
         sentinel.config_path.write_text(text)
-        configure(sentinel, re.findall(r"delete its `(.*?)` lines", sentence))
+        edit_config_file(sentinel, re.findall(r"delete its `(.*?)` lines", sentence))
 
 
 def restore(deployment: Deployment, copied: dict[Process, list[tuple[str, str]]]) -> None:
@@ -95,32 +95,32 @@ def follow(deployment: Deployment, remedy: str) -> None:
 def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = ()) -> str:
     """Recover from a dead master through a proxy that spoils the hellos, follow the remedy, and return it."""
     (a, b, c), sentinels = deployment.nodes(), deployment.sentinels
-    keys = write(deployment, a, "before", [b, c])
+    keys = write_keys(deployment, a, "before", [b, c])
     sentinels[0].command("SENTINEL", "SET", NAME, "failover-timeout", 77_000, "parallel-syncs", 2, "quorum", 3)
     settings = list(map(settings_of, sentinels))
     for process in (a, *absent):
         process.kill()
     running = [sentinel.address for sentinel in sentinels if sentinel.alive]
     login: dict[str, Any] = {"redis_password": PASSWORD, "connect_timeout": 10}
-    with Distance(running, 0) as proxy:
+    with LatencyProxy(running, 0) as proxy:
         proxy.tap, login["address_map"] = Deafness(), proxy.address_map
         consent = {"target": b.address, "accept_loss": True}
         result = run_module("recover", sentinels=running, master_name=NAME, **consent, **login)
         assert (result["outcome"], result["error"]) == ("incomplete", "recovery_unfinished"), result["msg"]
-        assert {reported(sentinel) for sentinel in sentinels if sentinel.alive} == {a.address}
+        assert {reported_master(sentinel) for sentinel in sentinels if sentinel.alive} == {a.address}
         assert PASSWORD not in json.dumps(result)
-        keys |= write(deployment, b, "meanwhile", [c])
+        keys |= write_keys(deployment, b, "meanwhile", [c])
 
         follow(deployment, result["remedy"])
 
-        module, options = printed(result["remedy"])
+        module, options = first_printed_command(result["remedy"])
         finished = run_module(module, **{**options, **login})
     # The new master is held if it was ahead of its replica at the end, if only by a hello. The rerun ends that hold.
     outcome = {(): "unchanged", (b.address,): "switched"}[tuple(result["held"])]
     assert (finished["outcome"], finished["new_master"]["port"]) == (outcome, b.port), finished["msg"]
     assert finished["held"] == []
     assert f"Add `replicaof {b.host} {b.port}` to its configuration" in result["remedy"]
-    start_as(a, b)
+    start_with_role(a, b)
     for sentinel in absent:
         sentinel.start()
     deployment.ask_every_second()
@@ -150,12 +150,12 @@ def test_a_sentinel_that_was_down_does_not_bring_the_old_master_back_and_the_nex
         a = deployment.master()
         for sentinel in deployment.sentinels:
             sentinel.stop()
-            configure(sentinel, ["sentinel config-epoch", "sentinel current-epoch"])
-            configure(sentinel, add=[f"sentinel config-epoch {NAME} 5", "sentinel current-epoch 5"])
+            edit_config_file(sentinel, ["sentinel config-epoch", "sentinel current-epoch"])
+            edit_config_file(sentinel, add=[f"sentinel config-epoch {NAME} 5", "sentinel current-epoch 5"])
             sentinel.start()
         deployment.wait_ready()
         assert_remedy_finishes(deployment, deployment.sentinels[2:])
         assert deployment.master() is not a
         keys = keys_of(deployment.master())
         deployment.sentinels[0].command("SENTINEL", "SET", NAME, "quorum", 2)
-        assert keys_of(replace_master(deployment, deployment.master())) == keys
+        assert keys_of(kill_master_and_await_failover(deployment, deployment.master())) == keys

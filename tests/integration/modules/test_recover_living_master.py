@@ -11,28 +11,30 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.faults.broken_deployments import write
-from lab.faults.command_proxy import Tripwire
+from lab.faults.broken_deployments import write_keys
+from lab.faults.command_proxy import CommandFaultProxy
 from lab.faults.outages import (
     APPEND_ONLY,
-    acting,
-    arguments,
-    assert_whole,
+    assert_fully_recovered,
+    deployment_with_default_timers,
     exhaustive,
-    follow,
-    hurry,
-    printed,
+    module_arguments,
+    printed_recover_options,
     recover,
-    until_it_waits,
+    run_printed_recover,
+    shorten_down_after,
+    wait_until_module_polls,
 )
 from lab.runners.modules import RunningModule
-from lab.servers.queries import entry, info
+from lab.servers.queries import info, sentinel_master_entry
 
 
 def wait_until_seen_down(deployment: Deployment) -> None:
     """Wait until the two Sentinels on the replicas' hosts see the master down."""
-    hurry(deployment, 4000)
-    deployment.wait_for(lambda: all("s_down" in entry(it)["flags"] for it in deployment.sentinels[1:]), 60, "s_down")
+    shorten_down_after(deployment, 4000)
+    deployment.wait_for(
+        lambda: all("s_down" in sentinel_master_entry(it)["flags"] for it in deployment.sentinels[1:]), 60, "s_down"
+    )
 
 
 def cut_off_first_host(deployment: Deployment) -> None:
@@ -43,9 +45,9 @@ def cut_off_first_host(deployment: Deployment) -> None:
 
 
 def test_without_a_quorum_a_master_that_times_out_is_replaced_only_by_the_printed_command() -> None:
-    with acting(quorum=3) as deployment:
+    with deployment_with_default_timers(quorum=3) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         cut_off_first_host(deployment)
         refused = recover(deployment, connect_timeout=2)
         assert (refused["error"], refused["changed"], refused["held"]) == ("master_heard", False, []), refused
@@ -53,51 +55,53 @@ def test_without_a_quorum_a_master_that_times_out_is_replaced_only_by_the_printe
         assert f"To give up writes only on {a.address}" in refused["remedy"]
         assert [info(it)["master_port"] for it in (b, c)] == [a.port, a.port]
 
-        result = follow(refused["remedy"])
+        result = run_printed_recover(refused["remedy"])
         assert result["outcome"] == "switched", result
         a.kill()
-        assert_whole(deployment, deployment.process(printed(refused["remedy"])[0]["target"]), keys)
+        assert_fully_recovered(
+            deployment, deployment.process(printed_recover_options(refused["remedy"])[0]["target"]), keys
+        )
 
 
 @exhaustive
 @pytest.mark.parametrize("confirmation", [{"accept_loss": True}, {"min_sentinels": 2}], ids=str)
 def test_other_options_also_confirm_that_the_master_is_down(confirmation: dict[str, Any]) -> None:
-    with acting(quorum=3) as deployment:
+    with deployment_with_default_timers(quorum=3) as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "key", [b, c])
+        write_keys(deployment, a, "key", [b, c])
         cut_off_first_host(deployment)
         result = recover(deployment, connect_timeout=2, **confirmation)
         assert result["outcome"] == "switched", result
 
 
 def test_without_a_quorum_a_master_that_refuses_connections_gets_time_to_restart() -> None:
-    with acting(quorum=3, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(quorum=3, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         deployment.sentinels[0].kill()
         a.kill()
-        with RunningModule("recover", **arguments(deployment)) as running:
-            until_it_waits(deployment, running)
+        with RunningModule("recover", **module_arguments(deployment)) as running:
+            wait_until_module_polls(deployment, running)
             a.start()
             result = running.result()
         assert (result["outcome"], result["changed"]) == ("unchanged", False), result
         assert any("gets time to come back (waiting for up to" in line for line in result["progress"]), result
-        assert_whole(deployment, a, keys)
+        assert_fully_recovered(deployment, a, keys)
 
 
 def test_a_slow_restart_is_waited_for_if_sentinel_would_act_within_the_timeout() -> None:
-    with acting(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.kill()
-        with RunningModule("recover", **arguments(deployment, timeout=180)) as running:
+        with RunningModule("recover", **module_arguments(deployment, timeout=180)) as running:
             # The length of the outage is the input: more than the 30 s that any restart gets.
             time.sleep(38)
             a.start()
-            keys |= write(deployment, a, "afterwards")
+            keys |= write_keys(deployment, a, "afterwards")
             result = running.result()
         assert (result["outcome"], result["held"]) == ("unchanged", []), result
-        assert_whole(deployment, a, keys)
+        assert_fully_recovered(deployment, a, keys)
 
 
 @pytest.mark.parametrize(
@@ -106,19 +110,19 @@ def test_a_slow_restart_is_waited_for_if_sentinel_would_act_within_the_timeout()
     ids=["append-only", "delayed resync"],
 )
 def test_a_run_that_is_killed_before_the_promotion_leaves_the_master_its_replicas(lines: list[str]) -> None:
-    with acting(node_config=lines, down_after_ms=300_000) as deployment:
+    with deployment_with_default_timers(node_config=lines, down_after_ms=300_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.command("SAVE")
         a.kill()
         with (
-            Tripwire([b.address, c.address, *deployment.sentinel_addresses], "NO ONE") as wire,
+            CommandFaultProxy([b.address, c.address, *deployment.sentinel_addresses], "NO ONE") as wire,
             RunningModule(
-                "recover", **arguments(deployment, target=b.address, address_map=wire.address_map)
+                "recover", **module_arguments(deployment, target=b.address, address_map=wire.address_map)
             ) as running,
         ):
             running.process.communicate(timeout=120)
         assert wire.struck
         assert [info(it)["master_port"] for it in (b, c)] == [a.port, a.port]
         a.start()
-        assert_whole(deployment, a, keys | write(deployment, a, "afterwards", [b, c]))
+        assert_fully_recovered(deployment, a, keys | write_keys(deployment, a, "afterwards", [b, c]))

@@ -17,82 +17,84 @@ import pytest
 import redis
 
 from lab import Deployment
-from lab.faults.broken_deployments import cut_off, start_as, write
-from lab.faults.command_proxy import Tripwire
-from lab.faults.node_faults import NOT_YET, unleash
+from lab.faults.broken_deployments import point_at_dead_master, start_with_role, write_keys
+from lab.faults.command_proxy import CommandFaultProxy
+from lab.faults.node_faults import NO_ROLE_CHANGES, allow_sentinel_role_changes
 from lab.faults.outages import (
     APPEND_ONLY,
     SLOW_SYNC,
-    acting,
-    addresses,
-    arguments,
-    assert_serves,
-    assert_whole,
+    assert_fully_recovered,
+    assert_is_writable_master,
+    config_set_lines,
+    deployment_with_default_timers,
     exhaustive,
-    follow,
     load_slowly,
+    make_split_brain,
+    module_arguments,
     on_every_version,
-    printed,
+    printed_recover_options,
     recover,
-    set_all,
-    split_brain,
+    run_printed_recover,
+    sorted_addresses,
     stop,
-    wait_until_turned_away,
+    wait_for_rejected_sync,
 )
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.binaries import find_server
 from lab.servers.certificates import make_certificates
-from lab.servers.files import configure, delete_snapshot
-from lab.servers.queries import NAME, info, keys_of, reported, setting
+from lab.servers.files import delete_snapshot, edit_config_file
+from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 
 @on_every_version
 def test_a_master_promoted_by_hand_is_held_before_the_refusal(spec: str) -> None:
-    with acting(spec, sentinel_master_config=NOT_YET) as deployment:
+    with deployment_with_default_timers(spec, sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, c = deployment.nodes()
-        common = write(deployment, a, "common", [b, c])
+        common = write_keys(deployment, a, "common", [b, c])
         a.command("SAVE")
         a.kill()
         b.command("REPLICAOF", "NO", "ONE")
         c.command("REPLICAOF", b.host, b.port)
-        of_b = common | write(deployment, b, "b", [c], count=300)
+        of_b = common | write_keys(deployment, b, "b", [c], count=300)
         a.start()
-        of_a = common | write(deployment, a, "a", count=2)
+        of_a = common | write_keys(deployment, a, "a", count=2)
 
         looked = recover(deployment, check_mode=True)
-        assert (looked["changed"], looked["endangered"], setting(b, "masteruser")) == (False, [b.address], ""), looked
-        refused = follow(looked["remedy"])
+        assert (looked["changed"], looked["endangered"], config_get(b, "masteruser")) == (False, [b.address], ""), (
+            looked
+        )
+        refused = run_printed_recover(looked["remedy"])
         assert (refused["error"], refused["outcome"], refused["changed"]) == ("target_needed", "refused", True), refused
         assert (refused["held"], refused["suggested_target"]) == ([b.address], b.address)
-        unleash(deployment)
-        wait_until_turned_away(deployment, b)
+        allow_sentinel_role_changes(deployment)
+        wait_for_rejected_sync(deployment, b)
         assert keys_of(b) == of_b
 
-        result = follow(refused["remedy"])
+        result = run_printed_recover(refused["remedy"])
         assert (result["outcome"], result["discarded"], result["lossless"]) == ("switched", [], False), result
         assert result["held"] == result["kept"] == [a.address]
-        assert_serves(deployment, b, of_b)
+        assert_is_writable_master(deployment, b, of_b)
         a.command("SAVE")
         a.restart()
-        wait_until_turned_away(deployment, a)
-        assert (keys_of(a), setting(a, "replica-priority")) == (of_a, "0")
+        wait_for_rejected_sync(deployment, a)
+        assert (keys_of(a), config_get(a, "replica-priority")) == (of_a, "0")
         again = recover(deployment, accept_loss=True)
         assert (again["outcome"], again["changed"], again["held"]) == ("unchanged", False, [a.address]), again
-        assert follow(again["msg"], -1)["discarded"] == [a.address]
-        assert_whole(deployment, b, of_b)
+        assert run_printed_recover(again["msg"], -1)["discarded"] == [a.address]
+        assert_fully_recovered(deployment, b, of_b)
 
 
 @exhaustive
 @on_every_version
 def test_the_newer_replica_is_held_while_sentinel_leads_it_to_the_older(spec: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "first", [b, c])
+        write_keys(deployment, a, "first", [b, c])
         b.stop()
-        write(deployment, a, "second", [c], count=200)
+        write_keys(deployment, a, "second", [c], count=200)
         keys = keys_of(c)
         stop(c, a)
-        configure(b, add=[*SLOW_SYNC, "replica-priority 10"])
+        edit_config_file(b, add=[*SLOW_SYNC, "replica-priority 10"])
         b.start()
         c.start()
         for sentinel in deployment.sentinels:
@@ -101,63 +103,63 @@ def test_the_newer_replica_is_held_while_sentinel_leads_it_to_the_older(spec: st
 
         refused = recover(deployment)
         assert (refused["held"], refused["suggested_target"]) == ([c.address], c.address), refused
-        set_all(b, ["repl-diskless-sync-delay 0"])
-        wait_until_turned_away(deployment, c)
-        result = follow(refused["remedy"])
+        config_set_lines(b, ["repl-diskless-sync-delay 0"])
+        wait_for_rejected_sync(deployment, c)
+        result = run_printed_recover(refused["remedy"])
         assert result["outcome"] == "switched", result
-        assert_serves(deployment, c, keys)
+        assert_is_writable_master(deployment, c, keys)
 
 
 @exhaustive
 @on_every_version
 def test_replicas_that_load_their_files_do_not_copy_an_empty_master(spec: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c], count=500)
+        keys = write_keys(deployment, a, "key", [b, c], count=500)
         stop(b, c, a)
         delete_snapshot(a)
-        configure(a, ["appendonly"])
+        edit_config_file(a, ["appendonly"])
         a.start()
-        before = [setting(a, name) for name in ("repl-diskless-sync", "repl-diskless-sync-delay")]
+        before = [config_get(a, name) for name in ("repl-diskless-sync", "repl-diskless-sync-delay")]
         load_slowly(deployment, b, c)
         result = recover(deployment)
         assert (result["outcome"], result["certainty"], result["held"]) == ("switched", "proved", []), result
-        assert_whole(deployment, deployment.master(), keys)
-        assert [setting(a, name) for name in ("repl-diskless-sync", "repl-diskless-sync-delay")] == before
+        assert_fully_recovered(deployment, deployment.master(), keys)
+        assert [config_get(a, name) for name in ("repl-diskless-sync", "repl-diskless-sync-delay")] == before
 
 
 @exhaustive
 @on_every_version
 def test_a_master_that_loads_its_append_only_file_is_waited_for(spec: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        old = write(deployment, a, "first", [b, c])
+        old = write_keys(deployment, a, "first", [b, c])
         for replica in (b, c):
-            cut_off(replica)
-        keys = old | write(deployment, a, "second", count=500)
+            point_at_dead_master(replica)
+        keys = old | write_keys(deployment, a, "second", count=500)
         a.stop()
         for replica in (b, c):
             replica.command("REPLICAOF", a.host, a.port)
         load_slowly(deployment, a)
         result = recover(deployment)
         assert (result["outcome"], result["held"]) == ("unchanged", []), result
-        assert_whole(deployment, a, keys)
+        assert_fully_recovered(deployment, a, keys)
 
 
 @exhaustive
 @on_every_version
 @pytest.mark.parametrize("password", [None, "secret"])
 def test_a_master_that_stalls_is_not_replaced(spec: str, password: str | None) -> None:
-    with acting(spec, **(with_password(password) if password else {})) as deployment:
+    with deployment_with_default_timers(spec, **(with_password(password) if password else {})) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.pause()
         stall = threading.Timer(10, a.resume)
         stall.start()
         result = recover(deployment, redis_password=password)
         stall.join()
         assert (result["outcome"], result["changed"]) == ("unchanged", False), result
-        assert_serves(deployment, a, keys)
+        assert_is_writable_master(deployment, a, keys)
 
 
 def with_password(password: str) -> dict[str, Any]:
@@ -170,60 +172,60 @@ def with_password(password: str) -> dict[str, Any]:
 
 @on_every_version
 def test_a_replica_that_returns_first_is_not_promoted_and_the_others_start_safely(spec: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c])
+        keys = write_keys(deployment, a, "first", [b, c])
         c.stop()
-        keys |= write(deployment, a, "second", [b], count=900)
+        keys |= write_keys(deployment, a, "second", [b], count=900)
         stop(b, a)
         c.start()
         refused = recover(deployment, target=c.address, keep_diverged=True)
         assert (refused["error"], info(c)["role"]) == ("loss_not_accepted", "slave"), refused
         for node in (a, b):
             assert node.address in refused["remedy"]
-            configure(node, add=re.findall(r"`(master\w+ \S+)`", refused["remedy"]))
+            edit_config_file(node, add=re.findall(r"`(master\w+ \S+)`", refused["remedy"]))
             node.start()
-        wait_until_turned_away(deployment, b)
+        wait_for_rejected_sync(deployment, b)
         result = recover(deployment)
-        result = follow(result["remedy"]) if result["error"] else result
+        result = run_printed_recover(result["remedy"]) if result["error"] else result
         assert (result["outcome"], set(result["held"]) - {c.address}) == ("switched", set()), result
-        assert_serves(deployment, a, keys)
+        assert_is_writable_master(deployment, a, keys)
 
 
 @exhaustive
 @on_every_version
 @pytest.mark.parametrize("prefix", ["new", "key"], ids=["new keys", "changed keys"])
 def test_the_working_master_is_suggested_when_its_replicas_follow_its_old_address(spec: str, prefix: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c], count=200)
+        keys = write_keys(deployment, a, "key", [b, c], count=200)
         for replica in (b, c):
-            cut_off(replica)
+            point_at_dead_master(replica)
         a.restart()
-        keys |= write(deployment, a, prefix, count=200, size=2)
+        keys |= write_keys(deployment, a, prefix, count=200, size=2)
         refused = recover(deployment)
         assert (refused["error"], refused["suggested_target"]) == ("target_needed", a.address), refused
-        assert follow(refused["remedy"])["outcome"] == "switched"
-        assert_serves(deployment, a, keys)
+        assert run_printed_recover(refused["remedy"])["outcome"] == "switched"
+        assert_is_writable_master(deployment, a, keys)
 
 
 @exhaustive
 @on_every_version
 def test_a_rebuilt_master_is_not_preferred_for_its_follower(spec: str) -> None:
-    with acting(spec) as deployment:
+    with deployment_with_default_timers(spec) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c], count=500)
+        keys = write_keys(deployment, a, "key", [b, c], count=500)
         a.kill()
         b.command("REPLICAOF", "NO", "ONE")
         delete_snapshot(a)
         a.start()
-        few = write(deployment, a, "rebuilt", [c], count=3)
+        few = write_keys(deployment, a, "rebuilt", [c], count=3)
         refused = recover(deployment)
         assert (refused["suggested_target"], refused["held"]) == (b.address, [b.address]), refused
         assert {3, 500} in [{pair["only_here"], pair["only_there"]} for pair in refused["comparison"]["pairs"]]
-        assert follow(refused["remedy"])["kept"] == addresses(a, c)
-        assert_serves(deployment, b, keys)
-        wait_until_turned_away(deployment, a)
+        assert run_printed_recover(refused["remedy"])["kept"] == sorted_addresses(a, c)
+        assert_is_writable_master(deployment, b, keys)
+        wait_for_rejected_sync(deployment, a)
         assert keys_of(a) == few
 
 
@@ -231,19 +233,19 @@ def test_a_rebuilt_master_is_not_preferred_for_its_follower(spec: str) -> None:
 @exhaustive
 @pytest.mark.parametrize("is_equal", [True, False])
 def test_after_a_power_cut_only_the_data_decide(spec: str, is_equal: bool) -> None:
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c], count=10)
+        keys = write_keys(deployment, a, "key", [b, c], count=10)
         b.stop()
         for size in () if is_equal else range(2, 22):
-            write(deployment, a, "key", count=10, size=size)
+            write_keys(deployment, a, "key", count=10, size=size)
         stop(a, c)
         for node in (b, c, a):
-            start_as(node, None)
+            start_with_role(node, None)
         result = recover(deployment)
         if is_equal:
             assert (result["outcome"], result["certainty"], result["discarded"]) == ("switched", "proved", []), result
-            assert_whole(deployment, a, keys)
+            assert_fully_recovered(deployment, a, keys)
         else:
             assert (result["error"], result["certainty"], result["suggested_target"]) == (
                 "target_needed",
@@ -251,25 +253,28 @@ def test_after_a_power_cut_only_the_data_decide(spec: str, is_equal: bool) -> No
                 None,
             )
             assert sorted(pair["different"] for pair in result["comparison"]["pairs"]) == [0, 10, 10]
-            assert [options["target"] for options in printed(result["remedy"])] == [a.address, *addresses(b, c)]
+            assert [options["target"] for options in printed_recover_options(result["remedy"])] == [
+                a.address,
+                *sorted_addresses(b, c),
+            ]
 
 
 @exhaustive
 def test_serving_a_full_synchronization_is_no_write() -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
-        old = write(deployment, a, "first", [b, c])
+        old = write_keys(deployment, a, "first", [b, c])
         b.command("SAVE")
-        keys = old | write(deployment, a, "second", [b, c])
+        keys = old | write_keys(deployment, a, "second", [b, c])
         b.kill()
-        configure(b, add=["repl-diskless-sync yes"])
-        start_as(b, None)
+        edit_config_file(b, add=["repl-diskless-sync yes"])
+        start_with_role(b, None)
         c.command("REPLICAOF", b.host, b.port)
         deployment.wait_for(lambda: keys_of(c) == old and info(b)["rdb_last_bgsave_time_sec"] >= 0, 30, "the copy")
         b.command("PUBLISH", "lab", "no write")
         result = recover(deployment)
         assert (result["outcome"], result["comparison"]) == ("switched", None), result
-        assert_whole(deployment, a, keys)
+        assert_fully_recovered(deployment, a, keys)
 
 
 @on_every_version
@@ -277,20 +282,20 @@ def test_serving_a_full_synchronization_is_no_write() -> None:
 def test_a_replica_in_a_full_synchronization_is_left_alone_even_if_the_master_is_empty(
     spec: str, files: list[str]
 ) -> None:
-    with acting(spec, node_config=[*files, "repl-backlog-size 16kb"]) as deployment:
+    with deployment_with_default_timers(spec, node_config=[*files, "repl-backlog-size 16kb"]) as deployment:
         a, b, c = deployment.nodes()
 
         def assert_unchanged() -> None:
             result = recover(deployment)
             assert (result["outcome"], result["changed"], result["held"]) == ("unchanged", False, []), result
-            assert (result["comparison"], setting(c, "masteruser")) == (None, "")
+            assert (result["comparison"], config_get(c, "masteruser")) == (None, "")
 
-        keys = write(deployment, a, "key", [b, c], count=500)
+        keys = write_keys(deployment, a, "key", [b, c], count=500)
         assert_unchanged()
         c.command("SAVE")
         c.stop()
-        keys |= write(deployment, a, "beyond the backlog", [b], count=3000)
-        set_all(a, SLOW_SYNC)
+        keys |= write_keys(deployment, a, "beyond the backlog", [b], count=3000)
+        config_set_lines(a, SLOW_SYNC)
         c.start()
         deployment.wait_for(lambda: "wait_bgsave" in str(info(a)), 30, "the replica to wait")
         assert_unchanged()
@@ -300,36 +305,36 @@ def test_a_replica_in_a_full_synchronization_is_left_alone_even_if_the_master_is
 
 @exhaustive
 def test_the_first_refusal_names_all_that_accept_loss_would_waive() -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "key", [b, c])
+        write_keys(deployment, a, "key", [b, c])
         for process in (a, b, *deployment.sentinels[1:]):
             process.kill()
         c.come_back_empty()
         refused = recover(deployment)
         assert refused["error"] == "sentinels_missing"
         assert all(node.address in refused["msg"].removesuffix(refused["remedy"]) for node in (a, b, c))
-        assert follow(refused["remedy"])["outcome"] == "switched"
+        assert run_printed_recover(refused["remedy"])["outcome"] == "switched"
 
 
 @exhaustive
 @pytest.mark.parametrize("has_snapshot", [False, True])
 def test_a_repair_by_hand_is_not_called_lossless(has_snapshot: bool) -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "first", [b, c])
+        write_keys(deployment, a, "first", [b, c])
         a.command("SAVE")
-        write(deployment, a, "second", [b, c])
+        write_keys(deployment, a, "second", [b, c])
         for replica in (c, b):
-            cut_off(replica)
-        write(deployment, a, "lost", count=100)
+            point_at_dead_master(replica)
+        write_keys(deployment, a, "lost", count=100)
         a.kill()
         if not has_snapshot:
             delete_snapshot(a)
         b.command("REPLICAOF", "NO", "ONE")
         c.command("REPLICAOF", b.host, b.port)
-        start_as(a, b)
-        write(deployment, b, "third", [a, c])
+        start_with_role(a, b)
+        write_keys(deployment, b, "third", [a, c])
         result = recover(deployment)
         assert (result["outcome"], result["lossless"]) == ("switched", False), result
 
@@ -343,11 +348,11 @@ def paste(line: str, **environment: str) -> subprocess.CompletedProcess[bytes]:
 @exhaustive
 @pytest.mark.parametrize("cause", ["dead nodes", "holds"])
 def test_a_master_without_enough_replicas_is_no_success(cause: str) -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
-        split_brain(deployment)
+        make_split_brain(deployment)
         for node in (a, b, c):
-            set_all(node, ["min-replicas-to-write 1"])
+            config_set_lines(node, ["min-replicas-to-write 1"])
         master, dead, error = (a, [c], "target_needed") if cause == "holds" else (c, [a, b], "recovery_unfinished")
         stop(*dead)
         for _run in range(2):
@@ -362,83 +367,87 @@ def test_a_master_without_enough_replicas_is_no_success(cause: str) -> None:
 
 @exhaustive
 def test_a_named_master_that_no_sentinel_lists_is_judged() -> None:
-    with acting() as deployment, Deployment(replicas=0, sentinels=0) as other:
-        write(deployment, deployment.master(), "key")
-        write(other, other.master(), "other")
+    with deployment_with_default_timers() as deployment, Deployment(replicas=0, sentinels=0) as other:
+        write_keys(deployment, deployment.master(), "key")
+        write_keys(other, other.master(), "other")
         result = recover(deployment, nodes=other.addresses)
         assert (result["error"], result["held"]) == ("target_needed", other.addresses), result
 
 
 @exhaustive
 def test_table_and_hold_need_no_sentinel() -> None:
-    with acting() as deployment, Deployment(replicas=1, sentinels=0) as other:
+    with deployment_with_default_timers() as deployment, Deployment(replicas=1, sentinels=0) as other:
         a, b, c = deployment.nodes()
         stop(*deployment.sentinels)
-        write(deployment, a, "common", [b, c])
-        assert recover(deployment, nodes=addresses(a, b, c))["changed"] is False
-        _of_a, of_b = split_brain(deployment)
-        write(other, other.master(), "other")
-        mixed = recover(deployment, nodes=[*addresses(a, b, c), *other.addresses])
+        write_keys(deployment, a, "common", [b, c])
+        assert recover(deployment, nodes=sorted_addresses(a, b, c))["changed"] is False
+        _of_a, of_b = make_split_brain(deployment)
+        write_keys(other, other.master(), "other")
+        mixed = recover(deployment, nodes=[*sorted_addresses(a, b, c), *other.addresses])
         assert (mixed["error"], mixed["changed"]) == ("foreign_node", False), mixed
-        refused = recover(deployment, nodes=addresses(a, b, c))
+        refused = recover(deployment, nodes=sorted_addresses(a, b, c))
         assert (refused["error"], refused["held"], len(refused["nodes"])) == (
             "sentinel_unreachable",
-            addresses(a, b),
+            sorted_addresses(a, b),
             3,
         )
         for sentinel in deployment.sentinels:
             sentinel.start()
-        wait_until_turned_away(deployment, b)
-        assert follow(follow(refused["remedy"])["remedy"])["outcome"] == "switched"
-        assert_serves(deployment, b, of_b)
+        wait_for_rejected_sync(deployment, b)
+        assert run_printed_recover(run_printed_recover(refused["remedy"])["remedy"])["outcome"] == "switched"
+        assert_is_writable_master(deployment, b, of_b)
 
 
 @exhaustive
 def test_the_printed_save_and_the_hold_work_with_a_password_and_tls(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
-    with acting(tls=certificates, **with_password("secret")) as deployment:
+    with deployment_with_default_timers(tls=certificates, **with_password("secret")) as deployment:
         a, b, _c = deployment.nodes()
-        split_brain(deployment)
+        make_split_brain(deployment)
         files = certificates.client_options()
         login = {"redis_password": "secret", "tls": True, "ca_certs": files["ssl_ca_certs"]}
         login |= {"client_cert_file": files["ssl_certfile"], "client_key_file": files["ssl_keyfile"]}
         refused = recover(deployment, **login)
-        assert (refused["held"], setting(b, "masterauth"), len(refused["nodes"])) == ([b.address], "secret", 3), refused
+        assert (refused["held"], config_get(b, "masterauth"), len(refused["nodes"])) == ([b.address], "secret", 3), (
+            refused
+        )
         for row in refused["nodes"]:
             node = deployment.process(row["address"])
             assert paste(row["save_command"], REDIS_PASSWORD="").returncode != 0
             paste(row["save_command"], REDIS_PASSWORD="secret")
             deployment.wait_for(lambda node=node: info(node)["rdb_changes_since_last_save"] == 0, 30, "the save")
         assert recover(deployment, **login, target=a.address, accept_loss=True)["outcome"] == "switched"
-        assert (setting(b, "masteruser"), setting(b, "masterauth")) == ("default", "secret")
+        assert (config_get(b, "masteruser"), config_get(b, "masterauth")) == ("default", "secret")
 
 
 @exhaustive
 @on_every_version
 def test_a_plan_that_is_not_carried_out_leaves_the_dead_master_to_sentinel(spec: str) -> None:
-    with acting(spec, node_config=["min-replicas-to-write 1"], failover_timeout_ms=20_000) as deployment:
+    with deployment_with_default_timers(
+        spec, node_config=["min-replicas-to-write 1"], failover_timeout_ms=20_000
+    ) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.kill()
         planned = recover(deployment, _plan_only=True)
         assert (planned["outcome"], planned["changed"], planned["held"]) == ("planned", False, []), planned
         for sentinel in deployment.sentinels:
             sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000)
         deployment.wait_for(lambda: info(deployment.master()).get("min_slaves_good_slaves") == 1, 120, "the failover")
-        keys |= write(deployment, deployment.master(), "later", [b, c])
-        assert_whole(deployment, deployment.master(), keys)
+        keys |= write_keys(deployment, deployment.master(), "later", [b, c])
+        assert_fully_recovered(deployment, deployment.master(), keys)
 
 
 @exhaustive
 def test_a_running_transfer_is_ended() -> None:
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, b, _c = deployment.nodes()
-        _of_a, of_b = split_brain(deployment)
-        set_all(a, ["repl-diskless-sync yes", "rdb-key-save-delay 500000"])
+        _of_a, of_b = make_split_brain(deployment)
+        config_set_lines(a, ["repl-diskless-sync yes", "rdb-key-save-delay 500000"])
         b.command("REPLICAOF", a.host, a.port)
         deployment.wait_for(lambda: info(b)["master_sync_in_progress"], 30, "the transfer")
         assert recover(deployment)["held"] == [b.address]
-        wait_until_turned_away(deployment, b)
+        wait_for_rejected_sync(deployment, b)
         assert keys_of(b) == of_b
 
 
@@ -447,29 +456,35 @@ def test_a_running_transfer_is_ended() -> None:
 @pytest.mark.parametrize("ends_the_hold", [False, True])
 def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_hold: bool) -> None:
     for number in range(1, 50):
-        with acting(sentinel_master_config=NOT_YET) as deployment:
+        with deployment_with_default_timers(sentinel_master_config=NO_ROLE_CHANGES) as deployment:
             a, b, c = deployment.nodes()
-            of_a, of_b = split_brain(deployment)
+            of_a, of_b = make_split_brain(deployment)
             options = {"target": b.address, "keep_diverged": True}
             if ends_the_hold:
                 recover(deployment, **options)
                 options = {"target": b.address, "accept_loss": True}
             with (
-                Tripwire(deployment.addresses, number) as wire,
-                RunningModule("recover", **arguments(deployment, address_map=wire.address_map, **options)) as running,
+                CommandFaultProxy(deployment.addresses, number) as wire,
+                RunningModule(
+                    "recover", **module_arguments(deployment, address_map=wire.address_map, **options)
+                ) as running,
             ):
                 running.process.communicate(timeout=120)
             if number > 1:
-                unleash(deployment)
+                allow_sentinel_role_changes(deployment)
             result = recover(deployment, **options)
             assert result["outcome"] in ("switched", "unchanged"), (number, result)
-            assert result["held"] == addresses(*(node for node in (a, b, c) if setting(node, "masteruser")))
-            assert_serves(deployment, b, of_b)
+            assert result["held"] == sorted_addresses(*(node for node in (a, b, c) if config_get(node, "masteruser")))
+            assert_is_writable_master(deployment, b, of_b)
             if ends_the_hold:
-                assert_whole(deployment, b, of_b)
+                assert_fully_recovered(deployment, b, of_b)
             else:
-                wait_until_turned_away(deployment, a)
-                assert (keys_of(a), setting(a, "replica-priority"), result["held"]) == (of_a, "0", addresses(a, c))
+                wait_for_rejected_sync(deployment, a)
+                assert (keys_of(a), config_get(a, "replica-priority"), result["held"]) == (
+                    of_a,
+                    "0",
+                    sorted_addresses(a, c),
+                )
         if not wire.struck:
             break
     assert 2 < number < 49
@@ -477,64 +492,68 @@ def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_ho
 
 def test_the_marks_of_a_killed_run_of_an_earlier_release_are_read() -> None:
     """That run had judged and marked the first node, and promoted the second one, which then forgot their common history."""
-    with acting() as deployment:
+    with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c])
+        keys = write_keys(deployment, a, "first", [b, c])
         stop(c)
         for _promotion in range(2):
             for node in (a, b):
                 node.command("REPLICAOF", node.host, node.port)
             b.command("REPLICAOF", "NO", "ONE")
-        set_all(
+        config_set_lines(
             a, ["min-replicas-max-lag 1000000010", "min-replicas-to-write 2000000000", "replica-priority 1000000100"]
         )
-        keys |= write(deployment, b, "second")
+        keys |= write_keys(deployment, b, "second")
         result = recover(deployment)
         assert result["outcome"] == "switched", result
-        assert_whole(deployment, b, keys)
+        assert_fully_recovered(deployment, b, keys)
 
 
 @exhaustive
 def test_beside_a_stale_master_the_silent_nodes_are_started_held() -> None:
-    with acting(node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c])
+        keys = write_keys(deployment, a, "first", [b, c])
         c.stop()
-        keys |= write(deployment, a, "second", [b], count=100)
+        keys |= write_keys(deployment, a, "second", [b], count=100)
         stop(b, a)
         c.start()
         for sentinel in deployment.sentinels:
             sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000, "failover-timeout", 10_000)
-        deployment.wait_for(lambda: set(map(reported, deployment.sentinels)) == {c.address}, 120, "the promotion")
+        deployment.wait_for(
+            lambda: set(map(reported_master, deployment.sentinels)) == {c.address}, 120, "the promotion"
+        )
         result = recover(deployment)
         assert (result["outcome"], result["certainty"]) == ("unchanged", "unknown"), result
-        checks = run_module("health_check", **arguments(deployment))["checks"]
+        checks = run_module("health_check", **module_arguments(deployment))["checks"]
         remedies = [check["remedy"] for check in checks if check["name"] == "known_replicas"]
         assert ["master-down.md" in remedy for remedy in remedies] == [True, True], checks
-        configure(a, add=re.findall(r"`(master\w+ \S+)`", result["msg"]))
+        edit_config_file(a, add=re.findall(r"`(master\w+ \S+)`", result["msg"]))
         a.start()
-        wait_until_turned_away(deployment, a)
-        assert follow(recover(deployment)["remedy"])["outcome"] == "switched"
-        assert_serves(deployment, a, keys)
+        wait_for_rejected_sync(deployment, a)
+        assert run_printed_recover(recover(deployment)["remedy"])["outcome"] == "switched"
+        assert_is_writable_master(deployment, a, keys)
 
 
 @exhaustive
 @on_every_version
 def test_after_a_refusal_sentinel_replaces_the_master_by_a_replica_with_its_new_writes(spec: str) -> None:
-    with acting(spec, failover_timeout_ms=20_000) as deployment:
+    with deployment_with_default_timers(spec, failover_timeout_ms=20_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c])
+        keys = write_keys(deployment, a, "first", [b, c])
         a.command("SAVE")
-        old = keys | write(deployment, a, "not saved", [b, c], count=5)
-        configure(a, add=SLOW_SYNC)
+        old = keys | write_keys(deployment, a, "not saved", [b, c], count=5)
+        edit_config_file(a, add=SLOW_SYNC)
         a.restart()
-        keys |= write(deployment, a, "second")
+        keys |= write_keys(deployment, a, "second")
         (held,) = map(deployment.process, recover(deployment)["held"])
         free = b if held is c else c
-        set_all(a, ["repl-diskless-sync-delay 0"])
-        keys |= write(deployment, a, "third", [free])
+        config_set_lines(a, ["repl-diskless-sync-delay 0"])
+        keys |= write_keys(deployment, a, "third", [free])
         a.kill()
         for sentinel in deployment.sentinels:
             sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000)
-        deployment.wait_for(lambda: set(map(reported, deployment.sentinels)) == {free.address}, 120, "the failover")
+        deployment.wait_for(
+            lambda: set(map(reported_master, deployment.sentinels)) == {free.address}, 120, "the failover"
+        )
         assert (keys_of(free), keys_of(held)) == (keys, old)

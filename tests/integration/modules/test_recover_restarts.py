@@ -11,27 +11,27 @@ import pytest
 
 from lab import Deployment
 from lab.faults import broken_deployments
-from lab.faults.broken_deployments import write
-from lab.faults.node_faults import let_sentinels_repoint
+from lab.faults.broken_deployments import write_keys
+from lab.faults.node_faults import block_sentinel_role_changes
 from lab.faults.outages import (
     APPEND_ONLY,
     SLOW_SYNC,
-    acting,
+    assert_fully_recovered,
     assert_next_failover_loses_nothing,
-    assert_whole,
+    config_set_lines,
+    deployment_with_default_timers,
     exhaustive,
-    follow,
+    kill_master_and_await_failover,
+    master_status,
     on_every_version,
-    printed,
+    printed_recover_options,
     recover,
-    replace_master,
-    set_all,
-    status,
+    run_printed_recover,
     stop,
 )
-from lab.runners.manual_pages import blocks, with_addresses
-from lab.servers.files import configure, delete_snapshot
-from lab.servers.queries import entry, info, keys_of
+from lab.runners.manual_pages import code_blocks, replace_example_addresses
+from lab.servers.files import delete_snapshot, edit_config_file
+from lab.servers.queries import info, keys_of, sentinel_master_entry
 
 SNAPSHOTS = ["save 3600 1"]
 with_either_files = pytest.mark.parametrize(
@@ -41,7 +41,9 @@ with_either_files = pytest.mark.parametrize(
 
 def let_it_age(deployment: Deployment) -> None:
     """Until the master has run for some seconds, its restart looks like the first start of the deployment."""
-    deployment.wait_for(lambda: int(entry(deployment.sentinels[0])["role-reported-time"]) > 5000, 30, "some age")
+    deployment.wait_for(
+        lambda: int(sentinel_master_entry(deployment.sentinels[0])["role-reported-time"]) > 5000, 30, "some age"
+    )
 
 
 @on_every_version
@@ -49,22 +51,24 @@ def let_it_age(deployment: Deployment) -> None:
 def test_finished_jobs_on_replicas_that_have_restarted_do_not_speak_against_the_master(
     spec: str, files: list[str]
 ) -> None:
-    with acting(spec, node_config=files) as deployment:
+    with deployment_with_default_timers(spec, node_config=files) as deployment:
         a, b, c = deployment.nodes()
-        jobs = write(deployment, a, "job", [b, c], count=2000)
+        jobs = write_keys(deployment, a, "job", [b, c], count=2000)
         stop(b, c)
         a.command("DEL", *jobs)
-        keys = write(deployment, a, "result", count=50)
+        keys = write_keys(deployment, a, "result", count=50)
         a.stop()
-        configure(a, add=SLOW_SYNC)
+        edit_config_file(a, add=SLOW_SYNC)
         for node in (a, b, c):
             node.start()
-        keys |= write(deployment, a, "later")
-        assert status(deployment)["state"]["detail"] == ""
+        keys |= write_keys(deployment, a, "later")
+        assert master_status(deployment)["state"]["detail"] == ""
         result = recover(deployment)
         assert result["suggested_target"] in (None, a.address), result
         if result.get("failed"):
-            assert (printed(result["remedy"])[0]["target"], len(result["held"])) == (a.address, 1), result
+            assert (printed_recover_options(result["remedy"])[0]["target"], len(result["held"])) == (a.address, 1), (
+                result
+            )
             assert f"For the current master {a.address}" in result["remedy"]
         else:
             assert (result["outcome"], result["held"]) == ("unchanged", []), result
@@ -75,13 +79,13 @@ def test_finished_jobs_on_replicas_that_have_restarted_do_not_speak_against_the_
 def test_before_the_master_is_back_from_a_reboot_no_replica_stays_held_and_the_command_names_its_loss(
     spec: str,
 ) -> None:
-    with acting(spec, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c])
+        keys = write_keys(deployment, a, "first", [b, c])
         b.stop()
-        keys |= write(deployment, a, "second", [c])
+        keys |= write_keys(deployment, a, "second", [c])
         c.stop()
-        keys |= write(deployment, a, "last", count=99)
+        keys |= write_keys(deployment, a, "last", count=99)
         a.stop()
         for node in (b, c):
             node.start()
@@ -91,38 +95,38 @@ def test_before_the_master_is_back_from_a_reboot_no_replica_stays_held_and_the_c
         assert f"To give up writes only on {a.address}, and go on with {c.address}: ansible" in refused["remedy"]
         assert any(note.startswith(f"Start {a.address} with") for note in refused["notes"])
         a.start()
-        assert_whole(deployment, a, keys)
+        assert_fully_recovered(deployment, a, keys)
 
 
 @pytest.mark.parametrize(
     "spec", ["redis-6.2", *(pytest.param(it, marks=exhaustive) for it in ("redis-7.0", "valkey-9.1"))]
 )
 def test_two_nodes_are_whole_after_the_master_has_restarted_cleanly_and_loaded_slowly(spec: str) -> None:
-    with acting(spec, replicas=1, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
+    with deployment_with_default_timers(spec, replicas=1, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
         a, b = deployment.nodes()
         # A node that loads answers after every two megabytes, and sleeps after each key.
-        keys = write(deployment, a, "key", [b], count=15, size=2**21)
+        keys = write_keys(deployment, a, "key", [b], count=15, size=2**21)
         a.stop()
-        configure(a, add=["key-load-delay 300000"])
+        edit_config_file(a, add=["key-load-delay 300000"])
         a.launch()
         deployment.wait_for(lambda: info(a)["loading"], 30, "the master to load")
         result = recover(deployment)
         assert (result.get("failed"), result["held"]) == (None, []), result
         a.command("CONFIG", "SET", "key-load-delay", 0, timeout_s=30)
         master = deployment.master()
-        assert_whole(deployment, master, keys)
+        assert_fully_recovered(deployment, master, keys)
 
 
 @on_every_version
 def test_the_only_replica_does_not_replace_a_master_whose_snapshot_may_be_newer(spec: str) -> None:
-    with acting(spec, replicas=1, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
+    with deployment_with_default_timers(spec, replicas=1, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
         a, b = deployment.nodes()
-        keys = write(deployment, a, "key", [b], count=15, size=2**21)
-        set_all(b, ["masterauth wrong"])
+        keys = write_keys(deployment, a, "key", [b], count=15, size=2**21)
+        config_set_lines(b, ["masterauth wrong"])
         b.command("CLIENT", "KILL", "TYPE", "master")
-        keys |= write(deployment, a, "missed", count=1)
+        keys |= write_keys(deployment, a, "missed", count=1)
         a.stop()
-        configure(a, add=["key-load-delay 300000"])
+        edit_config_file(a, add=["key-load-delay 300000"])
         a.launch()
         b.command("CONFIG", "SET", "masterauth", "")
         deployment.wait_for(lambda: info(a)["loading"], 30, "the master to load")
@@ -133,16 +137,16 @@ def test_the_only_replica_does_not_replace_a_master_whose_snapshot_may_be_newer(
 @exhaustive
 @on_every_version
 def test_a_replica_that_was_cut_off_does_not_replace_a_master_that_loads_its_snapshot(spec: str) -> None:
-    with acting(spec, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
+    with deployment_with_default_timers(spec, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c], count=15, size=2**21)
+        keys = write_keys(deployment, a, "key", [b, c], count=15, size=2**21)
         for replica in (b, c):
-            set_all(replica, ["masterauth wrong"])
+            config_set_lines(replica, ["masterauth wrong"])
             replica.command("CLIENT", "KILL", "TYPE", "master")
-        keys |= write(deployment, a, "missed", count=1)
+        keys |= write_keys(deployment, a, "missed", count=1)
         deployment.wait_for(lambda: info(c)["master_link_down_since_seconds"] > 13, 30, "the links to be old")
         a.stop()
-        configure(a, add=["key-load-delay 300000"])
+        edit_config_file(a, add=["key-load-delay 300000"])
         a.launch()
         for replica in (b, c):
             replica.command("CONFIG", "SET", "masterauth", "")
@@ -154,14 +158,14 @@ def test_a_replica_that_was_cut_off_does_not_replace_a_master_that_loads_its_sna
 @exhaustive
 @on_every_version
 def test_after_a_cache_was_restarted_one_replica_follows_and_can_take_over(spec: str) -> None:
-    with acting(spec) as deployment:
+    with deployment_with_default_timers(spec) as deployment:
         a, b, c = deployment.nodes()
-        old = write(deployment, a, "cached", [b, c], count=200)
+        old = write_keys(deployment, a, "cached", [b, c], count=200)
         a.stop()
         delete_snapshot(a)
-        configure(a, add=SLOW_SYNC)
+        edit_config_file(a, add=SLOW_SYNC)
         a.start()
-        write(deployment, a, "new", count=5)
+        write_keys(deployment, a, "new", count=5)
         (held,) = map(deployment.process, recover(deployment)["held"])
         assert_next_failover_loses_nothing(deployment, a, [b if held is c else c])
         assert keys_of(held) == old
@@ -170,17 +174,17 @@ def test_after_a_cache_was_restarted_one_replica_follows_and_can_take_over(spec:
 @exhaustive
 @pytest.mark.parametrize("deleted", [0, 40])
 def test_a_replica_is_held_for_deletions_that_the_snapshot_of_its_master_lacks(deleted: int) -> None:
-    with acting("redis-7.0", node_config=SNAPSHOTS) as deployment:
+    with deployment_with_default_timers("redis-7.0", node_config=SNAPSHOTS) as deployment:
         a, b, c = deployment.nodes()
-        keys = sorted(write(deployment, a, "saved", [b, c], count=100))
+        keys = sorted(write_keys(deployment, a, "saved", [b, c], count=100))
         a.command("SAVE")
         a.command("DEL", "absent", *keys[:deleted])
         a.command("PUBLISH", "channel", "no write")
         assert a.command("WAIT", 2, 10_000) == 2
         a.kill()
-        configure(a, add=SLOW_SYNC)
+        edit_config_file(a, add=SLOW_SYNC)
         a.start()
-        write(deployment, a, "new", count=50)
+        write_keys(deployment, a, "new", count=50)
         result = recover(deployment)
         held = [node for node in (b, c) if node.address in result["held"]]
         assert [keys_of(node) for node in held] == [set(keys[deleted:])] * bool(deleted), result
@@ -189,26 +193,26 @@ def test_a_replica_is_held_for_deletions_that_the_snapshot_of_its_master_lacks(d
 
 @on_every_version
 def test_a_restart_from_an_old_snapshot_is_named_in_time_and_when_it_is_too_late(spec: str) -> None:
-    with acting(spec, node_config=SNAPSHOTS) as deployment:
+    with deployment_with_default_timers(spec, node_config=SNAPSHOTS) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "saved", [b, c], count=200)
+        keys = write_keys(deployment, a, "saved", [b, c], count=200)
         a.command("SAVE")
-        write(deployment, a, "not saved", [b, c], count=50)
+        write_keys(deployment, a, "not saved", [b, c], count=50)
         let_it_age(deployment)
         assert "restarted" not in recover(deployment)["msg"]
         a.kill()
-        configure(a, add=SLOW_SYNC)
+        edit_config_file(a, add=SLOW_SYNC)
         a.start()
-        keys |= write(deployment, a, "new")
-        assert "The restart was" in status(deployment)["state"]["detail"]
+        keys |= write_keys(deployment, a, "new")
+        assert "The restart was" in master_status(deployment)["state"]["detail"]
         refused = recover(deployment, check_mode=True)
         assert refused["msg"].startswith(f"{a.address} restarted "), refused
-        set_all(a, ["repl-diskless-sync-delay 0"])
-        assert_whole(deployment, a, keys)
-        deployment.wait_for(lambda: status(deployment)["replicas_in_sync"] == 2, 30, "the replicas")
-        said = [it["detail"] for it in status(deployment)["findings"] if it["name"] == "master_role"]
+        config_set_lines(a, ["repl-diskless-sync-delay 0"])
+        assert_fully_recovered(deployment, a, keys)
+        deployment.wait_for(lambda: master_status(deployment)["replicas_in_sync"] == 2, 30, "the replicas")
+        said = [it["detail"] for it in master_status(deployment)["findings"] if it["name"] == "master_role"]
         # Before Redis 7.0, status cannot tell this from a clean restart.
-        assert bool(said) == broken_deployments.knows_histories(deployment)
+        assert bool(said) == broken_deployments.keeps_replid_on_restart(deployment)
         for text in (*said, recover(deployment)["msg"]):
             assert (f"{a.address} restarted " in text, "lacks any write that it had not saved" in text) == (True, True)
 
@@ -216,26 +220,26 @@ def test_a_restart_from_an_old_snapshot_is_named_in_time_and_when_it_is_too_late
 @exhaustive
 @on_every_version
 def test_status_does_not_warn_of_a_restart_from_an_append_only_file(spec: str) -> None:
-    with acting(spec, node_config=APPEND_ONLY) as deployment:
+    with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         let_it_age(deployment)
-        assert "restarted" not in str(status(deployment)["findings"])
+        assert "restarted" not in str(master_status(deployment)["findings"])
         a.restart()
-        assert_whole(deployment, a, keys)
-        assert "restarted" not in str(status(deployment)["findings"])
+        assert_fully_recovered(deployment, a, keys)
+        assert "restarted" not in str(master_status(deployment)["findings"])
         assert f"{a.address} restarted " in recover(deployment)["msg"]
 
 
 @on_every_version
 @with_either_files
 def test_keys_that_were_flushed_after_a_failover_stay_deleted(spec: str, files: list[str]) -> None:
-    with acting(spec, node_config=[*files, *SNAPSHOTS]) as deployment:
+    with deployment_with_default_timers(spec, node_config=[*files, *SNAPSHOTS]) as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "key", [b, c], count=200)
+        write_keys(deployment, a, "key", [b, c], count=200)
         a.command("SAVE")
-        new = replace_master(deployment, a)
-        let_sentinels_repoint(deployment)
+        new = kill_master_and_await_failover(deployment, a)
+        block_sentinel_role_changes(deployment)
         new.command("FLUSHALL")
         a.start()
         result = recover(deployment)
@@ -253,24 +257,26 @@ def test_the_outage_of_the_manual_goes_as_shown() -> None:
         ] == []
 
     looked, refusal, kept, _hold = (
-        it.text for it in blocks() if (it.page, it.language) == ("docs/runbooks/master-down.md", "text")
+        it.text for it in code_blocks() if (it.page, it.language) == ("docs/runbooks/master-down.md", "text")
     )
-    with acting(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "first", [b, c], count=500)
+        keys = write_keys(deployment, a, "first", [b, c], count=500)
         b.stop()
-        keys |= write(deployment, a, "second", [c])
+        keys |= write_keys(deployment, a, "second", [c])
         stop(c, a)
         for node in (b, c):
             node.start()
         assert_shown(
             looked,
             *deployment.wait_for(
-                lambda: (it := status(deployment)["state"])["remedy"] and it.values(), 30, "the advice"
+                lambda: (it := master_status(deployment)["state"])["remedy"] and it.values(), 30, "the advice"
             ),
         )
         refused = recover(deployment)
         assert_shown(refusal, *refused["table"], refused["msg"])
-        assert_shown(kept, follow(with_addresses(deployment, refusal))["msg"])
-        assert follow(with_addresses(deployment, kept.replace("-h 192.0.2.22", "")))["discarded"] == [b.address]
-        assert_whole(deployment, c, keys)
+        assert_shown(kept, run_printed_recover(replace_example_addresses(deployment, refusal))["msg"])
+        assert run_printed_recover(replace_example_addresses(deployment, kept.replace("-h 192.0.2.22", "")))[
+            "discarded"
+        ] == [b.address]
+        assert_fully_recovered(deployment, c, keys)

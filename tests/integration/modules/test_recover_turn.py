@@ -10,183 +10,185 @@ import signal
 import pytest
 
 from lab.faults import outages
-from lab.faults.broken_deployments import write
+from lab.faults.broken_deployments import write_keys
 from lab.faults.outages import (
     APPEND_ONLY,
-    acting,
-    arguments,
-    assert_whole,
-    cut_link,
+    assert_fully_recovered,
+    cut_replication_link,
+    deployment_with_default_timers,
     exhaustive,
-    follow,
-    hurry,
+    module_arguments,
     on_every_version,
-    until_it_waits,
+    run_printed_recover,
+    shorten_down_after,
+    wait_until_module_polls,
 )
 from lab.runners.modules import RunningModule, run_module
-from lab.runners.remedies import printed
+from lab.runners.remedies import first_printed_command
 from lab.servers.files import delete_snapshot
-from lab.servers.queries import NAME, entry, info, keys_of, reported, setting
+from lab.servers.queries import NAME, config_get, info, keys_of, reported_master, sentinel_master_entry
 
 
 @on_every_version
 @pytest.mark.parametrize("files", [APPEND_ONLY, pytest.param(["save 3600 1"], marks=exhaustive)], ids=["aof", "rdb"])
 def test_a_master_whose_host_reboots_is_not_replaced(spec: str, files: list[str]) -> None:
     """The host is silent at first, and then refuses connections until Redis has started."""
-    with acting(spec, node_config=files, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(spec, node_config=files, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.command("SAVE")
         a.pause()
-        with RunningModule("recover", **arguments(deployment, connect_timeout=1)) as running:
+        with RunningModule("recover", **module_arguments(deployment, connect_timeout=1)) as running:
             deployment.wait_for(
-                lambda: int(entry(deployment.sentinels[0])["last-ok-ping-reply"]) > 3000,
+                lambda: int(sentinel_master_entry(deployment.sentinels[0])["last-ok-ping-reply"]) > 3000,
                 30,
                 "silence",
             )
             a.kill()
-            until_it_waits(deployment, running, polls=20)
+            wait_until_module_polls(deployment, running, polls=20)
             a.start()
-            keys |= write(deployment, a, "afterwards")
+            keys |= write_keys(deployment, a, "afterwards")
             result = running.result()
         assert (result["outcome"], result["held"]) == ("unchanged", []), result
         assert result["msg"].startswith(f"The master {a.address} is back")
-        assert_whole(deployment, a, keys)
+        assert_fully_recovered(deployment, a, keys)
 
 
 @on_every_version
 def test_a_replica_that_was_cut_off_does_not_replace_a_master_that_restarts(spec: str) -> None:
-    with acting(spec, replicas=1, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(spec, replicas=1, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
-        keys = write(deployment, a, "first", [b])
-        cut_link(deployment, b, 6)
-        keys |= write(deployment, a, "missed")
+        keys = write_keys(deployment, a, "first", [b])
+        cut_replication_link(deployment, b, 6)
+        keys |= write_keys(deployment, a, "missed")
         a.kill()
         b.command("CONFIG", "SET", "masterauth", "")
-        with RunningModule("recover", **arguments(deployment)) as running:
-            until_it_waits(deployment, running)
+        with RunningModule("recover", **module_arguments(deployment)) as running:
+            wait_until_module_polls(deployment, running)
             a.start()
             result = running.result()
         assert (result["outcome"], result["held"]) == ("unchanged", []), result
-        assert_whole(deployment, a, keys)
+        assert_fully_recovered(deployment, a, keys)
 
 
 @exhaustive
 def test_a_sentinel_that_times_out_does_not_make_a_replica_look_cut_off() -> None:
-    with acting(replicas=1, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
-        write(deployment, a, "first", [b])
+        write_keys(deployment, a, "first", [b])
         deployment.sentinels[2].pause()
         a.kill()
         deployment.wait_for(lambda: info(b).get("master_link_down_since_seconds", 0) >= 4, 30, "silence")
-        status = run_module("status_info", **arguments(deployment, connect_timeout=6))["masters"][NAME]
+        status = run_module("status_info", **module_arguments(deployment, connect_timeout=6))["masters"][NAME]
         assert "Sentinel replaces it after" in status["state"]["remedy"], status
 
 
 @exhaustive
 def test_neither_status_nor_failover_promotes_a_replica_that_was_cut_off() -> None:
-    with acting(replicas=1, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
-        write(deployment, a, "first", [b])
-        cut_link(deployment, b, 6)
+        write_keys(deployment, a, "first", [b])
+        cut_replication_link(deployment, b, 6)
         a.kill()
         deployment.wait_for(
-            lambda: all(int(entry(it)["last-ok-ping-reply"]) > 3500 for it in deployment.sentinels),
+            lambda: all(int(sentinel_master_entry(it)["last-ok-ping-reply"]) > 3500 for it in deployment.sentinels),
             30,
             "silence",
         )
-        remedy = run_module("status_info", **arguments(deployment))["masters"][NAME]["state"]["remedy"]
-        assert (printed(remedy)[0], "strategy=plain" in remedy) == ("recover", False)
-        refused = run_module("failover", **arguments(deployment, strategy="plain", expected_master=a.address))
+        remedy = run_module("status_info", **module_arguments(deployment))["masters"][NAME]["state"]["remedy"]
+        assert (first_printed_command(remedy)[0], "strategy=plain" in remedy) == ("recover", False)
+        refused = run_module("failover", **module_arguments(deployment, strategy="plain", expected_master=a.address))
         assert (refused["error"], info(b)["role"]) == ("loss_not_accepted", "slave"), refused
 
 
 @on_every_version
 @pytest.mark.smoke
 def test_a_dead_master_is_left_to_sentinel(spec: str) -> None:
-    with acting(spec, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(spec, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.kill()
-        with RunningModule("recover", **arguments(deployment)) as running:
-            until_it_waits(deployment, running)
-            hurry(deployment)
+        with RunningModule("recover", **module_arguments(deployment)) as running:
+            wait_until_module_polls(deployment, running)
+            shorten_down_after(deployment)
             result = running.result()
         # If the Sentinels split their votes, the run goes on by itself.
         was_elected = any("+promoted-slave" in sentinel.log_text() for sentinel in deployment.sentinels)
         assert (result["outcome"], result["held"]) == ("unchanged" if was_elected else "switched", []), result
         assert result["msg"].startswith(f"Sentinel has replaced {a.address}") is was_elected
-        assert_whole(deployment, deployment.master(), keys)
+        assert_fully_recovered(deployment, deployment.master(), keys)
 
 
 @exhaustive
 def test_the_command_of_status_replaces_a_dead_master_although_sentinel_would_wait_for_minutes() -> None:
-    with acting(down_after_ms=600_000) as deployment:
+    with deployment_with_default_timers(down_after_ms=600_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.kill()
 
         def remedy() -> str:
-            return str(run_module("status_info", **arguments(deployment))["masters"][NAME]["state"]["remedy"])
+            return str(run_module("status_info", **module_arguments(deployment))["masters"][NAME]["state"]["remedy"])
 
-        result = follow(deployment.wait_for(remedy, 30, "the advice"))
-        assert (result["outcome"], reported(deployment.sentinels[0]) != a.address) == ("switched", True), result
-        assert_whole(deployment, deployment.master(), keys)
+        result = run_printed_recover(deployment.wait_for(remedy, 30, "the advice"))
+        assert (result["outcome"], reported_master(deployment.sentinels[0]) != a.address) == ("switched", True), result
+        assert_fully_recovered(deployment, deployment.master(), keys)
 
 
 @exhaustive
 @on_every_version
 def test_a_master_that_returns_empty_while_the_run_waits_is_not_copied(spec: str) -> None:
-    with acting(spec, replicas=1, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(spec, replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
-        keys = write(deployment, a, "key", [b])
+        keys = write_keys(deployment, a, "key", [b])
         a.kill()
-        with RunningModule("recover", **arguments(deployment)) as running:
-            until_it_waits(deployment, running)
+        with RunningModule("recover", **module_arguments(deployment)) as running:
+            wait_until_module_polls(deployment, running)
             delete_snapshot(a)
             a.start()
             assert running.result()["outcome"] == "switched"
-        assert_whole(deployment, b, keys)
+        assert_fully_recovered(deployment, b, keys)
 
 
 @pytest.mark.parametrize("sentinels", [3, pytest.param(1, marks=exhaustive)])
 def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writes(sentinels: int) -> None:
-    with acting(sentinels=sentinels, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
+    with deployment_with_default_timers(
+        sentinels=sentinels, node_config=APPEND_ONLY, down_after_ms=120_000
+    ) as deployment:
         a, b, c = deployment.nodes()
-        write(deployment, a, "first", [b, c])
+        write_keys(deployment, a, "first", [b, c])
         for replica in (b, c):
-            cut_link(deployment, replica, 0)
-        write(deployment, a, "not replicated")
+            cut_replication_link(deployment, replica, 0)
+        write_keys(deployment, a, "not replicated")
         keys = keys_of(a)
         a.kill()
-        with RunningModule("recover", **arguments(deployment, target=b.address)) as running:
+        with RunningModule("recover", **module_arguments(deployment, target=b.address)) as running:
             # The run waits for the link of the other replica.
             deployment.wait_for(lambda: info(c)["master_port"] == b.port, 60, "the promotion")
             a.start()
             # Sentinel would not wait for that link before it makes the old master copy the new one.
-            deployment.wait_for(lambda: "hold" in setting(a, "masteruser"), 30, "the hold")
+            deployment.wait_for(lambda: "hold" in config_get(a, "masteruser"), 30, "the hold")
             c.command("CONFIG", "SET", "masterauth", "")
             result = running.result()
         assert (result["outcome"], result["held"], result["silent"]) == ("incomplete", [a.address], []), result
         assert not any("does not answer" in note for note in result["notes"]), result
         assert (deployment.master(), keys_of(a)) == (b, keys)
         b.command("CONFIG", "SET", "masterauth", "")
-        overwritten = run_module("recover", **outages.printed(result["msg"])[-1])
+        overwritten = run_module("recover", **outages.printed_recover_options(result["msg"])[-1])
         assert overwritten["discarded"] == [a.address], overwritten
-        assert_whole(deployment, b, keys_of(b))
+        assert_fully_recovered(deployment, b, keys_of(b))
 
 
 @exhaustive
 def test_a_cancelled_wait_leaves_no_hold_and_target_promotes_at_once() -> None:
-    with acting(down_after_ms=600_000) as deployment:
+    with deployment_with_default_timers(down_after_ms=600_000) as deployment:
         a, b, c = deployment.nodes()
-        keys = write(deployment, a, "key", [b, c])
+        keys = write_keys(deployment, a, "key", [b, c])
         a.kill()
-        with RunningModule("recover", **arguments(deployment)) as running:
-            until_it_waits(deployment, running)
+        with RunningModule("recover", **module_arguments(deployment)) as running:
+            wait_until_module_polls(deployment, running)
             running.process.send_signal(signal.SIGINT)
             cancelled = running.result()
-        assert (cancelled["error"], setting(b, "masteruser"), setting(c, "masteruser")) == ("interrupted", "", "")
+        assert (cancelled["error"], config_get(b, "masteruser"), config_get(c, "masteruser")) == ("interrupted", "", "")
         (target,) = (line.rpartition("target=")[2] for line in cancelled["progress"] if "target=" in line)
-        assert run_module("recover", **arguments(deployment, target=target, timeout=20))["outcome"] == "switched"
-        assert_whole(deployment, deployment.process(target), keys)
+        assert run_module("recover", **module_arguments(deployment, target=target, timeout=20))["outcome"] == "switched"
+        assert_fully_recovered(deployment, deployment.process(target), keys)

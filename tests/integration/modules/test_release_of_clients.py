@@ -20,8 +20,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool imp
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 
 from lab import Deployment
-from lab.clients.raw_sockets import block, connection, rest
-from lab.faults.interrupted_run import run_with
+from lab.clients.raw_sockets import connection, read_until_closed, send_blocking_command
+from lab.faults.interrupted_run import run_failover_with_hooks
 from lab.runners.modules import run_in_subprocess, run_module
 from lab.servers.binaries import specs_to_test
 
@@ -48,7 +48,7 @@ def sending(opened: socket.socket, command: str) -> Iterator[None]:
 
 def move(deployment: Deployment, actions: dict[str, Any] | None = None, **options: Any) -> dict[str, Any]:
     given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **options}
-    result = run_with(actions or {}, given)
+    result = run_failover_with_hooks(actions or {}, given)
     assert (result["outcome"], result["lossless"]) == ("switched", True), result
     return result
 
@@ -59,10 +59,10 @@ def test_a_blocked_worker_is_closed_and_never_told_unblocked(server: str) -> Non
         old = deployment.master()
         *workers, latecomer = (stack.enter_context(connection(old)) for _each in range(len(POPS) + 1))
         for worker, command in zip(workers, POPS, strict=True):
-            block(deployment, old, worker, command)
+            send_blocking_command(deployment, old, worker, command)
         # This one blocks after the listing that precedes the fence.
-        move(deployment, {"fence": lambda _run: block(deployment, old, latecomer, "BLPOP other 0")})
-        assert [rest(worker) for worker in (*workers, latecomer)] == [b""] * (len(POPS) + 1)
+        move(deployment, {"fence": lambda _run: send_blocking_command(deployment, old, latecomer, "BLPOP other 0")})
+        assert [read_until_closed(worker) for worker in (*workers, latecomer)] == [b""] * (len(POPS) + 1)
 
 
 @pytest.mark.parametrize(("rules", "told"), [("+@all", b""), ("+@all -client", b"-UNBLOCKED")])
@@ -71,18 +71,18 @@ def test_a_second_master_is_demoted_with_or_without_the_permission_to_close(rule
         node = deployment.master()
         pool = ConnectionPool(ConnectionOptions((), node_access=Access(username="mover", password="secret")))
         with connection(node) as worker:
-            block(deployment, node, worker, POPS[0])
+            send_blocking_command(deployment, node, worker, POPS[0])
             point_to(pool.node(Address(node.host, node.port)), Address(node.host, 1), is_master=True)
             pool.close()
-            assert rest(worker).partition(b" ")[0] == told
+            assert read_until_closed(worker).partition(b" ")[0] == told
         assert node.command("ROLE")[0] == "slave"
 
 
 def test_late_leaves_a_blocked_worker_to_the_server() -> None:
     with Deployment("redis-7.0") as deployment, connection(deployment.master()) as worker:
-        block(deployment, deployment.master(), worker, POPS[0])
+        send_blocking_command(deployment, deployment.master(), worker, POPS[0])
         result = move(deployment, disconnect_clients="late")
-        assert rest(worker).startswith(b"-UNBLOCKED")
+        assert read_until_closed(worker).startswith(b"-UNBLOCKED")
     assert [(it["blocked"], it["effect"]) for it in result["clients"]] == [(1, "blocking reads fail with UNBLOCKED")]
 
 
@@ -97,10 +97,10 @@ def test_a_write_that_waits_is_refused_or_closed_by_its_library_and_never_runs()
 
         def write(_run: object) -> None:
             for writer in writers:
-                block(deployment, old, writer, "INCR counter")
+                send_blocking_command(deployment, old, writer, "INCR counter")
 
         result = move(deployment, {"fence_raised": write}, catch_up_timeout=5)
-        assert [rest(writer).partition(b" ")[0] for writer in writers] == list(libraries.values())
+        assert [read_until_closed(writer).partition(b" ")[0] for writer in writers] == list(libraries.values())
         assert deployment.master().command("EXISTS", "counter") == 0
     assert {it["library"] for it in result["clients"]} == set(libraries)
 
@@ -115,11 +115,11 @@ def test_a_library_that_the_server_does_not_show_can_be_named(server: str) -> No
 
         def write(_run: object) -> None:
             for writer in writers:
-                block(deployment, old, writer, "INCR counter")
+                send_blocking_command(deployment, old, writer, "INCR counter")
 
         named = ["ioredis", "user:web=jedis"]
         result = move(deployment, {"fence_raised": write}, catch_up_timeout=5, client_libraries=named)
-        assert [rest(writer).partition(b" ")[0] for writer in writers] == [b"", b"-READONLY"]
+        assert [read_until_closed(writer).partition(b" ")[0] for writer in writers] == [b"", b"-READONLY"]
         assert deployment.master().command("EXISTS", "counter") == 0
     assert {group["user"]: group["library"] for group in result["clients"]} == {"default": "ioredis", "web": "jedis"}
     assert "user:web=jedis" in result["way_back"]
@@ -146,7 +146,7 @@ def test_thousands_of_workers_are_closed_or_the_plan_has_warned(server: str, all
             worker.sendall(b"BRPOP jobs 0\r\n")
         result = run_in_subprocess("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
         assert (result["outcome"], result["lossless"]) == ("switched", True), result
-        told = {rest(worker).partition(b" ")[0] for worker in workers}
+        told = {read_until_closed(worker).partition(b" ")[0] for worker in workers}
     assert told == ({b""} if all_fit else {b"", b"-UNBLOCKED"})
     assert any("UNBLOCKED" in note for note in result["plan"]["notes"]) is not all_fit
 
@@ -158,8 +158,8 @@ def test_a_held_write_is_refused_only_when_the_sentinels_report_the_new_master()
         with connection(old, "CLIENT SETINFO lib-name jedis") as writer:
             answered: list[object] = []
             actions = {
-                "fence_raised": lambda _run: block(deployment, old, writer, "INCR counter"),
+                "fence_raised": lambda _run: send_blocking_command(deployment, old, writer, "INCR counter"),
                 "demoted": lambda _run: answered.extend(select.select([writer], [], [], 0.005)[0]),
             }
             move(deployment, actions, promotion="program")
-            assert (answered, rest(writer).partition(b" ")[0]) == ([], b"-READONLY")
+            assert (answered, read_until_closed(writer).partition(b" ")[0]) == ([], b"-READONLY")

@@ -13,10 +13,10 @@ from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import RunningModule, run_module
-from lab.runners.remedies import follow
+from lab.runners.remedies import follow_remedy
 from lab.servers.binaries import known_specs, specs_to_test
 from lab.servers.certificates import make_certificates
-from lab.servers.spares import Spares, listed
+from lab.servers.spares import SpareServers, listed_by_sentinel
 
 PATIENT = {"down_after_ms": 20000}
 
@@ -38,7 +38,7 @@ def refused(result, code):
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 def test_a_server_is_attached_removed_and_attached_again(server):
-    with Deployment(server, replicas=1, **PATIENT) as deployment, Spares(deployment) as spares:
+    with Deployment(server, replicas=1, **PATIENT) as deployment, SpareServers(deployment) as spares:
         deployment.ask_every_second()
         master, new = deployment.master(), spares.node(lines=["replica-priority 7"])
         master.command("SET", "key", "value")
@@ -53,7 +53,7 @@ def test_a_server_is_attached_removed_and_attached_again(server):
         assert (attached["changed"], attached["error"]) == (True, None), attached
         assert new.command("GET", "key") == "value"
         assert priority(new) == 7
-        assert all(new.address in listed(it) for it in deployment.sentinels)
+        assert all(new.address in listed_by_sentinel(it) for it in deployment.sentinels)
         assert f"replicaof {master.host} {master.port}" in new.config_path.read_text()
         assert "replica-priority 7\n" in new.config_path.read_text()
         assert replica(deployment, new)["changed"] is False
@@ -63,7 +63,7 @@ def test_a_server_is_attached_removed_and_attached_again(server):
         assert priority(new) == 7
         removed = replica(deployment, new, state="absent")
         assert removed["forgotten"] == [{"master_name": "mymaster", "kind": "replica", "address": new.address}], removed
-        assert not any(new.address in listed(it) for it in deployment.sentinels)
+        assert not any(new.address in listed_by_sentinel(it) for it in deployment.sentinels)
         assert (new.command("GET", "key"), priority(new)) == ("value", 0)
         with pytest.raises(redis.ReadOnlyError):
             new.command("SET", "key", "other")
@@ -73,7 +73,7 @@ def test_a_server_is_attached_removed_and_attached_again(server):
         back = replica(deployment, new)
         (note,) = back["notes"]
         assert note.startswith(f"warning: {new.address} has replica-priority 0 since it was removed"), back
-        follow(note, new)
+        follow_remedy(note, new)
         assert priority(new) == 100
         assert replica(deployment, new)["notes"] == []
 
@@ -97,7 +97,7 @@ def test_read_only_files_are_found_before_any_change():
 def test_a_server_that_lacks_a_database_in_use_is_refused_before_it_follows():
     with (
         Deployment("redis-7.0", replicas=1, node_config=["databases 32"], **PATIENT) as deployment,
-        Spares(deployment) as spares,
+        SpareServers(deployment) as spares,
     ):
         deployment.ask_every_second()
         master = deployment.master()
@@ -119,7 +119,7 @@ def test_a_server_that_lacks_a_database_in_use_is_refused_before_it_follows():
 def test_a_server_that_has_something_to_lose_or_could_not_follow_is_refused():
     with (
         Deployment("redis-7.0", masters=("mymaster", "other"), replicas=1, **PATIENT) as deployment,
-        Spares(deployment) as spares,
+        SpareServers(deployment) as spares,
     ):
         deployment.ask_every_second()
         full, closed = spares.node(), spares.node()
@@ -152,7 +152,7 @@ def test_a_server_that_has_something_to_lose_or_could_not_follow_is_refused():
 
 
 def test_a_server_that_still_copies_ranks_last_and_a_killed_run_is_finished():
-    with Deployment("redis-7.0", replicas=1, **PATIENT) as deployment, Spares(deployment) as spares:
+    with Deployment("redis-7.0", replicas=1, **PATIENT) as deployment, SpareServers(deployment) as spares:
         deployment.ask_every_second()
         master, new = deployment.master(), spares.node(lines=["replica-priority 1"])
         master.command("DEBUG", "POPULATE", "1000")
@@ -184,7 +184,7 @@ def test_a_removal_is_finished_although_it_was_killed_and_sentinel_attaches_the_
         assert priority(old) == 0
         result = run_module("replica", **options)
         assert not result.get("failed"), result
-        assert not any(old.address in listed(it) for it in deployment.sentinels)
+        assert not any(old.address in listed_by_sentinel(it) for it in deployment.sentinels)
         assert old.command("ROLE")[2] == old.port
 
 

@@ -10,7 +10,7 @@ import pytest
 import redis
 
 from lab import Deployment
-from lab.faults.interrupted_run import run_with
+from lab.faults.interrupted_run import run_failover_with_hooks
 
 
 @contextmanager
@@ -50,7 +50,7 @@ def test_the_old_master_keeps_its_data_and_the_replica_takes_no_write(server):
 
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "promotion": "sentinel"}
         with direct_writer(new) as acknowledged:
-            result = run_with({"triggered": restart}, options)
+            result = run_failover_with_hooks({"triggered": restart}, options)
         assert (old.command("GET", "kept"), acknowledged) == ("yes", []), result
         assert new.command("CONFIG", "GET", "min-replicas-to-write")[1] == "0"
         assert "2000000000" not in new.config_path.read_text()

@@ -16,9 +16,9 @@ import pytest
 import redis
 
 from lab import Deployment, LabError, Process
-from lab.faults.node_faults import fill
+from lab.faults.node_faults import fill_with_keys
 from lab.runners.modules import run_module
-from lab.runners.remedies import printed, without_slow_saves
+from lab.runners.remedies import first_printed_command, strip_slow_save_warnings
 from lab.servers.binaries import specs_to_test
 from lab.servers.certificates import make_certificates
 
@@ -73,7 +73,7 @@ def test_the_checks_are_quiet_on_healthy_servers(server: str, tmp_path: Path) ->
         before = ask(deployment, "health_check")
         moved = ask(deployment, "failover")
         after = ask(deployment, "health_check", phase="after", baseline=before["snapshot"], patience=0)
-    assert (moved["outcome"], without_slow_saves(warnings(moved))) == ("switched", ""), moved["msg"]
+    assert (moved["outcome"], strip_slow_save_warnings(warnings(moved))) == ("switched", ""), moved["msg"]
     ours = [row for row in (*before["checks"], *after["checks"]) if row["name"] in NEW_CHECKS]
     assert [row["status"] for row in ours] == ["ok"] * 7, ours
 
@@ -148,7 +148,7 @@ def test_a_failover_that_does_not_come_leads_to_recover(server: str, denied: tup
     with without_votes(server) as deployment:
         for sentinel in deployment.sentinels:
             sentinel.command("ACL", "SETUSER", "default", *denied)
-        fill(deployment)
+        fill_with_keys(deployment)
         old = deployment.master()
         old.kill()
 
@@ -156,7 +156,7 @@ def test_a_failover_that_does_not_come_leads_to_recover(server: str, denied: tup
             text = ask(deployment, "status_info")["masters"]["mymaster"]["state"]["remedy"]
             return text if why in text else ""
 
-        module, options = printed(deployment.wait_for(remedy, 40, "the cause"))
+        module, options = first_printed_command(deployment.wait_for(remedy, 40, "the cause"))
         assert why in ask(deployment, "failover")["msg"]
         result = run_module(module, **options)
         assert (module, result.get("failed")) == ("recover", None), result["msg"]

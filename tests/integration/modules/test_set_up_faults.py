@@ -19,11 +19,11 @@ from lab import Deployment
 from lab.checkout import CHECKOUT, COLLECTIONS
 from lab.runners.interpreters import interpreter
 from lab.runners.modules import run_module
-from lab.runners.remedies import follow
+from lab.runners.remedies import follow_remedy
 from lab.servers.binaries import MAIN_SPECS, specs_to_test
 from lab.servers.certificates import KeyPair, make_certificates
-from lab.servers.deployment import Place
-from lab.servers.spares import Spares, listed
+from lab.servers.deployment import ProcessSlot
+from lab.servers.spares import SpareServers, listed_by_sentinel
 
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 PATIENT: dict[str, Any] = {"down_after_ms": 20000}
@@ -41,20 +41,20 @@ def findings(deployment: Deployment, name: str, **options: Any) -> list[dict[str
 
 
 def test_sentinels_of_which_none_may_fail() -> None:
-    with Deployment("redis-7.0", replicas=1, sentinels=2, **PATIENT) as deployment, Spares(deployment) as spares:
+    with Deployment("redis-7.0", replicas=1, sentinels=2, **PATIENT) as deployment, SpareServers(deployment) as spares:
         (two,) = findings(deployment, "quorum")
         assert (two["status"], two["remedy"]) == ("warning", "Add a third Sentinel, on another host.")
         everyone = [*deployment.sentinels, spares.sentinel("127.0.0.1")]
         assert findings(deployment, "quorum") == []
 
-        follow("SENTINEL SET mymaster quorum 3", *everyone)
+        follow_remedy("SENTINEL SET mymaster quorum 3", *everyone)
         (three,) = findings(deployment, "quorum")
-        follow(three["remedy"], *everyone)
+        follow_remedy(three["remedy"], *everyone)
         assert findings(deployment, "quorum") == []
 
 
 def test_the_address_of_a_replaced_sentinel_is_only_a_warning() -> None:
-    with Deployment("redis-7.0", **PATIENT) as deployment, Spares(deployment) as spares:
+    with Deployment("redis-7.0", **PATIENT) as deployment, SpareServers(deployment) as spares:
         gone = spares.node()
         gone.kill()
         given = [gone.address, *deployment.sentinel_addresses[:2]]
@@ -70,7 +70,7 @@ def test_the_address_of_a_replaced_sentinel_is_only_a_warning() -> None:
 
 @pytest.mark.parametrize("server", specs_to_test(*MAIN_SPECS))
 def test_a_master_that_would_be_listed_at_its_outgoing_address(server: str) -> None:
-    def config(place: Place) -> list[str]:
+    def config(place: ProcessSlot) -> list[str]:
         if place.index:
             return [f"replica-announce-ip {place.host}"]
         return [f"bind 127.0.0.1 {A}"] if server.startswith("redis-6") else ["bind-source-addr 127.0.0.1"]
@@ -81,7 +81,7 @@ def test_a_master_that_would_be_listed_at_its_outgoing_address(server: str) -> N
         assert [it["status"] for it in found] == ["warning", "warning"]
         assert "replica-announce-ip" in " ".join(run("failover", deployment, check_mode=True)["notes"])
 
-        follow(found[0]["remedy"], old)
+        follow_remedy(found[0]["remedy"], old)
         assert findings(deployment, "takeover_replication") == []
         assert run("failover", deployment)["outcome"] == "switched"
         attached = deployment.master().command("ROLE")[2]
@@ -100,7 +100,7 @@ def test_dead_for_names_what_is_not_down_for_long_enough() -> None:
         note = deployment.wait_for(said, 60, "the Sentinels to miss the replica")
         assert f"down for less than dead_for=3600: {dead.address} (for " in note
         assert run("forget", deployment, servers=note.rpartition("servers=")[2])["changed"]
-        assert not any(dead.address in listed(it) for it in deployment.sentinels)
+        assert not any(dead.address in listed_by_sentinel(it) for it in deployment.sentinels)
 
 
 def test_a_host_that_is_rebuilt_at_its_address_rejoins_as_the_remedy_says() -> None:
@@ -124,7 +124,9 @@ def test_a_host_that_is_rebuilt_at_its_address_rejoins_as_the_remedy_says() -> N
         node.start()
         sentinel.start()
         deployment.ask_every_second()
-        deployment.wait_for(lambda: len(listed(sentinel, kinds=["SENTINELS"])) == 2, 60, "the Sentinels to meet")
+        deployment.wait_for(
+            lambda: len(listed_by_sentinel(sentinel, kinds=["SENTINELS"])) == 2, 60, "the Sentinels to meet"
+        )
         attached = run("replica", deployment, address=node.address)
         assert attached["error"] is None, attached
         assert run("forget", deployment)["error"] is None
@@ -135,7 +137,7 @@ def test_a_host_that_is_rebuilt_at_its_address_rejoins_as_the_remedy_says() -> N
 @pytest.mark.exhaustive
 def test_more_masters_than_a_reply_holds() -> None:
     lines = [f"sentinel monitor m{number} 127.0.0.1 1 1" for number in range(6000)]
-    with Deployment("redis-7.0", replicas=0, sentinels=0) as deployment, Spares(deployment) as spares:
+    with Deployment("redis-7.0", replicas=0, sentinels=0) as deployment, SpareServers(deployment) as spares:
         master = deployment.master()
         sentinel = spares.lone_sentinel([*lines, f"sentinel monitor mymaster {master.host} {master.port} 1"])
         # Or it tries 12,000 connections each second.

@@ -17,10 +17,10 @@ import redis
 from lab import Deployment, Process
 from lab.faults import broken_deployments, node_faults
 from lab.runners.modules import RunningModule, run_module
-from lab.runners.remedies import printed
+from lab.runners.remedies import first_printed_command
 from lab.servers.binaries import find_server
-from lab.servers.files import configure, write_append_only_file
-from lab.servers.queries import entry, info, keys_of
+from lab.servers.files import edit_config_file, write_append_only_file
+from lab.servers.queries import info, keys_of, sentinel_master_entry
 
 Result = dict[str, Any]
 NEVER_DOWN_MS = 180_000
@@ -50,7 +50,7 @@ Build = Callable[[Deployment], Iterator[Sickness]]
 
 
 def run_printed(remedy: str, **more: Any) -> Result:
-    module, options = printed(remedy)
+    module, options = first_printed_command(remedy)
     result = run_module(module, **options, **more)
     assert not result.get("failed"), result["msg"]
     return result
@@ -88,7 +88,7 @@ def link_is_down(node: Process) -> bool:
 
 def master_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
     old = deployment.master()
-    node_faults.break_disk(deployment, old)
+    node_faults.make_bgsave_fail(deployment, old)
     with pytest.raises(redis.ResponseError, match="MISCONF"):
         old.command("SET", "refused", "1")
 
@@ -107,7 +107,7 @@ def master_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
 
 def second_master(deployment: Deployment) -> Iterator[Sickness]:
     master, second, _other = deployment.nodes()
-    node_faults.let_sentinels_repoint(deployment)
+    node_faults.block_sentinel_role_changes(deployment)
     second.command("REPLICAOF", "NO", "ONE")
     second.command("SET", "only there", "1")
     stays = run_module(
@@ -116,7 +116,7 @@ def second_master(deployment: Deployment) -> Iterator[Sickness]:
     assert (stays["outcome"], stays["msg"].partition(":")[0]) == ("unchanged", "Two nodes take writes")
 
     def cure(remedy: str) -> None:
-        assert printed(remedy)[0] == "recover"
+        assert first_printed_command(remedy)[0] == "recover"
         assert "forget" not in remedy
         run_printed(remedy, target=master.address, accept_loss=True)
 
@@ -125,7 +125,7 @@ def second_master(deployment: Deployment) -> Iterator[Sickness]:
 
 def sentinels_are_split(deployment: Deployment) -> Iterator[Sickness]:
     (master, second, _other), sentinel = deployment.nodes(), deployment.sentinels[2]
-    node_faults.let_sentinels_repoint(deployment)
+    node_faults.block_sentinel_role_changes(deployment)
     second.command("REPLICAOF", "NO", "ONE")
     sentinel.command("SENTINEL", "REMOVE", "mymaster")
     sentinel.command("SENTINEL", "MONITOR", "mymaster", second.host, second.port, 2)
@@ -144,13 +144,15 @@ def host_is_dead(deployment: Deployment) -> Iterator[Sickness]:
     def cure(remedy: str) -> None:
         assert remedy.startswith("Do not start it yet, nor its host")
         # The first command waits for Sentinel, which takes minutes here.
-        assert printed(remedy)[0] == "recover"
+        assert first_printed_command(remedy)[0] == "recover"
         assert run_printed(remedy.partition("Only if the master will stay down")[2])["outcome"] == "switched"
 
     yield Sickness("master_dead", f"No node takes writes: the master {master.address} does not answer", cure)
 
 
-def _recovered(deployment: Deployment, state: broken_deployments.Broken, module: str, options: Result) -> None:
+def _recovered(
+    deployment: Deployment, state: broken_deployments.ExpectedRecovery, module: str, options: Result
+) -> None:
     with RunningModule(module, **options) as running:
         if state.meanwhile is not None:
             until(deployment, lambda: any(it.command("ROLE")[0] == "master" for it in deployment.nodes()[1:]))
@@ -165,18 +167,18 @@ def for_recover(name: str, state: str, cause: str) -> Build:
 
     def build(deployment: Deployment) -> Iterator[Sickness]:
         if "reset" not in name and "dead_address" not in name:
-            node_faults.let_sentinels_repoint(deployment)
+            node_faults.block_sentinel_role_changes(deployment)
         built = broken_deployments.STATES[name](deployment)
         if state == "master_dead":
             unheard(deployment, deployment.sentinels[0])
             alive = [it for it in deployment.sentinels if it.alive]
             until(
                 deployment,
-                lambda: not any("failover_in_progress" in entry(it)["flags"] for it in alive),
+                lambda: not any("failover_in_progress" in sentinel_master_entry(it)["flags"] for it in alive),
             )
 
         def cure(remedy: str) -> None:
-            module, options = printed(remedy)
+            module, options = first_printed_command(remedy)
             assert (module, "add nodes=" in remedy) == ("recover", "nodes" in built.options)
             assert "accept_loss" not in options
             _recovered(deployment, built, module, {**options, **built.options})
@@ -194,14 +196,14 @@ UNREACHED = "No server reaches the master .*: it does not answer"
 
 def master_is_loading_and_plain_is_used(deployment: Deployment) -> Iterator[Sickness]:
     old = deployment.master()
-    node_faults.save(old)
-    keys = broken_deployments.write(deployment, old, "replicated", deployment.replicas(), count=500)
-    node_faults.restart_loading(deployment, old)
+    node_faults.save_snapshot(old)
+    keys = broken_deployments.write_keys(deployment, old, "replicated", deployment.replicas(), count=500)
+    node_faults.restart_and_load_slowly(deployment, old)
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("This is urgent")
-        state = broken_deployments.Broken(old, keys, meanwhile=lambda: node_faults.finish_loading(old))
-        _recovered(deployment, state, "failover", {**printed(remedy)[1], "strategy": "plain"})
+        state = broken_deployments.ExpectedRecovery(old, keys, meanwhile=lambda: node_faults.finish_loading(old))
+        _recovered(deployment, state, "failover", {**first_printed_command(remedy)[1], "strategy": "plain"})
 
     yield Sickness("master_loading", LOADING, cure)
 
@@ -223,7 +225,10 @@ def master_stalls(deployment: Deployment) -> Iterator[Sickness]:
     unheard(deployment, deployment.sentinels[1], 13_000)
 
     def cure(remedy: str) -> None:
-        assert (printed(remedy)[0], plain_is_refused(deployment, master)) == ("recover", "master_not_down")
+        assert (first_printed_command(remedy)[0], plain_is_refused(deployment, master)) == (
+            "recover",
+            "master_not_down",
+        )
         master.resume()
 
     yield Sickness("master_dead", UNREACHED, cure, None, {"redis_username": "operator", "redis_password": "opensesame"})
@@ -234,12 +239,15 @@ def master_loads_an_append_only_file(deployment: Deployment) -> Iterator[Sicknes
     keys = keys_of(master) | {f"unreplicated:{number}" for number in range(100_000)}
     master.kill()
     write_append_only_file(master, keys)
-    configure(master, add=["appendonly yes", "key-load-delay 500"])
+    edit_config_file(master, add=["appendonly yes", "key-load-delay 500"])
     master.launch()
     until(deployment, lambda: info(master)["loading"])
 
     def cure(remedy: str) -> None:
-        assert (printed(remedy)[0], plain_is_refused(deployment, master)) == ("recover", "loss_not_accepted")
+        assert (first_printed_command(remedy)[0], plain_is_refused(deployment, master)) == (
+            "recover",
+            "loss_not_accepted",
+        )
         node_faults.finish_loading(master)
 
     yield Sickness("master_loading", LOADING, cure, None, {"connect_timeout": 15})
@@ -247,10 +255,10 @@ def master_loads_an_append_only_file(deployment: Deployment) -> Iterator[Sicknes
 
 def only_a_stale_replica_is_back(deployment: Deployment) -> Iterator[Sickness]:
     master, other, stale = deployment.nodes()
-    node_faults.save(stale)
+    node_faults.save_snapshot(stale)
     stale.kill()
-    keys = broken_deployments.write(deployment, master, "newer", [other])
-    node_faults.save(master)
+    keys = broken_deployments.write_keys(deployment, master, "newer", [other])
+    node_faults.save_snapshot(master)
     for node in (other, master):
         node.kill()
     stale.start()
@@ -265,7 +273,7 @@ def only_a_stale_replica_is_back(deployment: Deployment) -> Iterator[Sickness]:
     def cure(remedy: str) -> None:
         assert plain_is_refused(deployment, master) in ("loss_not_accepted", "no_suitable_replica")
         assert {master.address, other.address} <= set(re.findall(r"[\d.]+:\d+", remedy))
-        module, options = printed(remedy)
+        module, options = first_printed_command(remedy)
         refused = run_module(module, **options)
         # While no master answers, the only candidate stays free for Sentinel.
         assert (refused["error"], refused["held"]) == ("loss_not_accepted", [])
@@ -281,7 +289,7 @@ def controller_is_cut_off(deployment: Deployment) -> Iterator[Sickness]:
         assert "set address_map" in remedy
         assert "redis_ha.sentinel.recover" not in remedy
 
-    with node_faults.cut_off(deployment.master()) as address_map:
+    with node_faults.unreachable_for_module(deployment.master()) as address_map:
         yield Sickness(
             "master_unreachable", "The master .* cannot be reached from here", cure, None, {"address_map": address_map}
         )
@@ -292,12 +300,12 @@ def controller_is_cut_off(deployment: Deployment) -> Iterator[Sickness]:
 
 def replica_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
-    node_faults.break_disk(deployment, node)
+    node_faults.make_bgsave_fail(deployment, node)
 
     def cure(remedy: str) -> None:
         assert remedy.startswith("Fix its disk")
         assert "start it" not in remedy.lower()
-        node_faults.mend_disk(node)
+        node_faults.repair_disk(node)
         node.client().bgsave()
 
     def is_seen_down() -> bool:
@@ -324,7 +332,7 @@ def replica_is_dead(deployment: Deployment) -> Iterator[Sickness]:
 
 def replica_is_chained(deployment: Deployment) -> Iterator[Sickness]:
     _master, node, other = deployment.nodes()
-    node_faults.let_sentinels_repoint(deployment)
+    node_faults.block_sentinel_role_changes(deployment)
     node.command("REPLICAOF", other.host, other.port)
     until(deployment, lambda: not link_is_down(node))
 
@@ -373,8 +381,8 @@ def replica_is_too_old(deployment: Deployment) -> Iterator[Sickness]:
 
 def replica_is_loading(deployment: Deployment) -> Iterator[Sickness]:
     node = deployment.nodes()[1]
-    node_faults.save(node)
-    node_faults.restart_loading(deployment, node)
+    node_faults.save_snapshot(node)
+    node_faults.restart_and_load_slowly(deployment, node)
     seen_up(deployment)
 
     def cure(remedy: str) -> None:
@@ -486,7 +494,7 @@ def test_one_cause_and_a_remedy_that_cures(build: Build, server: str) -> None:
     with Deployment(server, down_after_ms=NEVER_DOWN_MS) as deployment:
         deployment.ask_every_second()
         if build.__name__ not in broken_deployments.STATES:
-            node_faults.fill(deployment)
+            node_faults.fill_with_keys(deployment)
         with contextmanager(build)(deployment) as sickness:
             asked = {"sentinels": deployment.sentinel_addresses, **sickness.options}
             if sickness.node is None:

@@ -15,8 +15,8 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.filter.main import result_lines
 
 from lab import Deployment
-from lab.clients.haproxy import Haproxy, StayingClient
-from lab.faults.interrupted_run import run_with
+from lab.clients.haproxy import Haproxy, PersistentClient
+from lab.faults.interrupted_run import run_failover_with_hooks
 from lab.runners.modules import run_module
 from lab.servers.binaries import specs_to_test
 
@@ -38,7 +38,7 @@ def ask(deployment: Deployment, module: str = "failover", **options: Any) -> dic
     return run_module(module, sentinels=deployment.sentinel_addresses, master_name="mymaster", **options)
 
 
-def wait_for_success(deployment: Deployment, *clients: StayingClient) -> None:
+def wait_for_success(deployment: Deployment, *clients: PersistentClient) -> None:
     now_s = time.monotonic()
     deployment.wait_for(lambda: all(it.succeeded_since(now_s) for it in clients), 20, "every client to succeed")
 
@@ -48,8 +48,8 @@ def test_a_writer_behind_haproxy_writes_again_and_a_reader_is_closed_only_once(s
     with Deployment(server) as deployment, Haproxy(deployment) as proxy:
         old = deployment.master()
         with (
-            StayingClient(proxy.host, proxy.port) as writer,
-            StayingClient(old.host, old.port, ["EXISTS nothing"]) as reader,
+            PersistentClient(proxy.host, proxy.port) as writer,
+            PersistentClient(old.host, old.port, ["EXISTS nothing"]) as reader,
         ):
             wait_for_success(deployment, writer, reader)
             result = ask(deployment)
@@ -65,14 +65,14 @@ def test_a_writer_behind_haproxy_writes_again_and_a_reader_is_closed_only_once(s
     ids=["a read after the write", "a script", "a rare command"],
 )
 def test_writers_of_other_kinds_write_again(deployment: Deployment, commands: list[str]) -> None:
-    with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port, commands, every_s=0.002) as writer:
+    with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port, commands, every_s=0.002) as writer:
         wait_for_success(deployment, writer)
         assert ask(deployment)["outcome"] == "switched"
         wait_for_success(deployment, writer)
 
 
 def test_a_writer_that_was_not_refused_before_its_connection_closed_writes_again(deployment: Deployment) -> None:
-    with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port, every_s=0.3) as writer:
+    with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port, every_s=0.3) as writer:
         wait_for_success(deployment, writer)
         assert ask(deployment)["outcome"] == "switched"
         wait_for_success(deployment, writer)
@@ -83,10 +83,12 @@ def test_the_next_run_sends_away_the_writers_that_a_killed_one_has_left(deployme
         raise SystemExit
 
     old = deployment.master()
-    with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port) as writer:
+    with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port) as writer:
         wait_for_success(deployment, writer)
         with pytest.raises(SystemExit):
-            run_with({"disconnect": kill}, {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"})
+            run_failover_with_hooks(
+                {"disconnect": kill}, {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+            )
         deployment.wait_ready()
         assert deployment.master() is not old
         # On a busy machine Sentinel is faster than the run, and may promote either replica.
@@ -99,7 +101,7 @@ def test_the_next_run_sends_away_the_writers_that_a_killed_one_has_left(deployme
 
 def test_nothing_is_waited_for_where_nobody_is_refused(deployment: Deployment) -> None:
     old = deployment.master()
-    with Haproxy(deployment) as proxy, StayingClient(proxy.host, proxy.port, ["EXISTS nothing"]) as reader:
+    with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port, ["EXISTS nothing"]) as reader:
         wait_for_success(deployment, reader)
         old.command("CONFIG", "RESETSTAT")
         result = ask(deployment)
@@ -111,7 +113,7 @@ def test_nothing_is_waited_for_where_nobody_is_refused(deployment: Deployment) -
 def test_a_client_that_knows_only_the_old_master_is_given_up_and_named(deployment: Deployment) -> None:
     old = deployment.master()
     baseline = ask(deployment, "health_check")["snapshot"]
-    with StayingClient(old.host, old.port, ["CLIENT SETNAME shop", "INCR visits"], every_s=0.002) as writer:
+    with PersistentClient(old.host, old.port, ["CLIENT SETNAME shop", "INCR visits"], every_s=0.002) as writer:
         wait_for_success(deployment, writer)
         result = ask(deployment, timeout=5)
         checks = ask(deployment, "health_check", phase="after", baseline=baseline)["checks"]
@@ -135,7 +137,7 @@ def test_a_drain_sends_the_clients_of_all_masters_away_at_the_same_time() -> Non
         )
         # Each client knows only its old master, and keeps it busy for the whole time that is allowed.
         old = [deployment.master(name) for name in names]
-        clients = [stack.enter_context(StayingClient(it.host, it.port, every_s=0.002)) for it in old]
+        clients = [stack.enter_context(PersistentClient(it.host, it.port, every_s=0.002)) for it in old]
         wait_for_success(deployment, *clients)
         result = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=["127.0.0.2"], max_parallel=1)
     for master in result["masters"]:
@@ -148,11 +150,11 @@ def test_a_drain_sends_the_clients_of_all_masters_away_at_the_same_time() -> Non
 def test_the_forecast_names_the_delay_of_a_proxy_and_the_summary_its_clients() -> None:
     with Deployment("redis-7.0") as deployment:
         old = deployment.master()
-        with StayingClient(old.host, old.port) as writer:
+        with PersistentClient(old.host, old.port) as writer:
             wait_for_success(deployment, writer)
             assert "proxy" not in str(ask(deployment, check_mode=True)["clients"])
         with Haproxy(deployment) as proxy:
-            with StayingClient(proxy.host, proxy.port) as writer:
+            with PersistentClient(proxy.host, proxy.port) as writer:
                 wait_for_success(deployment, writer)
                 (group,) = ask(deployment, check_mode=True)["clients"]
             assert "a proxy adds its own delay" in group["effect"]

@@ -22,13 +22,13 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 from lab import Deployment, Process
-from lab.background import Background
+from lab.background import BackgroundThread
 from lab.checkout import CHECKOUT
 from lab.runners.modules import run_module
-from lab.runners.remedies import unexpected
+from lab.runners.remedies import unexpected_checks
 from lab.servers.binaries import find_server, known_specs, specs_to_test
 from lab.servers.certificates import Certificates, make_certificates
-from lab.servers.deployment import Place
+from lab.servers.deployment import ProcessSlot
 from lab.servers.resyncs import assert_no_needless_full_sync
 
 Result = dict[str, Any]
@@ -48,7 +48,7 @@ def checks(deployment: Deployment, **options: Any) -> list[Result]:
 
 def found(deployment: Deployment, **options: Any) -> set[tuple[str, str]]:
     """Name and status of each check that is not ok."""
-    return {(it["name"], it["status"]) for it in unexpected(checks(deployment, **options))}
+    return {(it["name"], it["status"]) for it in unexpected_checks(checks(deployment, **options))}
 
 
 def refused(deployment: Deployment, code: str, **options: Any) -> Result:
@@ -82,7 +82,7 @@ def in_sync(deployment: Deployment) -> None:
     deployment.wait_for(lambda: len(offsets()) == 1, 30, "equal offsets")
 
 
-def by_node(*lines: Sequence[str]) -> Callable[[Place], Sequence[str]]:
+def by_node(*lines: Sequence[str]) -> Callable[[ProcessSlot], Sequence[str]]:
     """The lines of node 0, which is the master, of node 1, and so on."""
     return lambda place: lines[place.index]
 
@@ -120,7 +120,7 @@ def test_two_versions_get_no_warning_but_the_one_about_versions(old: str, new: s
         replica.restart(find_server(new))
         deployment.wait_ready()
         with logged_in(master, username="app", password="secret"):
-            (warning,) = unexpected(checks(deployment, patience=0))
+            (warning,) = unexpected_checks(checks(deployment, patience=0))
         assert (warning["name"], "it runs" in warning["detail"]) == ("replica", True)
 
 
@@ -201,7 +201,7 @@ def test_a_fallback_to_coordinated_leaves_out_a_replica_that_is_too_small() -> N
 def test_secrets_are_compared_and_never_shown() -> None:
     secrets = [f"{what}-of-node-{index}" for what in ("password", "phrase", "login") for index in (0, 1)]
 
-    def lines(place: Place) -> list[str]:
+    def lines(place: ProcessSlot) -> list[str]:
         return [
             f"user app on >password-of-node-{place.index} ~* +@all",
             f"tls-key-file-pass phrase-of-node-{place.index}",
@@ -314,7 +314,7 @@ def test_events_and_scripts_of_the_master_alone() -> None:
         master = deployment.master()
         master.command("CONFIG", "SET", "notify-keyspace-events", "Ex")
         master.command("SCRIPT", "LOAD", "return 1")
-        warnings = {it["name"]: it for it in unexpected(checks(deployment))}
+        warnings = {it["name"]: it for it in unexpected_checks(checks(deployment))}
         assert {(name, it["status"]) for name, it in warnings.items()} == {
             ("takeover_settings", "warning"),
             ("takeover_data", "warning"),
@@ -348,7 +348,7 @@ def _once_silent(deployment: Deployment, master: Process) -> Result:
     return {"expected_master": master.address}
 
 
-class VectorWriter(Background):
+class VectorWriter(BackgroundThread):
     """Adds vectors with CAS, which the server finishes in a thread."""
 
     def __init__(self, deployment: Deployment, name: str) -> None:
@@ -400,7 +400,7 @@ def test_a_master_that_adds_vectors_is_not_paused(server: str) -> None:
 def test_a_replica_that_serves_no_stale_data(server: str) -> None:
     with Deployment(server, node_config=["replica-serve-stale-data no"]) as deployment:
         if deployment.server.version < (6, 2, 0):
-            (warning, _of_the_other) = unexpected(checks(deployment))
+            (warning, _of_the_other) = unexpected_checks(checks(deployment))
             assert (warning["name"], warning["status"]) == ("takeover_replication", "warning")
             follow(deployment, warning["remedy"])
         elif deployment.server.version < (7, 0, 0):

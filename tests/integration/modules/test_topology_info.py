@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.modules import topology_info
 
 from lab import Deployment
 from lab.runners.modules import run_module
-from lab.runners.return_docs import mismatches
+from lab.runners.return_docs import return_doc_mismatches
 from lab.servers.certificates import make_certificates
 
 PASSWORD = "a-very-secret-word"
@@ -62,7 +62,7 @@ def masters(deployment: Deployment, **options: Any) -> dict[str, Any]:
     assert result.keys() - {"invocation"} == {"changed", "masters", "msg"}
     found: dict[str, Any] = result["masters"]
     for master in found.values():
-        assert mismatches(master, ONE_MASTER) == []
+        assert return_doc_mismatches(master, ONE_MASTER) == []
     return found
 
 
@@ -188,7 +188,7 @@ def test_it_fails_only_where_nothing_can_be_asked(shared: Deployment) -> None:
         assert result["failed"], str(result)
         failing = {name: entry for name, entry in DOCUMENTED.items() if entry["returned"] == "when the task fails"}
         assert (
-            mismatches(
+            return_doc_mismatches(
                 {
                     name: value
                     for name, value in result.items()

@@ -14,13 +14,13 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.progress
 
 from lab import Deployment
 from lab.runners.modules import RunningModule
-from lab.runners.remedies import follow
-from lab.servers.deployment import Place
+from lab.runners.remedies import follow_remedy
+from lab.servers.deployment import ProcessSlot
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 
 
-def from_elsewhere(place: Place) -> list[str]:
+def from_elsewhere(place: ProcessSlot) -> list[str]:
     return ["bind-source-addr 127.0.0.1", f"sentinel announce-ip {place.host}"]
 
 
@@ -47,7 +47,7 @@ def test_the_run_reports_the_outage_while_it_waits_and_the_remedy_ends_it(promot
             assert f"port {new.port}" in said
             with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
                 new.command("SET", "key", "refused")
-            follow(said, new)
+            follow_remedy(said, new)
             assert new.command("SET", "key", "taken")
             new.command("CONFIG", "SET", "protected-mode", "no")
             result = running.result()

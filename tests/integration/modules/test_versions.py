@@ -17,7 +17,7 @@ from lab import Deployment
 from lab.runners.modules import run_module
 from lab.servers.binaries import MAIN_SPECS, find_server, known_specs, specs_to_test
 from lab.servers.process import Process
-from lab.servers.spares import Spares
+from lab.servers.spares import SpareServers
 
 SPECS = specs_to_test(*MAIN_SPECS)
 VALKEY_9 = [it for it in SPECS if it.startswith("valkey-9")] or ["valkey-9.1"]
@@ -43,7 +43,7 @@ def view(process: Process) -> NodeView:
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 def test_which_version_can_copy_a_master(server: str) -> None:
     others = dict.fromkeys((*MAIN_SPECS, *SPECS, server))
-    with Deployment(server, replicas=0, sentinels=0) as deployment, Spares(deployment) as spares:
+    with Deployment(server, replicas=0, sentinels=0) as deployment, SpareServers(deployment) as spares:
         master = deployment.master()
         master.command("HSET", "key", "field", "value")
         replicas = [spares.node(server=it, lines=[f"replicaof {master.host} {master.port}"]) for it in others]
@@ -76,7 +76,7 @@ WRITES = {
 def test_which_version_skips_which_write(server: str) -> None:
     with (
         Deployment("redis-6.0", replicas=0, sentinels=0, node_config=["repl-ping-replica-period 3600"]) as deployment,
-        Spares(deployment) as spares,
+        SpareServers(deployment) as spares,
     ):
         # As in an upgrade, all have copied an old master. So the new one sends them only its commands.
         follow = [f"replicaof {deployment.master().host} {deployment.master().port}"]
@@ -134,7 +134,7 @@ def test_a_move_to_a_version_that_skips_writes_is_refused_until_the_remedy_is_fo
 
 @pytest.mark.exhaustive
 def test_redis_is_not_attached_to_a_valkey_that_has_hash_fields_with_a_ttl() -> None:
-    with Deployment("valkey-9.1", replicas=0, sentinels=1) as deployment, Spares(deployment) as spares:
+    with Deployment("valkey-9.1", replicas=0, sentinels=1) as deployment, SpareServers(deployment) as spares:
         deployment.master().command("HSETEX", "key", "EX", 900, "FIELDS", 1, "field", "value")
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
         result = run_module("replica", address=spares.node(server="redis-8.2").address, **options)
@@ -144,7 +144,7 @@ def test_redis_is_not_attached_to_a_valkey_that_has_hash_fields_with_a_ttl() -> 
 def test_redis_beside_valkey_at_their_defaults_differ_in_no_setting() -> None:
     with (
         Deployment("redis-7.0", replicas=0, sentinels=1, node_config=["repl-backlog-size 1mb"]) as deployment,
-        Spares(deployment) as spares,
+        SpareServers(deployment) as spares,
     ):
         deployment.ask_every_second()
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
@@ -157,7 +157,7 @@ def test_redis_beside_valkey_at_their_defaults_differ_in_no_setting() -> None:
 @pytest.mark.parametrize("new", VALKEY_9)
 def test_the_master_stays_off_valkey_9_while_a_redis_stays(new: str) -> None:
     old = "redis-7.2" if "redis-7.2" in SPECS else "redis-7.0"
-    with Deployment(old, host=HOSTS, down_after_ms=20000) as deployment, Spares(deployment) as spares:
+    with Deployment(old, host=HOSTS, down_after_ms=20000) as deployment, SpareServers(deployment) as spares:
         spares.sentinel(NEW)
         spares.node(NEW, new, port=deployment.master().port)
         found = run_module("replace_host_info", sentinels=deployment.sentinel_addresses, old_host=A, new_host=NEW)
@@ -167,7 +167,7 @@ def test_the_master_stays_off_valkey_9_while_a_redis_stays(new: str) -> None:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("server", VALKEY_9)
 def test_redis_8_under_valkey_9(server: str) -> None:
-    with Deployment(server, replicas=1, down_after_ms=20000) as deployment, Spares(deployment) as spares:
+    with Deployment(server, replicas=1, down_after_ms=20000) as deployment, SpareServers(deployment) as spares:
         deployment.ask_every_second()
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
         result = run_module("replica", address=spares.node(server="redis-8.2").address, **options)

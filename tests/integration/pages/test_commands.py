@@ -22,12 +22,12 @@ from lab import Deployment
 from lab.checkout import CHECKOUT, COLLECTIONS
 from lab.runners.manual_pages import (
     RUN_AS_A_WHOLE,
-    Block,
-    blocks,
-    is_as_shown,
-    run_elsewhere,
+    CodeBlock,
+    code_blocks,
+    dedicated_test_for,
+    matches_documented_output,
+    replace_example_addresses,
     why_not_run,
-    with_addresses,
 )
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
@@ -35,7 +35,7 @@ from lab.runners.playbooks import Workspace
 # Each command starts Ansible.
 pytestmark = pytest.mark.timeout(420)
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
-BLOCKS = tuple(blocks())
+BLOCKS = tuple(code_blocks())
 SHOWS_OUTPUT_OF = {
     "README.md": "-e target=",
     "docs/guides/maintenance-window.md": "-e avoid=",
@@ -44,14 +44,14 @@ SHOWS_OUTPUT_OF = {
 """For each page, a part of the command whose output it shows."""
 
 
-def to_run() -> Iterator[tuple[Block, tuple[str, ...]]]:
+def to_run() -> Iterator[tuple[CodeBlock, tuple[str, ...]]]:
     """The blocks to run, each with the commands that no earlier block and no other test runs."""
     done = {command for block in BLOCKS if block.page in RUN_AS_A_WHOLE for command in block.commands}
     for block in BLOCKS:
         commands = [
             command
             for command in block.commands
-            if command not in done and not run_elsewhere(command) and not why_not_run(command)
+            if command not in done and not dedicated_test_for(command) and not why_not_run(command)
         ]
         done.update(commands)
         if commands:
@@ -75,7 +75,7 @@ def folder(deployment: Deployment, workspace: Workspace) -> Path:
     shutil.copytree(CHECKOUT, checkout, ignore=shutil.ignore_patterns(".*", "__pycache__", "output", "*.tar.gz"))
     for name in ("sentinel.yml", "switchover.yml"):
         shown = next(block for block in BLOCKS if block.text.startswith(f"# {name}"))
-        (checkout / name).write_text(with_addresses(deployment, shown.text))
+        (checkout / name).write_text(replace_example_addresses(deployment, shown.text))
     rows = (f"redis-{host[-1]} ansible_host={host} ansible_connection=local" for host in HOSTS)
     (checkout / "inventory").write_text(
         "".join(f"{row} ansible_python_interpreter={workspace.python}\n" for row in rows)
@@ -118,10 +118,10 @@ def led_back(deployment: Deployment) -> bool:
 
 @pytest.mark.parametrize(("block", "commands"), TO_RUN, ids=[str(block) for block, _commands in TO_RUN])
 def test_commands(
-    block: Block, commands: tuple[str, ...], deployment: Deployment, folder: Path, workspace: Workspace
+    block: CodeBlock, commands: tuple[str, ...], deployment: Deployment, folder: Path, workspace: Workspace
 ) -> None:
     lead_back(deployment)
-    script = "\n".join(["set -eu", *(with_addresses(deployment, command) for command in commands)])
+    script = "\n".join(["set -eu", *(replace_example_addresses(deployment, command) for command in commands)])
     installs = any(command.startswith("ansible-galaxy ") for command in commands)
     output = run(["bash"], folder, environment(workspace, installs=installs), script)
     for word, count in re.findall(r"\b(failed|unreachable)=(\d+)", output):
@@ -130,13 +130,15 @@ def test_commands(
         assert re.findall(r"\bchanged=(\d+)", output) == ["1", "1", "0"]
         assert deployment.master() is deployment.nodes()[1]
     if block.page in SHOWS_OUTPUT_OF and SHOWS_OUTPUT_OF[block.page] in block.text:
-        assert is_as_shown(block.page, output), output
+        assert matches_documented_output(block.page, output), output
 
 
 def test_the_python_example(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     lead_back(deployment)
     (block,) = (block for block in BLOCKS if block.page == "docs/guides/switchover.md" and block.language == "python")
-    output = run([sys.executable, "-c", with_addresses(deployment, block.text)], tmp_path, environment(workspace))
+    output = run(
+        [sys.executable, "-c", replace_example_addresses(deployment, block.text)], tmp_path, environment(workspace)
+    )
     outcome, lossless, gap_ms = output.split()
     assert (outcome, lossless) == ("switched", "True")
     assert 0 < float(gap_ms) < 10_000

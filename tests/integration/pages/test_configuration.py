@@ -17,14 +17,14 @@ import yaml
 from lab import Deployment, LabError
 from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
-from lab.runners.manual_pages import blocks, with_addresses
+from lab.runners.manual_pages import code_blocks, replace_example_addresses
 from lab.runners.playbooks import PlaybookRun, Workspace
-from lab.sites.host_maintenance import Away, Restarter, look_often, managed_inventory
+from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
 from lab.sites.local_example import LocalExample, assert_nothing_is_lost
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 SETTING, COMMAND = (
-    block.text for block in blocks() if block.page == "docs/guides/configuration.md" and block.language != "text"
+    block.text for block in code_blocks() if block.page == "docs/guides/configuration.md" and block.language != "text"
 )
 OLD, NEW = "old-secret", "-new$ecret*%s"
 
@@ -45,10 +45,10 @@ def assert_sentinel_fails_over(deployment: Deployment, access: Access | None = N
 
 def run_play(workspace: Workspace, deployment: Deployment, folder: Path, play: str) -> PlaybookRun:
     (folder / "setting.yml").write_text(play)
-    look_often(deployment.sentinels)
-    with Away(deployment) as away, Restarter(deployment, away) as restarter:
+    shorten_sentinel_info_period(deployment.sentinels)
+    with DowntimeTracker(deployment) as away, Restarter(deployment, away) as restarter:
         inventory, environment = managed_inventory(folder, deployment, restarter.url)
-        command = with_addresses(deployment, COMMAND)
+        command = replace_example_addresses(deployment, COMMAND)
         run = workspace.run_typed(command, inventory=inventory, folder=folder, environment=environment)
     assert run.succeeded, run.stdout
     assert sorted(restarter.restarted) == list(HOSTS)
@@ -135,7 +135,7 @@ def test_a_rewritten_file_as_the_template_gets_the_settings_and_only_the_new_pas
 def test_the_first_own_play_checks_after_its_handler_stops_at_a_dead_replica_and_repairs_it(
     workspace: Workspace, tmp_path: Path
 ) -> None:
-    variables, text, *_others = (block.text for block in blocks() if block.page == "docs/guides/own-play.md")
+    variables, text, *_others = (block.text for block in code_blocks() if block.page == "docs/guides/own-play.md")
     (play,) = yaml.safe_load(text)
     edit = {"debug": {"msg": "patches {{ inventory_hostname }}"}, "changed_when": True, "notify": "Restart"}
     play["tasks"] = [edit if task["name"] == "Patch the host" else task for task in play["tasks"]]
@@ -143,12 +143,12 @@ def test_the_first_own_play_checks_after_its_handler_stops_at_a_dead_replica_and
     (tmp_path / "patch.yml").write_text(json.dumps([{**play, "hosts": "redis_nodes", "gather_facts": False}]))
     with (
         Deployment(host=HOSTS, down_after_ms=20_000) as three,
-        Away(three) as away,
+        DowntimeTracker(three) as away,
         Restarter(three, away) as restarter,
     ):
         master = three.master()
         inventory, environment = managed_inventory(tmp_path, three, restarter.url)
-        given = {**yaml.safe_load(with_addresses(three, variables)), "postcheck_stall_timeout": 30}
+        given = {**yaml.safe_load(replace_example_addresses(three, variables)), "postcheck_stall_timeout": 30}
 
         def run(options: str) -> PlaybookRun:
             where = {"project": tmp_path, "inventory": inventory, "environment": environment}

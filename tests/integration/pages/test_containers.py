@@ -12,9 +12,9 @@ import pytest
 
 from lab.checkout import CHECKOUT
 from lab.containers.compose import NODES, ComposeHost, compose_host
-from lab.runners.manual_pages import blocks, is_as_shown
+from lab.runners.manual_pages import code_blocks, matches_documented_output
 from lab.runners.playbooks import Workspace
-from lab.sites.custom_deployment import RebuiltDeployment, printed_failback
+from lab.sites.custom_deployment import CustomDeployment, printed_failback
 from lab.sites.public_setups import SETUPS
 
 # In a fresh checkout, the first test also builds the image.
@@ -39,12 +39,12 @@ def host(engine: ComposeHost) -> Iterator[ComposeHost]:
 
 
 def commands_of(page: str) -> list[str]:
-    return [command for block in blocks() if block.page == page for command in block.commands]
+    return [command for block in code_blocks() if block.page == page for command in block.commands]
 
 
 def save_files(page: str, host: ComposeHost) -> None:
     """Save each block of a page that begins with a file name, as a reader would."""
-    for block in blocks():
+    for block in code_blocks():
         if block.page == page and (named := re.match(r"# ([\w.]+\.yml)\b", block.text)):
             (host.folder / named[1]).write_text(block.text)
 
@@ -75,7 +75,7 @@ def test_the_readme(host: ComposeHost) -> None:
     with host.losing_no_write():
         assert "2 of 2" in host.type(status)
         output = host.type(switchover)
-        assert is_as_shown("README.md", output), output
+        assert matches_documented_output("README.md", output), output
         host.type(printed_failback(output))
         for command, changed, master in ((dry_run, 1, NODES[0]), (play, 1, NODES[1]), (play_again, 0, NODES[1])):
             assert f"changed={changed}" in host.type(command)
@@ -93,7 +93,7 @@ def test_the_guide_with_compose(host: ComposeHost) -> None:
     with host.losing_no_write():
         assert NODES[0] in host.type(status)
         output = host.type(switchover)
-        assert is_as_shown(GUIDE, output), output
+        assert matches_documented_output(GUIDE, output), output
     assert host.ask(NODES[1], "SET kept yes") == "OK"
 
     save_files(GUIDE, host)
@@ -109,7 +109,7 @@ def test_the_guide_with_compose(host: ComposeHost) -> None:
 
 @pytest.mark.exhaustive
 def test_the_guide_with_pod_names(workspace: Workspace) -> None:
-    deployment = RebuiltDeployment(SETUPS["kubernetes-pod-names"])
+    deployment = CustomDeployment(SETUPS["kubernetes-pod-names"])
     deployment.names |= {
         "sentinel-0.sentinel": deployment.names["sentinel-0.test"],
         "redis-1.redis": deployment.names["node-1.test"],

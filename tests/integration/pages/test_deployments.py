@@ -13,9 +13,9 @@ import pytest
 
 from lab import Deployment
 from lab.checkout import CHECKOUT
-from lab.runners.manual_pages import blocks
+from lab.runners.manual_pages import code_blocks
 from lab.runners.playbooks import PlaybookRun, Workspace
-from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often
+from lab.sites.host_maintenance import RESTART, DowntimeTracker, Restarter, shorten_sentinel_info_period
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1200)]
 PAGE = "docs/guides/deployments.md"
@@ -39,7 +39,7 @@ def test_one_replica(workspace: Workspace, tmp_path: Path) -> None:
     )
     with (
         Deployment(host=HOSTS, replicas=1, node_config=["min-replicas-to-write 1"]) as pair,
-        Away(pair) as away,
+        DowntimeTracker(pair) as away,
         Restarter(pair, away) as restarter,
     ):
 
@@ -48,7 +48,7 @@ def test_one_replica(workspace: Workspace, tmp_path: Path) -> None:
                 for command in commands:
                     node.command(*command.split())
 
-        look_often(pair.sentinels)
+        shorten_sentinel_info_period(pair.sentinels)
         given = {"sentinels": pair.sentinel_addresses, "rolling_min_replicas": 0, "rolling_hosts": "redis-1"}
         given |= {"rolling_maintenance_tasks": str(RESTART), "restarter": restarter.url}
         planned = roll(workspace, tmp_path, check=True, **given)
@@ -69,17 +69,17 @@ def test_one_replica(workspace: Workspace, tmp_path: Path) -> None:
 
 def test_a_master_with_sentinels_of_its_own(workspace: Workspace, tmp_path: Path) -> None:
     hooks = {}
-    for block in (it for it in blocks() if it.page == PAGE):
+    for block in (it for it in code_blocks() if it.page == PAGE):
         file, variable = re.findall(r"^# (\S+), as (\w+)", block.text)[0]
         (tmp_path / file).write_text(block.text)
         hooks[variable] = str(tmp_path / file)
     with (
         Deployment(host=HOSTS) as ours,
         Deployment(host=HOSTS, masters=("other",)) as other,
-        Away(other) as away,
+        DowntimeTracker(other) as away,
         Restarter(other, away) as restarter,
     ):
-        look_often([*ours.sentinels, *other.sentinels])
+        shorten_sentinel_info_period([*ours.sentinels, *other.sentinels])
         first = other.master()
         given = {"rolling_hosts": "redis-1", "rolling_maintenance_tasks": str(RESTART), "restarter": restarter.url}
         both = roll(workspace, tmp_path, sentinels=ours.sentinel_addresses + other.sentinel_addresses, **given)

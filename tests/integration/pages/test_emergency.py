@@ -13,7 +13,7 @@ import pytest
 import redis
 
 from lab import Deployment, Process, find_server
-from lab.runners.manual_pages import command_of_a_page
+from lab.runners.manual_pages import documented_command
 from lab.runners.modules import run_module
 
 KEYS = 100
@@ -64,7 +64,7 @@ def test_the_last_sentinel_moves_a_dead_master_by_the_command_of_the_page(deploy
         sentinel.kill()
     write_and_die(old)
     _program, *words = (
-        command_of_a_page("redis-cli").replace("192.0.2.11 -p 26379", f"{last.host} -p {last.port}").split()
+        documented_command("redis-cli").replace("192.0.2.11 -p 26379", f"{last.host} -p {last.port}").split()
     )
     client = deployment.server.cli_argv or find_server("redis-6.2").cli_argv
     assert client is not None

@@ -22,7 +22,7 @@ from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
 from lab.runners.playbooks import Workspace
 from lab.servers.certificates import make_certificates
-from lab.sites.host_maintenance import Away, Restarter, look_often
+from lab.sites.host_maintenance import DowntimeTracker, Restarter, shorten_sentinel_info_period
 from lab.sites.local_example import LocalExample, assert_nothing_is_lost
 
 pytestmark = pytest.mark.timeout(900)
@@ -116,7 +116,7 @@ def test_redis_8_refuses_an_unknown_name_and_leaves_the_running_node_alone(serve
 @pytest.mark.exhaustive
 def test_a_failed_restart_shows_the_servers_own_error(workspace: Workspace) -> None:
     """The service manager fails without naming the cause, as systemd does."""
-    with Deployment(replicas=0, sentinels=1) as one, Away(one) as away, Restarter(one, away) as restarter:
+    with Deployment(replicas=0, sentinels=1) as one, DowntimeTracker(one) as away, Restarter(one, away) as restarter:
         node = one.master()
         restarter.refuses.add(node.host)
         node.config_path.write_text(f"{node.config_path.read_text()}\nmaxmemroy 1gb\n")
@@ -164,11 +164,11 @@ def test_configure_resumes_when_other_hosts_are_due(source: str, workspace: Work
     """Users have copied the example of release 1.2.0, which edits the state file. Never update our copy of it."""
     with (
         Deployment(host=HOSTS, down_after_ms=30_000) as three,
-        Away(three) as away,
+        DowntimeTracker(three) as away,
         Restarter(three, away) as restarter,
         Recorder(three.sentinel_addresses, "mymaster", writers=1, pause_ms=50, max_s=1800) as writer,
     ):
-        look_often(three.sentinels)
+        shorten_sentinel_info_period(three.sentinels)
         project = LocalExample(workspace, three, restarter.url, CHECKOUT / source)
         settings = {"hz": 11, "appendonly": True}
         restarter.refuses.add(HOSTS[2])
@@ -193,11 +193,11 @@ def test_certificate_loses_no_write_and_restarts_each_host_once(workspace: Works
         shutil.copy(tls.ending.key, workspace.folder / f"certificates/redis-{number}.key")
     with (
         Deployment(host=HOSTS, down_after_ms=30_000, tls=tls) as three,
-        Away(three) as away,
+        DowntimeTracker(three) as away,
         Restarter(three, away) as restarter,
         Recorder(three.sentinel_addresses, "mymaster", writers=1, pause_ms=50, max_s=1800, access=access) as writer,
     ):
-        look_often(three.sentinels)
+        shorten_sentinel_info_period(three.sentinels)
         project = LocalExample(workspace, three, restarter.url)
         for _run in range(2):
             project.play("certificate.yml", **given)

@@ -13,7 +13,7 @@ import pytest
 
 from lab import find_server
 from lab.runners.make import REAL, checkout_for_make, environment_of_make
-from lab.runners.manual_pages import command_of_a_page
+from lab.runners.manual_pages import documented_command
 
 
 @pytest.mark.timed
@@ -23,7 +23,7 @@ def test_some_of_the_integration_tests(tmp_path: Path) -> None:
     # The pytest that the command starts must not inherit the variables of the pytest that runs this test.
     inherited = {name: value for name, value in environment_of_make().items() if not name.startswith("PYTEST_")}
     ran = subprocess.run(
-        ["bash", "-c", command_of_a_page("make integration")],
+        ["bash", "-c", documented_command("make integration")],
         cwd=checkout_for_make(tmp_path, REAL),
         env={**inherited, "NO_COLOR": "1"},
         capture_output=True,

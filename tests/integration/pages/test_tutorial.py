@@ -21,14 +21,14 @@ import pytest
 from lab.checkout import CHECKOUT
 from lab.runners.ad_hoc import read_results
 from lab.runners.make import REAL, checkout_for_make, environment_of_make
-from lab.runners.manual_pages import Block, blocks
+from lab.runners.manual_pages import CodeBlock, code_blocks
 from lab.runners.playbooks import Workspace
-from lab.servers.ports import row_for_a_lab
+from lab.servers.ports import free_port_range
 
 # Each command starts Ansible.
 pytestmark = pytest.mark.timeout(420)
 PAGE = "docs/getting-started.md"
-BLOCKS = [block for block in blocks() if block.page == PAGE]
+BLOCKS = [block for block in code_blocks() if block.page == PAGE]
 FIRST_PORT = 7000
 END = "== end of a block =="
 
@@ -43,7 +43,7 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]]:
     """Run the command of the first terminal. Yields the description of the deployment that it prints, and the first port."""
     (command,) = (command for block in BLOCKS for command in block.commands if command.startswith("make lab"))
     # pytest always resumes a fixture, so the context is exited.
-    with row_for_a_lab() as first_port:  # pylint: disable=contextmanager-generator-missing-cleanup
+    with free_port_range() as first_port:  # pylint: disable=contextmanager-generator-missing-cleanup
         words = shlex.split(translated(command, first_port))
         process = subprocess.Popen(
             [*words[:-1], f"{words[-1]} --json"],
@@ -69,7 +69,7 @@ def listens(port: int) -> bool:
 
 
 @pytest.fixture(scope="module")
-def shown(lab: dict[str, Any]) -> Iterator[list[tuple[Block, str]]]:
+def shown(lab: dict[str, Any]) -> Iterator[list[tuple[CodeBlock, str]]]:
     """Run the commands of the second terminal. Yields each block with its output."""
     typed = [block for block in BLOCKS if block.commands and not block.commands[0].startswith("make ")]
     with Workspace() as workspace:
@@ -102,7 +102,7 @@ def test_the_deployment_is_as_the_page_shows_it(lab: dict[str, Any]) -> None:
     assert [(role, int(port) - FIRST_PORT + lab["first_port"]) for role, port in shown] == real
 
 
-def test_each_step_does_what_the_page_says(lab: dict[str, Any], shown: list[tuple[Block, str]]) -> None:
+def test_each_step_does_what_the_page_says(lab: dict[str, Any], shown: list[tuple[CodeBlock, str]]) -> None:
     first = {"host": "127.0.0.1", "port": lab["first_port"]}
     _exports, status, rehearsed, moved, back, again = (output for _block, output in shown)
     assert f"127.0.0.1:{lab['first_port'] + 2}" in status
@@ -116,7 +116,7 @@ def test_each_step_does_what_the_page_says(lab: dict[str, Any], shown: list[tupl
     assert (unchanged["outcome"], unchanged["changed"]) == ("unchanged", False)
 
 
-def test_the_page_names_fields_that_the_result_has(shown: list[tuple[Block, str]]) -> None:
+def test_the_page_names_fields_that_the_result_has(shown: list[tuple[CodeBlock, str]]) -> None:
     (result,) = read_results(shown[3][1])
     fields = re.findall(r"^\| `(\w+)` \|", (CHECKOUT / PAGE).read_text(), re.MULTILINE)
     assert len(fields) > 3

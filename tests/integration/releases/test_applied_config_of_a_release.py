@@ -8,10 +8,10 @@ from __future__ import annotations
 import pytest
 
 from lab.checkout import CHECKOUT
-from lab.releases.records import having_distinct, kept, render_applied_config
+from lab.releases.records import read_recorded_file, releases_with_distinct_file, render_applied_config
 from lab.runners.playbooks import Workspace
 
 
-@pytest.mark.parametrize("release", having_distinct("redis.conf.applied"))
+@pytest.mark.parametrize("release", releases_with_distinct_file("redis.conf.applied"))
 def test_the_same_settings_give_the_same_file(release: str, workspace: Workspace) -> None:
-    assert render_applied_config(CHECKOUT, workspace) == kept(release, "redis.conf.applied")
+    assert render_applied_config(CHECKOUT, workspace) == read_recorded_file(release, "redis.conf.applied")

@@ -10,14 +10,14 @@ import json
 import pytest
 
 from lab import Deployment
-from lab.releases.records import HOSTS, having_distinct, kept
+from lab.releases.records import HOSTS, read_recorded_file, releases_with_distinct_file
 from lab.runners.modules import run_module
 from lab.servers.replica_priority import priority
 
 
-@pytest.mark.parametrize("release", having_distinct("cordon.json"))
+@pytest.mark.parametrize("release", releases_with_distinct_file("cordon.json"))
 def test_it_holds_and_is_lifted(release: str) -> None:
-    stored = json.loads(kept(release, "cordon.json"))
+    stored = json.loads(read_recorded_file(release, "cordon.json"))
     with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:
         deployment.ask_every_second()
         node = deployment.replicas()[0]
@@ -33,9 +33,9 @@ def test_it_holds_and_is_lifted(release: str) -> None:
         assert priority(node) == stored["before"]
 
 
-@pytest.mark.parametrize("release", having_distinct("cordon-unsaved.json"))
+@pytest.mark.parametrize("release", releases_with_distinct_file("cordon-unsaved.json"))
 def test_an_unsaved_one_is_saved_later(release: str) -> None:
-    stored = json.loads(kept(release, "cordon-unsaved.json"))
+    stored = json.loads(read_recorded_file(release, "cordon-unsaved.json"))
     with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:
         deployment.ask_every_second()
         node = deployment.replicas()[0]

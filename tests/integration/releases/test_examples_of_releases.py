@@ -14,13 +14,13 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.releases.records import HOSTS, RELEASES, examples, inventory, names, result_keys, run_examples
-from lab.runners.manual_pages import blocks, with_addresses
+from lab.releases.records import HOSTS, RELEASES, examples, inventory, read_names, result_keys, run_examples
+from lab.runners.manual_pages import code_blocks, replace_example_addresses
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 
 pytestmark = pytest.mark.timeout(1800)
-OF_TODAY = {command for block in blocks() for command in block.commands}
+OF_TODAY = {command for block in code_blocks() for command in block.commands}
 COMMANDS = sorted({command for release in RELEASES for command in examples(release)["commands"]} - OF_TODAY)
 """The tests of the pages run those that the pages still show."""
 
@@ -40,7 +40,7 @@ def ran(deployment: Deployment, workspace: Workspace) -> PlaybookRun:
 @pytest.mark.parametrize("release", RELEASES)
 def test_the_examples_of_modules_and_roles_run_and_return_what_they_did(release: str, ran: PlaybookRun) -> None:
     assert ran.succeeded, ran.stdout[-4000:]
-    assert sorted(names(release, "results.txt") - result_keys(ran)) == []
+    assert sorted(read_names(release, "results.txt") - result_keys(ran)) == []
 
 
 def lead_back(deployment: Deployment) -> None:
@@ -64,7 +64,7 @@ def test_a_command_that_the_pages_no_longer_show_runs(
     lead_back(deployment)
     inherited = {name: value for name, value in os.environ.items() if not name.startswith("REDIS_")}
     environment = {**inherited, **workspace.environment({"REDIS_SENTINELS": deployment.sentinel_addresses[0]})}
-    words = ["bash", "-c", with_addresses(deployment, command)]
+    words = ["bash", "-c", replace_example_addresses(deployment, command)]
     done = subprocess.run(words, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout[-4000:] + done.stderr[-4000:]
     moves = "sentinel.failover" in command and "--check" not in command and "target=192.0.2.21" not in command

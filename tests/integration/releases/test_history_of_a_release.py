@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.releases.records import kept
+from lab.releases.records import read_recorded_file
 from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.exhaustive
 def test_a_torn_line_hides_no_other_and_does_not_swallow_the_next(workspace: Workspace, tmp_path: Path) -> None:
     path = tmp_path / "moves.jsonl"
-    path.write_text(kept("1d81442", "history.jsonl")[:-40], encoding="utf-8-sig", newline="\r\n")
+    path.write_text(read_recorded_file("1d81442", "history.jsonl")[:-40], encoding="utf-8-sig", newline="\r\n")
     quick = {f"failover_{part}": False for part in ("precheck", "postcheck", "report")}
     given = {"history_file": str(path), "master_name": "mymaster"}
     with Deployment(replicas=1, sentinels=1) as deployment:

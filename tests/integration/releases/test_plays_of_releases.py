@@ -8,9 +8,16 @@ from __future__ import annotations
 import pytest
 from ansible.release import __version__
 
-from lab.releases.differences import FIXES, STEPS, bug_fixes, recorded, run_as_on_the_releases, upgrade_steps
-from lab.releases.plays import CASES, FURTHER, plays_of
-from lab.releases.records import LAST_RELEASE, having
+from lab.releases.differences import (
+    FIXES,
+    STEPS,
+    assert_play_matches_releases,
+    bug_fixes,
+    recorded_outcomes,
+    upgrade_steps,
+)
+from lab.releases.plays import CASES, FURTHER, recorded_play_names
+from lab.releases.records import LAST_RELEASE, releases_with_file
 from lab.sites.user_plays import two_deployments
 
 pytestmark = pytest.mark.timeout(900)
@@ -40,16 +47,16 @@ def test_a_play_ends_as_on_the_releases(servers, name):
     if name.startswith("a key beside") and tuple(map(int, __version__.split(".")[:2])) < (2, 19):
         pytest.skip("this ansible-core takes the whole dictionary for undefined")
     with CASES[name].site(*servers) as site:
-        ended = run_as_on_the_releases(site, name)
+        ended = assert_play_matches_releases(site, name)
     assert (ended.status, bool(ended.went_on)) == ((2, False) if name in REFUSED else (0, True))
 
 
 def test_every_play_is_recorded_of_the_last_release_and_of_those_before():
     """If this fails, run `tests/tools/record.py RELEASE --plays NAME`."""
-    assert LAST_RELEASE in having("plays.json")
-    assert plays_of(LAST_RELEASE) == list(CASES)
-    for release in having("plays.json"):
-        assert list(recorded(release)) == plays_of(release), release
+    assert LAST_RELEASE in releases_with_file("plays.json")
+    assert recorded_play_names(LAST_RELEASE) == list(CASES)
+    for release in releases_with_file("plays.json"):
+        assert list(recorded_outcomes(release)) == recorded_play_names(release), release
 
 
 def test_every_listed_difference_has_its_upgrade_step():

@@ -19,7 +19,7 @@ from tools.surface import unpacked
 from lab import Deployment
 from lab.checkout import COLLECTIONS
 from lab.releases.records import COMMITS, HOSTS, LAST_RELEASE
-from lab.runners.playbooks import Workspace, files_with
+from lab.runners.playbooks import Workspace, files_containing
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.timeout(1800)]
 FOREIGN = "foreign-7f3a9c"
@@ -173,7 +173,7 @@ def run(set_up, collections):
         }
         has_later_play = "ansible-playbook" in set_up.command and status == 0
         changed = changed_variables(workspace.folder / "site") if has_later_play else set()
-        return end, output, files_with(out, [FOREIGN]), changed
+        return end, output, files_containing(out, [FOREIGN]), changed
 
 
 @pytest.mark.parametrize("name", SET_UPS)

@@ -18,7 +18,7 @@ from unit.report_runs import SWITCHED
 from unit.report_shapes import PAGES, SHAPES, shape_pages
 
 from lab.screenshots import PAPER, PHONE, SCREEN, VIEWS, Scheme, browser_program
-from lab.servers.web_server import Answer, Asked, WebServer
+from lab.servers.web_server import Answer, HttpRequest, WebServer
 
 
 @dataclass
@@ -38,7 +38,7 @@ class Site(WebServer):
         self.body = b""
         super().__init__(self._answer, "text/html")
 
-    def _answer(self, asked: Asked) -> Answer:
+    def _answer(self, asked: HttpRequest) -> Answer:
         self.asked.append(asked.path)
         return 200, self.body
 

@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.rolling.s
 from bench.light_writers import LightWriters
 from lab import Deployment
 from lab.awx.jobs import survey_answers
-from lab.faults.command_proxy import Tripwire
+from lab.faults.command_proxy import CommandFaultProxy
 from lab.runners.playbooks import Workspace
 
 A, B = "127.0.0.2", "127.0.0.3"
@@ -167,7 +167,7 @@ def test_a_run_of_which_the_module_was_killed_is_run_again_and_loses_nothing(
     host = two_hosts.master(NAMES[0]).host
     answers = {"sentinels": ",".join(two_hosts.sentinel_addresses), "drain_hosts": host}
     with LightWriters(two_hosts.sentinel_addresses, NAMES, pause_ms=20.0) as writers:
-        with Tripwire(two_hosts.addresses, "REPLICAOF NO ONE", delivered=True) as wire:
+        with CommandFaultProxy(two_hosts.addresses, "REPLICAOF NO ONE", delivered=True) as wire:
             killed = workspace.run("drain.yml", {**answers, "redis_ha_address_map": wire.address_map})
         assert killed.status == "failed"
         assert killed.message.endswith("Run it again: the run finishes what was begun, and moves the rest.")

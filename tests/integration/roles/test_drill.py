@@ -20,7 +20,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._records.drill i
 from lab import Deployment, Process
 from lab.awx.jobs import survey_answers
 from lab.checkout import CHECKOUT
-from lab.runners.manual_pages import command_of_a_page, with_addresses
+from lab.runners.manual_pages import documented_command, replace_example_addresses
 from lab.runners.playbooks import PlaybookRun, Workspace
 
 PLAYBOOKS = CHECKOUT / "playbooks"
@@ -57,7 +57,7 @@ def drill_as_typed(workspace: Workspace, deployment: Deployment, master: Process
     )
     systemctl.chmod(0o755)
     path = {"PATH": os.pathsep.join([str(folder), workspace.environment()["PATH"]])}
-    command = with_addresses(deployment, command_of_a_page("ansible-playbook redis_ha.sentinel.drill"))
+    command = replace_example_addresses(deployment, documented_command("ansible-playbook redis_ha.sentinel.drill"))
     assert f"expected_master={master.address}" in command
     variables = "[all:vars]\ndrill_become=false\npostcheck_poll_interval=0.5\n"
     return workspace.run_typed(command, inventory=inventory(workspace) + variables, environment=path)

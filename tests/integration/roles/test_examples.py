@@ -17,7 +17,7 @@ import pytest
 
 from lab import Deployment
 from lab.runners.playbooks import Workspace
-from lab.servers.web_server import Answer, Asked, WebServer
+from lab.servers.web_server import Answer, HttpRequest, WebServer
 
 PAGE = (Path(__file__).resolve().parents[3] / "docs/guides/maintenance-window.md").read_text()
 QUICK = {"failover_precheck": False, "failover_postcheck": False, "failover_report": False}
@@ -38,7 +38,7 @@ def alertmanager() -> Iterator[tuple[str, list[tuple[str, str, Any]]]]:
     """A server that answers as Alertmanager does. Yields its address, and the list of the requests that it gets."""
     asked: list[tuple[str, str, Any]] = []
 
-    def answer(request: Asked) -> Answer:
+    def answer(request: HttpRequest) -> Answer:
         is_new = request.method == "POST"
         asked.append((request.method, request.path, json.loads(request.body) if is_new else None))
         return 200, b'{"silenceID": "4711"}' if is_new else b""

@@ -20,8 +20,8 @@ import pexpect
 import pytest
 
 from lab import Deployment
-from lab.faults.command_proxy import Tripwire
-from lab.runners.manual_pages import blocks, command_of_a_page, with_addresses
+from lab.faults.command_proxy import CommandFaultProxy
+from lab.runners.manual_pages import code_blocks, documented_command, replace_example_addresses
 from lab.runners.playbooks import PlaybookRun, Workspace
 
 # These tests run many playbooks one after the other. The long time limit lets them start early, so that nothing waits for them at the end.
@@ -124,7 +124,7 @@ def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_m
 ) -> None:
     old = deployment.master()
     given = answers(deployment)
-    with patient_sentinels(deployment), Tripwire(deployment.addresses, moment) as wire:
+    with patient_sentinels(deployment), CommandFaultProxy(deployment.addresses, moment) as wire:
         given["redis_ha_address_map"] = reached_at = dict(wire.address_map)
         if moment == FAREWELL:
             # The target has another name than the Sentinels know, so only the module can tell that the master is there.
@@ -162,7 +162,7 @@ def test_a_master_that_is_at_another_node_after_an_interruption_is_no_success(
     )
     # The hook makes this file after it has moved the master.
     moved = tmp_path / "moved"
-    with Tripwire(deployment.addresses, 1, armed=moved.exists) as wire:
+    with CommandFaultProxy(deployment.addresses, 1, armed=moved.exists) as wire:
         run = workspace.run("failover.yml", {**given, "moved": str(moved), "redis_ha_address_map": wire.address_map})
     assert run.stdout.count(AGAIN) == 1, run.stdout
     assert deployment.master() is elsewhere
@@ -203,7 +203,7 @@ def test_the_truth_is_told_where_ansible_masks_every_address(
 ) -> None:
     old = masked.master()
     given = answers(masked, sentinels=f"127.0.0.1:{masked.sentinels[0].port}", redis_ha_redis_password=HOST)
-    with Tripwire(masked.addresses if killed else (), FAREWELL) as wire:
+    with CommandFaultProxy(masked.addresses if killed else (), FAREWELL) as wire:
         run = workspace.run("failover.yml", {**given, "redis_ha_address_map": wire.address_map})
     assert run.succeeded, run.stdout
     new = masked.wait_for(masked.master, 10, "one master")
@@ -351,11 +351,11 @@ def test_check_mode_plans_and_reports_the_plan(deployment: Deployment, workspace
 def test_hooks_find_plan_result_and_report(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
     """Run the example of docs/guides/maintenance-window.md, with a file of the folder `project` for each task file that it names."""
     old = deployment.master()
-    (window,) = (block.text for block in blocks() if block.text.startswith("# window.yml\n"))
+    (window,) = (block.text for block in code_blocks() if block.text.startswith("# window.yml\n"))
     own = re.sub("expected_master: .*", f"expected_master: {old.address}", window)
-    own = with_addresses(deployment, own.replace("/etc/redis-window/", f"{PROJECT}/"))
+    own = replace_example_addresses(deployment, own.replace("/etc/redis-window/", f"{PROJECT}/"))
     (tmp_path / "window.yml").write_text(f"{own}failover_precheck: false\nfailover_postcheck: false\n")
-    command = command_of_a_page("ansible-playbook redis_ha.sentinel.failover -e @window.yml")
+    command = documented_command("ansible-playbook redis_ha.sentinel.failover -e @window.yml")
     run = workspace.run_typed(command, inventory="localhost ansible_connection=local\n", folder=tmp_path)
     assert run.succeeded, run.stdout
     new = deployment.master()
@@ -491,7 +491,7 @@ def test_a_replica_killed_half_way_is_named_with_what_to_do(deployment: Deployme
         postcheck_stall_timeout=2,
         postcheck_poll_interval=0.5,
     )
-    with Tripwire(deployment.sentinel_addresses, TRIGGER, instead=victim.kill) as wire:
+    with CommandFaultProxy(deployment.sentinel_addresses, TRIGGER, instead=victim.kill) as wire:
         run = workspace.run("failover.yml", {**wanted, "redis_ha_address_map": wire.address_map})
     assert wire.struck, "nothing was killed"
     try:
@@ -529,7 +529,7 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     wanted = answers(
         deployment, target=target.address, failover_timeout=5, failover_precheck=False, postcheck_stall_timeout=30
     )
-    with Tripwire(deployment.sentinel_addresses, TRIGGER, instead=slow.pause) as wire:
+    with CommandFaultProxy(deployment.sentinel_addresses, TRIGGER, instead=slow.pause) as wire:
         run = workspace.run("failover.yml", {**wanted, "redis_ha_address_map": wire.address_map}, on_event=let_it_come)
     assert wire.struck, "nothing was paused"
     assert run.succeeded, run.stdout

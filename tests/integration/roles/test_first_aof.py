@@ -21,7 +21,7 @@ from lab.releases.records import HOSTS, inventory
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.binaries import MAIN_SPECS, specs_to_test
-from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often
+from lab.sites.host_maintenance import RESTART, DowntimeTracker, Restarter, shorten_sentinel_info_period
 
 pytestmark = pytest.mark.timeout(900)
 KEYS = 1000
@@ -41,7 +41,7 @@ def is_writing(node: Process) -> bool:
 @contextmanager
 def writing_its_first_file(deployment: Deployment, node: Process) -> Iterator[None]:
     """Give a replica a full resync, after which it needs a second for each key of its file, until the block ends."""
-    look_often(deployment.sentinels)
+    shorten_sentinel_info_period(deployment.sentinels)
     master = deployment.master()
     master.command("MSET", *(word for number in range(KEYS) for word in (f"key:{number}", 1)))
     deployment.wait_for(lambda: not any(map(is_writing, deployment.nodes())), 60, "the files of the start")
@@ -82,7 +82,7 @@ def test_a_switchover_prefers_another_replica_or_warns(server: str) -> None:
 
 
 def restart(workspace: Workspace, folder: Path, three: Deployment, node: Process, **more: Any) -> PlaybookRun:
-    with Away(three) as away, Restarter(three, away) as restarter:
+    with DowntimeTracker(three) as away, Restarter(three, away) as restarter:
         given = {
             "sentinels": three.sentinel_addresses,
             "rolling_hosts": node.host,

@@ -14,7 +14,7 @@ import pytest
 
 from lab import Deployment
 from lab.checkout import CHECKOUT
-from lab.runners.manual_pages import command_of_a_page
+from lab.runners.manual_pages import documented_command
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.runners.prompt import at_the_prompt
 
@@ -51,7 +51,7 @@ def inventory(fleet: Fleet, names: tuple[str, ...] = NAMES, **more: str) -> str:
 
 def as_typed(workspace: Workspace, ending: str, inventory: str, hosts: Mapping[str, str] | None = None) -> PlaybookRun:
     """Run the command of docs/guides/fleet.md with this ending, and with other hosts in place of the page's. Further variables stand in the inventory."""
-    command = command_of_a_page(f"{COMMAND} {ending}")
+    command = documented_command(f"{COMMAND} {ending}")
     for shown, host in (hosts or {}).items():
         assert shown in command
         command = command.replace(shown, host)

@@ -18,7 +18,7 @@ import yaml
 
 from lab import Deployment
 from lab.checkout import CHECKOUT
-from lab.releases.plays import OPTIONS, RESULTS, read
+from lab.releases.plays import OPTIONS, RESULTS, show_variables_task
 from lab.runners.interpreters import interpreter, make_environment
 from lab.sites.user_plays import role_task
 
@@ -103,7 +103,7 @@ def test_every_result_is_undefined_until_its_role_has_run(programs: Path, tmp_pa
     namespace.mkdir(parents=True)
     (namespace / "sentinel").symlink_to(CHECKOUT)
     imports = [role_task(name, when=False) for name in (*OPTIONS, "rolling", "fleet", "report")]
-    play = {"hosts": "localhost", "gather_facts": False, "tasks": [read(), *imports]}
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [show_variables_task(), *imports]}
     (tmp_path / "site.yml").write_text(json.dumps([play]))
     shown = run(["ansible-playbook", "site.yml"], programs, tmp_path)
     assert [name for name in RESULTS if f" {name}=undefined" not in shown] == [], shown

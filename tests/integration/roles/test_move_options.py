@@ -14,7 +14,7 @@ import pytest
 from lab import Deployment
 from lab.releases.records import HOSTS, inventory
 from lab.runners.playbooks import Workspace
-from lab.runners.remedies import without_slow_saves
+from lab.runners.remedies import strip_slow_save_warnings
 
 ASKED = {"catch_up_timeout": 5, "promotion": "sentinel", "disconnect_clients": "late"}
 SHOW_ARGUMENTS = {"ANSIBLE_INJECT_INVOCATION": "true"}
@@ -35,7 +35,7 @@ def test_a_failback_passes_the_options_to_the_module(deployment: Deployment, wor
     (moved,) = run.result("Move the masters")["results"]
     assert moved["invocation"]["module_args"].items() >= {**ASKED, "timeout": 77}.items()
     assert deployment.master() is target
-    assert "WARNING" not in without_slow_saves(run.stdout)
+    assert "WARNING" not in strip_slow_save_warnings(run.stdout)
 
 
 @pytest.mark.exhaustive

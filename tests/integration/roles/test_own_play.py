@@ -10,7 +10,7 @@ import re
 import pytest
 import yaml
 
-from lab.runners.manual_pages import blocks, with_addresses
+from lab.runners.manual_pages import code_blocks, replace_example_addresses
 from lab.sites.user_plays import LEAVE, NEXT, play, playbook, role_task
 
 pytestmark = pytest.mark.timeout(900)
@@ -453,9 +453,9 @@ def test_status_names_each_deployment_of_a_limit(own):
 
 def of_the_page(own, name, group):
     """A play of docs/guides/own-play.md, with `NEXT` in place of its patch."""
-    texts = [block.text for block in blocks() if block.page == "docs/guides/own-play.md"]
+    texts = [block.text for block in code_blocks() if block.page == "docs/guides/own-play.md"]
     ((found,),) = (yaml.safe_load(text) for text in texts if text.startswith(f"- name: {name}"))
-    own.write("group_vars/east.yml", with_addresses(own.east, texts[0]))
+    own.write("group_vars/east.yml", replace_example_addresses(own.east, texts[0]))
     tasks = [NEXT if task["name"] == NEXT["name"] else task for task in found.get("tasks", [NEXT])]
     return {**found, "hosts": group, "gather_facts": False, "tasks": tasks}
 

@@ -118,7 +118,7 @@ def kill_master(deployment):
     """Kill the master, and wait until no server has heard of it for longer than a healthy master is ever silent."""
     for sentinel in deployment.sentinels:
         sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "600000")
-    broken_deployments.write(deployment, deployment.master(), "key", deployment.replicas())
+    broken_deployments.write_keys(deployment, deployment.master(), "key", deployment.replicas())
     deployment.master().kill()
     options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "redis_password": PASSWORD}
     deployment.wait_for(
@@ -172,7 +172,7 @@ def test_a_failback_with_a_hook_asks_for_the_withheld_variable(staging, workspac
 
 @pytest.mark.exhaustive
 def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
-    node_faults.let_sentinels_repoint(staging)
+    node_faults.block_sentinel_role_changes(staging)
     state = broken_deployments.two_masters_were_written_to(staging)
     target = state.options["target"]
     status, output = workspace.type(playbook("recover"))
@@ -185,7 +185,7 @@ def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
 
 def test_an_ad_hoc_refusal_prints_its_commands_in_one_form_only(staging, workspace):
     """Ansible prints the message twice. Neither may hold a command for localhost, which lacks the inventory and the password."""
-    node_faults.let_sentinels_repoint(staging)
+    node_faults.block_sentinel_role_changes(staging)
     broken_deployments.two_masters_were_written_to(staging)
     options = "sentinels={{ redis_ha_sentinels }} master_name=mymaster redis_password={{ redis_ha_redis_password }}"
     status, output = workspace.type(f"ansible stg2 {SITE} -m redis_ha.sentinel.recover -a '{options} brief=true'")

@@ -15,9 +15,9 @@ import pytest
 
 from lab import Deployment
 from lab.checkout import CHECKOUT
-from lab.faults.command_proxy import Tripwire
+from lab.faults.command_proxy import CommandFaultProxy
 from lab.runners.playbooks import Workspace
-from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often
+from lab.sites.host_maintenance import RESTART, DowntimeTracker, Restarter, shorten_sentinel_info_period
 
 pytestmark = pytest.mark.timeout(1800)
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
@@ -159,7 +159,7 @@ def test_a_missing_hook_is_named_and_the_report_is_an_artifact(workspace):
 def two_masters():
     """The hosts A and B have a master each."""
     with Deployment("redis-7.0", masters=NAMES, host=HOSTS, mixed=True, failover_timeout_ms=20_000) as running:
-        look_often(running.sentinels)
+        shorten_sentinel_info_period(running.sentinels)
         assert [running.master(name).host for name in NAMES] == [A, B]
         yield running
 
@@ -192,7 +192,7 @@ def assert_every_move_is_on_record(workspace, deployment, before, output):
 
 def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes_there(two_masters, workspace):
     before = places(two_masters)
-    with Away(two_masters) as away, Restarter(two_masters, away) as restarter:
+    with DowntimeTracker(two_masters) as away, Restarter(two_masters, away) as restarter:
         command = rolling(workspace, two_masters, rolling_maintenance_tasks=str(RESTART), restarter=restarter.url)
         restarter.keeps_down.add(B)
         kill_rolling(workspace, two_masters, command, "Wait until every server is back", 2)
@@ -251,7 +251,7 @@ def test_a_move_that_is_half_done_is_finished_and_the_printed_commands_work(two_
     write(
         workspace, {"work.yml": f"- command: test {{{{ inventory_hostname }}}} = {A} -o -e {workspace.folder}/fixed\n"}
     )
-    with Tripwire(two_masters.addresses, "SENTINEL FAILOVER shop") as wire:
+    with CommandFaultProxy(two_masters.addresses, "SENTINEL FAILOVER shop") as wire:
         command = rolling(workspace, two_masters, rolling_maintenance_tasks="work.yml", address_map=wire.address_map)
         kill_rolling(workspace, two_masters, command, "after drain")
     assert wire.struck

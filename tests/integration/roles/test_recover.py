@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.faults.broken_deployments import patient_deployment, write
+from lab.faults.broken_deployments import deployment_with_passive_sentinels, write_keys
 from lab.runners.playbooks import Workspace
-from lab.servers.queries import NAME, keys_of, reported
+from lab.servers.queries import NAME, keys_of, reported_master
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 
@@ -22,9 +22,9 @@ HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 @pytest.fixture
 def deployment() -> Iterator[Deployment]:
     """The first master is dead, and the Sentinels have forgotten its replica. The second one is healthy."""
-    with patient_deployment(masters=(NAME, "other"), replicas=1, host=HOSTS) as running:
+    with deployment_with_passive_sentinels(masters=(NAME, "other"), replicas=1, host=HOSTS) as running:
         master, replica = running.nodes()
-        write(running, master, "key", [replica])
+        write_keys(running, master, "key", [replica])
         master.kill()
         for sentinel in running.sentinels:
             sentinel.command("SENTINEL", "RESET", NAME)
@@ -46,7 +46,7 @@ def test_every_master_that_needs_it_is_recovered(deployment: Deployment, workspa
     run = workspace.run("recover.yml", variables, inventory=inventory)
     assert run.succeeded, run.stdout
     assert (deployment.master(), len(keys_of(replica))) == (replica, 20)
-    assert {reported(it) for it in deployment.sentinels} == {replica.address}
+    assert {reported_master(it) for it in deployment.sentinels} == {replica.address}
     assert run.artifacts["redis_ha_recover"]["masters"][NAME]["outcome"] == "switched"
     (line,) = map(json.loads, (tmp_path / "history").read_text().splitlines())
     assert (line["outcome"], line["lossless"]) == ("switched", False)
@@ -76,11 +76,14 @@ def test_a_refusal_a_dry_run_and_a_missing_confirmation_change_nothing(
 
 @pytest.mark.parametrize("role", ["recover", "move_back"])
 def test_each_host_may_stand_for_a_deployment_of_its_own(role, workspace, tmp_path):
-    with patient_deployment(replicas=1, host=HOSTS) as one, patient_deployment(replicas=1, host=HOSTS) as two:
+    with (
+        deployment_with_passive_sentinels(replicas=1, host=HOSTS) as one,
+        deployment_with_passive_sentinels(replicas=1, host=HOSTS) as two,
+    ):
         hosts = {}
         for name, it in (("one", one), ("two", two)):
             master, replica = it.nodes()
-            write(it, master, "key", [replica])
+            write_keys(it, master, "key", [replica])
             hosts[name] = {"redis_ha_sentinels": it.sentinel_addresses}
             if role == "recover":
                 master.kill()
@@ -93,4 +96,4 @@ def test_each_host_may_stand_for_a_deployment_of_its_own(role, workspace, tmp_pa
         run = workspace.run("play.yml", {}, project=tmp_path, inventory=inventory)
         assert run.succeeded, run.stdout
         for it in (one, two):
-            assert {reported(sentinel) for sentinel in it.sentinels} == {it.nodes()[1].address}
+            assert {reported_master(sentinel) for sentinel in it.sentinels} == {it.nodes()[1].address}

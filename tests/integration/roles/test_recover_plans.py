@@ -15,24 +15,24 @@ import pytest
 
 from lab import Deployment, Process
 from lab.awx.jobs import Workflow
-from lab.faults.broken_deployments import cut_off, patient_deployment, write
-from lab.faults.node_faults import unleash
-from lab.faults.outages import acting
+from lab.faults.broken_deployments import deployment_with_passive_sentinels, point_at_dead_master, write_keys
+from lab.faults.node_faults import allow_sentinel_role_changes
+from lab.faults.outages import deployment_with_default_timers
 from lab.releases.records import HOSTS
 from lab.runners.modules import RunningModule, run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.runners.prompt import at_the_prompt
-from lab.servers.queries import NAME, info, keys_of, reported, setting
+from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 PLAYBOOK = "redis_ha.sentinel.recover"
 
 
 @pytest.fixture
 def deployment() -> Iterator[Deployment]:
-    """The Sentinels wait until `unleash`, because on a busy machine they would act before Ansible has started."""
-    with patient_deployment(host=HOSTS) as running:
+    """The Sentinels wait until `allow_sentinel_role_changes`, because on a busy machine they would act before Ansible has started."""
+    with deployment_with_passive_sentinels(host=HOSTS) as running:
         master, *replicas = running.nodes()
-        write(running, master, "shared", replicas)
+        write_keys(running, master, "shared", replicas)
         yield running
 
 
@@ -43,7 +43,7 @@ def asked(deployment: Deployment, **options: Any) -> dict[str, Any]:
 def diverge(deployment: Deployment, node: Process) -> set[str]:
     """Make a replica a second master with writes of its own. Return all its keys."""
     node.command("REPLICAOF", "NO", "ONE")
-    write(deployment, node, "own", count=37)
+    write_keys(deployment, node, "own", count=37)
     return keys_of(node)
 
 
@@ -63,7 +63,7 @@ def test_the_workflow_holds_shows_the_loss_and_recovers_after_the_approval(
 ) -> None:
     master, second, replica = deployment.nodes()
     keys = diverge(deployment, second)
-    write(deployment, master, "later", [replica])
+    write_keys(deployment, master, "later", [replica])
     workflow = Workflow(
         "Sentinel recovery", workspace, {}, **asked(deployment, target=second.address, accept_loss="true")
     )
@@ -71,8 +71,8 @@ def test_the_workflow_holds_shows_the_loss_and_recovers_after_the_approval(
     assert planned.succeeded, planned.stdout
     assert (result_of(planned)["outcome"], result_of(planned)["held"]) == ("planned", [second.address])
     assert master.address in planned.artifacts["redis_ha_report"]["headline"], "the node that loses its data"
-    assert {reported(sentinel) for sentinel in deployment.sentinels} == {master.address}
-    unleash(deployment)
+    assert {reported_master(sentinel) for sentinel in deployment.sentinels} == {master.address}
+    allow_sentinel_role_changes(deployment)
     deployment.wait_for(lambda: info(second)["role"] == "slave", 90, "Sentinel to demote the second master")
     (run,) = workflow.run("recover")
     assert run.succeeded, run.stdout
@@ -86,8 +86,8 @@ def test_another_node_or_another_loss_is_refused(
     approver: str, change: str, deployment: Deployment, workspace: Workspace
 ) -> None:
     master, newest, stale = deployment.nodes()
-    cut_off(stale)
-    write(deployment, master, "later", [newest])
+    point_at_dead_master(stale)
+    write_keys(deployment, master, "later", [newest])
     master.kill()
     options = asked(deployment, accept_loss="true", target=newest.address if change != "node" else "")
     meanwhile = newest.kill if change == "node" else lambda: diverge(deployment, stale)
@@ -110,7 +110,7 @@ def test_another_node_or_another_loss_is_refused(
         with at_the_prompt(workspace, PLAYBOOK, options) as prompted:
             meanwhile()
         assert (prompted.status, "plan_changed" in prompted.after) == (2, True), prompted.after
-    assert {reported(sentinel) for sentinel in deployment.sentinels} == {master.address}
+    assert {reported_master(sentinel) for sentinel in deployment.sentinels} == {master.address}
     assert (info(stale)["role"], len(keys_of(stale))) == (("slave", 20) if change == "node" else ("master", 57))
 
 
@@ -132,21 +132,23 @@ def test_a_node_is_held_before_the_prompt_and_stays_beside_the_master(
 
 @pytest.mark.exhaustive
 def test_a_declined_plan_leaves_no_hold_on_the_replica_that_sentinel_promotes(workspace: Workspace) -> None:
-    with acting(down_after_ms=600_000) as deployment:
+    with deployment_with_default_timers(down_after_ms=600_000) as deployment:
         master, *replicas = deployment.nodes()
-        write(deployment, master, "key", replicas)
+        write_keys(deployment, master, "key", replicas)
         master.kill()
         with at_the_prompt(workspace, PLAYBOOK, asked(deployment), answer="no") as declined:
             assert list(map(is_held, replicas)) == [False, False]
         assert (declined.status, "Nothing was changed" in declined.after) == (2, True)
-        assert [(info(node)["role"], setting(node, "replica-priority")) for node in replicas] == [("slave", "100")] * 2
+        assert [(info(node)["role"], config_get(node, "replica-priority")) for node in replicas] == [
+            ("slave", "100")
+        ] * 2
 
 
 @pytest.mark.exhaustive
 def test_a_named_master_that_no_sentinel_lists_is_not_ignored(deployment: Deployment, workspace: Workspace) -> None:
     master, second, replica = deployment.nodes()
     diverge(deployment, second)
-    write(deployment, master, "later", [replica])
+    write_keys(deployment, master, "later", [replica])
     for sentinel in deployment.sentinels:
         sentinel.command("SENTINEL", "RESET", NAME)
     deployment.wait_for(
@@ -162,7 +164,7 @@ def test_a_named_master_that_no_sentinel_lists_is_not_ignored(deployment: Deploy
 def test_table_and_hold_need_no_sentinel(deployment: Deployment, workspace: Workspace) -> None:
     master, second, replica = nodes = deployment.nodes()
     diverge(deployment, second)
-    write(deployment, master, "later", [replica])
+    write_keys(deployment, master, "later", [replica])
     options = asked(deployment, nodes=[node.address for node in nodes])
     for sentinel in deployment.sentinels:
         sentinel.kill()
@@ -176,7 +178,7 @@ def test_table_and_hold_need_no_sentinel(deployment: Deployment, workspace: Work
 def test_a_plan_says_that_the_loss_grows_and_the_run_counts_again(deployment: Deployment) -> None:
     master, second, replica = deployment.nodes()
     diverge(deployment, second)
-    write(deployment, master, "later", [replica])
+    write_keys(deployment, master, "later", [replica])
     options = asked(deployment, target=master.address, accept_loss=True)
     with RunningModule("recover", **options, _plan_only=True) as running:
         deployment.wait_for(
@@ -184,7 +186,7 @@ def test_a_plan_says_that_the_loss_grows_and_the_run_counts_again(deployment: De
         )
         planned = running.result()
     assert (planned["growing"], "grows" in planned["lossless_reason"]) == ([second.address], True), planned
-    write(deployment, second, "more", count=62)
+    write_keys(deployment, second, "more", count=62)
     result = run_module("recover", **options, _approved=[master.address, second.address])
     assert result["discarded"] == [second.address]
     assert any("100 only on" in line for line in result["table"]), result
@@ -196,7 +198,7 @@ def test_a_refused_workflow_names_its_answers_and_its_command_recovers(
 ) -> None:
     _master, second, _replica = deployment.nodes()
     keys = diverge(deployment, second)
-    write(deployment, deployment.nodes()[0], "later", count=1)
+    write_keys(deployment, deployment.nodes()[0], "later", count=1)
     (refused,) = Workflow("Sentinel recovery", workspace, {}, **asked(deployment)).run("plan")
     assert f"Sentinel recovery again with target={second.address} keep_diverged=true" in refused.stdout
     status, output = workspace.type(result_of(refused)["remedy_commands"][0])
@@ -218,7 +220,7 @@ def test_the_comparison_is_on_the_terminal(
 ) -> None:
     master, second, replica = deployment.nodes()
     diverge(deployment, second)
-    write(deployment, master, "later", [replica])
+    write_keys(deployment, master, "later", [replica])
     ssh = tmp_path / "ssh"
     ssh.write_text('#!/bin/sh\nfor command; do :; done\nexec sh -c "$command"\n')
     ssh.chmod(0o755)

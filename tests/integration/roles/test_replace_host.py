@@ -17,11 +17,11 @@ import redis
 
 from bench.light_writers import LightWriters
 from lab import Deployment
-from lab.faults.command_proxy import Tripwire
-from lab.runners.manual_pages import command_of_a_page, with_addresses
+from lab.faults.command_proxy import CommandFaultProxy
+from lab.runners.manual_pages import documented_command, replace_example_addresses
 from lab.runners.modules import RunningModule, run_module
 from lab.runners.prompt import at_the_prompt
-from lab.servers.spares import Spares, listed
+from lab.servers.spares import SpareServers, listed_by_sentinel
 
 OLD, B, C, NEW = "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"
 NAMES = ("cache", "jobs")
@@ -36,7 +36,7 @@ def deployment():
 
 @pytest.fixture
 def spares(deployment):
-    with Spares(deployment) as started:
+    with SpareServers(deployment) as started:
         yield started
 
 
@@ -104,7 +104,7 @@ def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace,
         "detach": lambda: any(it.command("ROLE")[2] == it.port for it in old.values()),
         "detach, between two Sentinels": lambda: resets() > 0,
         "stop": lambda: not old_sentinel.alive,
-        "forget": lambda: any(old_sentinel.address not in listed(it, "cache") for it in staying),
+        "forget": lambda: any(old_sentinel.address not in listed_by_sentinel(it, "cache") for it in staying),
     }
     with LightWriters([it.address for it in staying], NAMES, pause_ms=20.0) as writers:
         for step, is_reached in steps.items() if kills else ():
@@ -119,7 +119,7 @@ def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace,
         assert kills or master is new[name], run.stdout
         with master.client() as client:
             assert written[name].lost(client) == 0
-        assert not any(it.startswith(OLD) for sentinel in staying for it in listed(sentinel, name))
+        assert not any(it.startswith(OLD) for sentinel in staying for it in listed_by_sentinel(sentinel, name))
         checked = run_module("health_check", sentinels=staying[0].address, master_name=name, patience=30)
         assert [it for it in checked["checks"] if it["status"] == "critical"] == []
     if not kills:
@@ -167,13 +167,15 @@ def test_a_dead_host_is_replaced_by_the_command_of_the_page(deployment, spares, 
     for process in deployment.processes:
         if process.host == C:
             process.kill()
-    command = command_of_a_page("ansible-playbook redis_ha.sentinel.replace_host")
+    command = documented_command("ansible-playbook redis_ha.sentinel.replace_host")
     status, output = workspace.type(
-        with_addresses(deployment, command.replace("192.0.2.21", C).replace("192.0.2.24", NEW))
+        replace_example_addresses(deployment, command.replace("192.0.2.21", C).replace("192.0.2.24", NEW))
     )
     assert status == 0, output
     assert f"{C} is replaced by {NEW}. No master was moved." in output
-    assert not any(it.startswith(C) for name in NAMES for sentinel in staying for it in listed(sentinel, name))
+    assert not any(
+        it.startswith(C) for name in NAMES for sentinel in staying for it in listed_by_sentinel(sentinel, name)
+    )
 
 
 def test_the_plan_refuses_what_a_later_step_would_fail_on(deployment, spares):
@@ -217,7 +219,7 @@ def test_a_move_that_was_killed_halfway_is_finished(command, delivered, deployme
         assert run_module("replica", sentinels=sentinels, master_name=name, address=new[name].address)["changed"]
     with LightWriters(sentinels, NAMES, pause_ms=20.0) as writers:
         servers = [*deployment.addresses, *(it.address for it in new.values())]
-        with Tripwire(servers, command, delivered=delivered) as wire:
+        with CommandFaultProxy(servers, command, delivered=delivered) as wire:
             options = {"hosts": OLD, "prefer": NEW, "max_parallel": 1, "address_map": wire.address_map}
             with RunningModule("drain", sentinels=sentinels, **options) as running:
                 running.process.communicate(timeout=120)

@@ -18,12 +18,18 @@ from bench.light_writers import LightWriters
 from lab import Deployment, find_server
 from lab.awx.jobs import survey_answers
 from lab.checkout import CHECKOUT
-from lab.runners.manual_pages import command_of_a_page, with_addresses
+from lab.runners.manual_pages import documented_command, replace_example_addresses
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.replica_priority import priority
-from lab.servers.web_server import Answer, Asked, WebServer
-from lab.sites.host_maintenance import RESTART, Away, Restarter, look_often, service_managers
+from lab.servers.web_server import Answer, HttpRequest, WebServer
+from lab.sites.host_maintenance import (
+    RESTART,
+    DowntimeTracker,
+    Restarter,
+    fake_service_managers,
+    shorten_sentinel_info_period,
+)
 
 COMMAND = "ansible-playbook redis_ha.sentinel.rolling_maintenance -i inventory -e sentinels=192.0.2.11:26379 -e rolling_maintenance_tasks=restart"
 PLAYBOOKS = CHECKOUT / "playbooks"
@@ -36,7 +42,7 @@ def fleet() -> Iterator[Deployment]:
     with Deployment(
         masters=NAMES, replicas=2, sentinels=5, host=HOSTS, mixed=True, down_after_ms=5000, failover_timeout_ms=20_000
     ) as started:
-        look_often(started.sentinels)
+        shorten_sentinel_info_period(started.sentinels)
         yield started
 
 
@@ -66,14 +72,14 @@ def roll_as_typed(
     """Run the command of docs/guides/rolling-maintenance.md. Here nobody has to become root, and a stand-in takes the place of the service manager."""
     managers = state.parent / "managers"
     managers.mkdir(exist_ok=True)
-    hosts = service_managers(managers, restarter, HOSTS)
+    hosts = fake_service_managers(managers, restarter, HOSTS)
     rows = (
         f"redis-{number} ansible_host={host} ansible_connection=local ansible_python_interpreter={hosts[host]}\n"
         for number, host in enumerate(HOSTS, 1)
     )
     variables = f"ansible_become=false\nrolling_state_file={state}\nrolling_poll_interval=0.5\n{more}"
     return workspace.run_typed(
-        with_addresses(fleet, command_of_a_page(f"{COMMAND}{ending}")),
+        replace_example_addresses(fleet, documented_command(f"{COMMAND}{ending}")),
         inventory=f"{''.join(rows)}[all:vars]\n{variables}",
         environment={"ANSIBLE_LIBRARY": str(managers)},
     )
@@ -96,7 +102,7 @@ def test_the_servers_of_some_hosts_are_restarted_by_a_run_that_stopped_and_one_t
     there = [process for process in fleet.processes if process.host in (HOSTS[0], HOSTS[2], HOSTS[4])]
     pids = {process.address: process.pid for process in there}
     with (
-        Away(fleet) as away,
+        DowntimeTracker(fleet) as away,
         Restarter(fleet, away) as restarter,
         LightWriters(fleet.sentinel_addresses, NAMES, pause_ms=20.0) as writers,
     ):
@@ -143,7 +149,7 @@ def move_back_as_typed(fleet: Deployment, workspace: Workspace, state: Path) -> 
     assert moved["outcome"] == "switched", moved
     fleet.wait_ready()
     shutil.copy(state, workspace.home / ".redis_ha_rolling.json")
-    command = with_addresses(fleet, command_of_a_page("ansible-playbook redis_ha.sentinel.move_back"))
+    command = replace_example_addresses(fleet, documented_command("ansible-playbook redis_ha.sentinel.move_back"))
     run = workspace.run_typed(command, inventory=inventory(workspace))
     assert run.succeeded, run.stdout
     (back,) = run.artifacts["redis_ha_move_back"]["results"]
@@ -173,7 +179,7 @@ def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
 ) -> None:
     only = {"rolling_hosts": "redis-5", "rolling_stall_timeout": 3, "rolling_postcheck": False}
     there = [process for process in fleet.processes if process.host == HOSTS[4]]
-    with Away(fleet) as away, Restarter(fleet, away) as restarter:
+    with DowntimeTracker(fleet) as away, Restarter(fleet, away) as restarter:
         restarter.keeps_down.add(HOSTS[4])
         stopped = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
         assert stopped.message.startswith("Stopped at redis-5, while waiting for its servers: ")
@@ -185,7 +191,7 @@ def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
         restarter.keeps_down.clear()
         for process in there:
             process.start()
-        look_often([process for process in there if process.role == "sentinel"])
+        shorten_sentinel_info_period([process for process in there if process.role == "sentinel"])
         fleet.wait_ready()
         again = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
     assert again.succeeded, again.stdout
@@ -198,7 +204,7 @@ def test_a_run_that_has_left_the_only_replica_cordoned_resumes(workspace: Worksp
     work, state = tmp_path / "work.yml", tmp_path / "state.json"
     given = {"rolling_cordon": True, "rolling_min_replicas": 0, "rolling_maintenance_tasks": str(work)}
     with Deployment(replicas=1, host=HOSTS[:3], down_after_ms=5000) as pair:
-        look_often(pair.sentinels)
+        shorten_sentinel_info_period(pair.sentinels)
         first_master, (replica,) = pair.master(), pair.replicas()
         work.write_text("- ansible.builtin.fail:\n")
         assert roll(workspace, pair, "", state, **given).message.startswith("Stopped at redis-2, during")
@@ -244,7 +250,7 @@ def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: W
     python.chmod(0o700)
     host = fleet.master(NAMES[0]).host
     only = {"rolling_hosts": f"redis-{1 + HOSTS.index(host)}", "rolling_python_interpreter": str(python)}
-    with Away(fleet) as away, Restarter(fleet, away) as restarter:
+    with DowntimeTracker(fleet) as away, Restarter(fleet, away) as restarter:
         stopped = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
     assert ", while trying to drain it: " in stopped.message
     assert "Done: none." in stopped.message
@@ -261,12 +267,12 @@ def test_a_sentinel_that_is_down_stops_no_other_host_if_that_is_accepted(
     before = masters(fleet)
     down.kill()
     try:
-        with Away(fleet) as away, Restarter(fleet, away) as restarter:
+        with DowntimeTracker(fleet) as away, Restarter(fleet, away) as restarter:
             refused = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
             accepted = roll(workspace, fleet, restarter.url, tmp_path / "state.json", min_sentinels=4, **only)
     finally:
         down.start()
-        look_often([down])
+        shorten_sentinel_info_period([down])
         fleet.wait_ready()
     assert "sentinels_reachable: 4 of the 5 known Sentinels answer, 5 are required" in refused.message
     assert accepted.succeeded, accepted.stdout
@@ -359,10 +365,10 @@ def test_a_restart_of_three_hosts_without_edits_is_short_and_names_the_hosts(
 ) -> None:
     with (
         Deployment(replicas=2, host=HOSTS[:3], down_after_ms=15_000) as three,
-        Away(three) as away,
+        DowntimeTracker(three) as away,
         Restarter(three, away) as restarter,
     ):
-        look_often(three.sentinels)
+        shorten_sentinel_info_period(three.sentinels)
         old = three.master().address
         run = roll_as_typed(workspace, three, restarter.url, tmp_path / "state.json")
     assert run.succeeded, run.stdout
@@ -403,7 +409,7 @@ def test_a_last_replica_that_skips_writes_is_upgraded_with_the_waiver_of_the_upg
 ) -> None:
     newer = find_server("redis-7.0")
     with Deployment("redis-6.0", sentinel_server=newer, replicas=1, host=HOSTS[:3], down_after_ms=20_000) as mixed:
-        look_often(mixed.sentinels)
+        shorten_sentinel_info_period(mixed.sentinels)
         old, upgraded = mixed.nodes()
         for node in (old, upgraded):
             # From 7.0 on, a replica no longer connects from the address that it listens on.
@@ -416,7 +422,7 @@ def test_a_last_replica_that_skips_writes_is_upgraded_with_the_waiver_of_the_upg
         mixed.wait_ready(60)
         upgraded.command("SET", "session", "kept", "EX", 900)
 
-        def upgrade(_asked: Asked) -> Answer:
+        def upgrade(_asked: HttpRequest) -> Answer:
             old.restart(newer)
             old.come_back_empty()
             # The user that Redis 6.0 has written into the file gets no channels from 7.0, and Sentinel needs one.

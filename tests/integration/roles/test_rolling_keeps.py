@@ -24,7 +24,7 @@ from lab.checkout import CHECKOUT
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.ports import PortReservation
 from lab.servers.replica_priority import priority
-from lab.sites.host_maintenance import Away, Restarter, look_often, managed_inventory
+from lab.sites.host_maintenance import DowntimeTracker, Restarter, managed_inventory, shorten_sentinel_info_period
 
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 PLAYBOOK = "redis_ha.sentinel.rolling_maintenance"
@@ -92,11 +92,11 @@ def site_of(workspace: Workspace, folder: Path, **options: Any) -> Iterator[Site
     """Three hosts under a writer for each master. At the end no write is lost, and no copy is left."""
     with (
         Deployment(host=HOSTS, down_after_ms=20_000, **options) as three,
-        Away(three) as away,
+        DowntimeTracker(three) as away,
         Restarter(three, away) as restarter,
         LightWriters(three.sentinel_addresses, three.master_names, pause_ms=20.0) as writers,
     ):
-        look_often(three.sentinels)
+        shorten_sentinel_info_period(three.sentinels)
         yield Site(three, restarter, workspace, folder)
         for name, written in writers.end().items():
             with three.master(name).client() as client:

@@ -14,7 +14,7 @@ from lab import Deployment
 from lab.releases.records import HOSTS, inventory
 from lab.runners.modules import run_module
 from lab.servers.replica_priority import priority
-from lab.sites.host_maintenance import look_often
+from lab.sites.host_maintenance import shorten_sentinel_info_period
 
 pytestmark = pytest.mark.timeout(1500)
 exhaustive = pytest.mark.exhaustive
@@ -24,7 +24,7 @@ TOO_SMALL, ENOUGH = 2_000_000, 200_000_000
 @pytest.fixture
 def three():
     with Deployment(host=HOSTS, down_after_ms=30_000) as started:
-        look_often(started.sentinels)
+        shorten_sentinel_info_period(started.sentinels)
         started.master().command("SETRANGE", "data", 2 * TOO_SMALL, "x")
         started.wait_for(lambda: all(it.command("DBSIZE") for it in started.nodes()), 60, "the data to replicate")
         yield started
@@ -108,7 +108,7 @@ class SentinelsApart(Deployment):
 @exhaustive
 def test_a_dead_sentinel_outside_the_inventory_only_causes_a_warning(roll):
     with SentinelsApart(host=(*HOSTS, "127.0.0.5", "127.0.0.6", "127.0.0.7"), down_after_ms=30_000) as apart:
-        look_often(apart.sentinels)
+        shorten_sentinel_info_period(apart.sentinels)
         apart.sentinels[2].stop()
         run = roll(apart, ENOUGH, min_sentinels=2)
         assert (run.succeeded, limits(apart)) == (True, [ENOUGH] * 3), run.stdout

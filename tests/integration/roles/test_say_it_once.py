@@ -14,11 +14,11 @@ from typing import Any
 import pytest
 
 from lab import Deployment, find_server
-from lab.clients.remote_view import FromElsewhere
+from lab.clients.remote_view import RemoteClientProxy
 from lab.faults.unwritable_config import unwritable_files
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
-from lab.runners.remedies import follow, without_slow_saves
+from lab.runners.remedies import follow_remedy, strip_slow_save_warnings
 from lab.servers.certificates import make_certificates
 
 
@@ -44,8 +44,8 @@ def test_remedies_work_on_nodes_without_a_file(without_files: Deployment) -> Non
     replica = without_files.replicas()[0]
     replica.command("CONFIG", "SET", "maxclients", "500")
     found = remedies()
-    follow(found["takeover_settings"], replica)
-    follow(found["persistence"], *without_files.nodes())
+    follow_remedy(found["takeover_settings"], replica)
+    follow_remedy(found["persistence"], *without_files.nodes())
     assert "start-up arguments" in found["persistence"]
     assert remedies().keys() == {"config_file"}
 
@@ -55,7 +55,7 @@ def test_missing_files_are_mentioned_once(without_files: Deployment, workspace: 
     without_files.wait_ready()
     run = workspace.run("failover.yml", options(without_files, failover_precheck=precheck, failover_postcheck=precheck))
     assert run.succeeded, run.stdout
-    screen = without_slow_saves(run.stdout)
+    screen = strip_slow_save_warnings(run.stdout)
     assert screen.count("configuration file") == screen.count("have no configuration file") == 1, run.stdout
     assert sum("no configuration file" in note for note in run.result("Move the master")["notes"]) == 1
 
@@ -127,7 +127,7 @@ def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, wo
     deployment.wait_ready()
     with unwritable_files(deployment, deployment.sentinels):
         run = workspace.run("failover.yml", options(deployment))
-    screen = without_slow_saves(run.stdout)
+    screen = strip_slow_save_warnings(run.stdout)
     assert run.succeeded, run.stdout
     assert [screen.count(f"Sentinel {it} cannot save") for it in deployment.sentinel_addresses] == [1, 1, 1], run.stdout
     was_slow = screen.split() != run.stdout.split()
@@ -137,7 +137,7 @@ def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, wo
 
 def test_protected_mode_is_named_once_without_advice_on_variables(workspace: Workspace) -> None:
     protected = Deployment("redis-7.0", replicas=0, sentinels=1, sentinel_config=["protected-mode yes"])
-    with protected, FromElsewhere(protected.sentinels[0]) as elsewhere:
+    with protected, RemoteClientProxy(protected.sentinels[0]) as elsewhere:
         message = workspace.run("redis_ha.sentinel.status", {"sentinels": elsewhere.address}).message
     assert message.count("protected mode") == 1, message
     assert ("requirepass" in message, "group_vars" in message) == (True, False), message

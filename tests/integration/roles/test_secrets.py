@@ -13,7 +13,7 @@ from tools.matrix import ENDS, environment_of_tests
 
 from lab import Deployment
 from lab.runners.modules import PYTHON
-from lab.runners.playbooks import Workspace, files_with
+from lab.runners.playbooks import Workspace, files_containing
 
 pytestmark = pytest.mark.timeout(900)
 RENAMED = "Hush-4711"
@@ -63,4 +63,4 @@ def test_secrets_and_escapes(programs):
         printed = "\n".join((moved, refused, ad_hoc, named))
         assert [line for line in printed.splitlines() if RENAMED.lower() in line.lower() or "\x1b" in line] == []
         assert list(workspace.reports.glob("*.html"))
-        assert files_with(workspace.folder, [RENAMED, RENAMED.lower(), RENAMED.upper()]) == []
+        assert files_containing(workspace.folder, [RENAMED, RENAMED.lower(), RENAMED.upper()]) == []

@@ -18,7 +18,7 @@ import pytest
 import yaml
 
 from lab import Deployment
-from lab.runners.manual_pages import blocks, command_of_a_page
+from lab.runners.manual_pages import code_blocks, documented_command
 from lab.runners.playbooks import Workspace
 
 PASSWORD = "staging-secret-4711"
@@ -272,13 +272,13 @@ def test_if_no_sentinel_answers_the_message_names_the_delegate(site, words, name
 
 @exhaustive
 def test_the_set_up_for_several_deployments_moves_the_master(site):
-    (variables,) = (block.text for block in blocks() if block.text.startswith("# group_vars/staging/"))
+    (variables,) = (block.text for block in code_blocks() if block.text.startswith("# group_vars/staging/"))
     # In the lab each Sentinel has another port.
     variables = variables.replace("staging:26379", f"stg1:{site.staging.sentinels[0].port}")
     site.write("group_vars/staging", f"{variables}vault_redis_password: {PASSWORD}")
     old = site.master_host
     status, output = site.workspace.type(
-        command_of_a_page("ansible-playbook redis_ha.sentinel.failover -i hosts").replace("stg1", old)
+        documented_command("ansible-playbook redis_ha.sentinel.failover -i hosts").replace("stg1", old)
     )
     assert status == 0, output
     assert site.master_host != old
@@ -287,7 +287,9 @@ def test_the_set_up_for_several_deployments_moves_the_master(site):
 @exhaustive
 def test_the_own_play_of_the_manual_works_on_hosts_with_two_networks(site):
     ((play,),) = (
-        yaml.safe_load(block.text) for block in blocks() if block.text.startswith("- name: Patch the hosts of mymaster")
+        yaml.safe_load(block.text)
+        for block in code_blocks()
+        if block.text.startswith("- name: Patch the hosts of mymaster")
     )
     old = site.master_host
     site.write(f"host_vars/{old}", {"ansible_host": "127.0.1.1"})

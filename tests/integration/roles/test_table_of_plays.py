@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import pytest
 
-from lab.releases.differences import run_as_on_the_releases
+from lab.releases.differences import assert_play_matches_releases
 from lab.releases.plays import CHECKING, MOVING, OPTIONS, OTHER_ROWS, PATCHING_ROWS
 from lab.servers.replica_priority import priority
 from lab.sites.user_plays import play, role_task
@@ -35,7 +35,7 @@ def test_the_table_has_every_pair():
 
 @pytest.mark.parametrize(("role", "keyword", "form", "serial"), ROWS)
 def test_a_role_of_a_patching_play(own, role, keyword, form, serial):
-    ended = run_as_on_the_releases(own, f"{role} with {keyword}")
+    ended = assert_play_matches_releases(own, f"{role} with {keyword}")
     as_before = {"east1": "slave", "east2": "master"}
     if keyword in ("ignore_errors", "rescue") or (keyword == "check" and role in MOVING):
         assert (ended.status, ended.moves, ended.went_on) == (0, 0, as_before)
@@ -63,7 +63,7 @@ def test_a_role_of_a_patching_play(own, role, keyword, form, serial):
 @pytest.mark.parametrize(("role", "keyword"), [row[:2] for row in OTHER_ROWS])
 def test_no_keyword_opens_the_gate_of_another_role(own, role, keyword):
     only_plans = keyword == "check" and role in ("move_back", "drill")
-    ended = run_as_on_the_releases(own, f"{role} with {keyword}")
+    ended = assert_play_matches_releases(own, f"{role} with {keyword}")
     goes_on = keyword in ("ignore_errors", "rescue") or only_plans
     assert (ended.status, ended.moves, set(ended.went_on)) == ((0, 0, {"east1", "east2"}) if goes_on else (2, 0, set()))
     assert [priority(node) for node in own.east.nodes()] == [100] * 3

@@ -15,9 +15,9 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 
 from lab import Deployment
 from lab.runners.ad_hoc import read_results
-from lab.runners.manual_pages import blocks, command_of_a_page, with_addresses
+from lab.runners.manual_pages import code_blocks, documented_command, replace_example_addresses
 from lab.runners.modules import run_module
-from lab.runners.playbooks import as_awx_writes
+from lab.runners.playbooks import awx_extra_vars_yaml
 from lab.servers.ports import PortReservation
 
 pytestmark = pytest.mark.timeout(600)
@@ -92,7 +92,7 @@ def test_blank_answers_as_awx_writes_them_are_not_given(site, workspace, tmp_pat
         "rolling_maintenance": {"rolling_maintenance_tasks": "restart"},
     }
     answers = {**dict.fromkeys(("sentinels", *BLANK_ANSWERS[playbook]), ""), "report_title": "0012345"}
-    (tmp_path / "answers.yml").write_text(as_awx_writes({**answers, **needed[playbook]}))
+    (tmp_path / "answers.yml").write_text(awx_extra_vars_yaml({**answers, **needed[playbook]}))
     hosts = inventory(workspace, tmp_path, sentinels=site.sentinel_addresses, report_directory=str(tmp_path))
     status, output = play(workspace, playbook, hosts, f"-e @{tmp_path}/answers.yml --check")
     assert status == 0, output
@@ -210,18 +210,18 @@ def test_the_inventory_of_the_manual_with_its_aliases_and_its_vault(workspace):
     }
     with OnePortForSentinels("redis-7.0", host=HOSTS, **logins) as site:
         site.ask_every_second()
-        for block in blocks():
+        for block in code_blocks():
             if block.page == "docs/guides/inventory.md" and (named := re.match(r"# (inventory/\S+)", block.text)):
                 file = workspace.folder / "site" / named[1]
                 file.parent.mkdir(parents=True, exist_ok=True)
                 # The page offers a group in place of the list of addresses.
                 text = re.sub(r'\["192.*\]', f'"redis:{site.sentinels[0].port}"', block.text)
-                file.write_text(with_addresses(site, text))
+                file.write_text(replace_example_addresses(site, text))
         secret = VaultLib().encrypt(json.dumps(passwords), VaultSecret(b"open"))
         (workspace.folder / "site/inventory/group_vars/all/vault.yml").write_bytes(secret)
         (workspace.home / ".vault-password").write_text("open")
         status, output = workspace.type(
-            command_of_a_page("ansible-playbook redis_ha.sentinel.failover -i inventory").replace("-i ", "-i site/")
+            documented_command("ansible-playbook redis_ha.sentinel.failover -i inventory").replace("-i ", "-i site/")
         )
         assert status == 0, output
         assert host(site.master()) != HOSTS[0]

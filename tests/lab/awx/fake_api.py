@@ -10,10 +10,10 @@ from http import HTTPStatus
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
-from lab.awx.validation import credential_type_faults, survey_faults
+from lab.awx.validation import credential_type_errors, survey_errors
 from lab.checkout import COLLECTIONS
 from lab.errors import NotAvailableError
-from lab.servers.web_server import Answer, Asked, WebServer
+from lab.servers.web_server import Answer, HttpRequest, WebServer
 
 TOKEN = "the-token-of-a-test"
 # These paths below an object have answers of their own. Every other path below an object is a list of related objects.
@@ -30,7 +30,7 @@ Item = dict[str, Any]
 Reply = tuple[HTTPStatus, Any]
 
 
-class Awx(WebServer):
+class FakeAwx(WebServer):
     """A web server on loopback that answers like AWX until the `with` block ends.
 
     Attributes:
@@ -102,7 +102,7 @@ class Awx(WebServer):
             starting = following
         return run
 
-    def _answer(self, asked: Asked) -> Answer:
+    def _answer(self, asked: HttpRequest) -> Answer:
         if asked.headers.get("Authorization") != f"Bearer {TOKEN}":
             return HTTPStatus.UNAUTHORIZED, b'{"detail": "Who are you?"}'
         parts = urlsplit(asked.path)
@@ -163,13 +163,13 @@ class Awx(WebServer):
         return made
 
     def _create(self, kind: str, sent: Item) -> Reply:
-        if kind == "credential_types" and (faults := credential_type_faults(sent)):
+        if kind == "credential_types" and (faults := credential_type_errors(sent)):
             return HTTPStatus.BAD_REQUEST, {"error": faults}
         return HTTPStatus.CREATED, self.make(kind, sent)
 
     def _survey(self, method: str, url: str, sent: Item) -> Reply:
         if method == "POST":
-            if faults := survey_faults(sent):
+            if faults := survey_errors(sent):
                 return HTTPStatus.BAD_REQUEST, {"error": faults}
             self.surveys[url] = sent
         return HTTPStatus.OK, self.surveys.get(url, {})
@@ -231,7 +231,7 @@ def _listed(found: list[Item]) -> Item:
     return {"count": len(found), "next": None, "previous": None, "results": found}
 
 
-def need_modules() -> None:
+def require_awx_modules() -> None:
     """Check that the modules of awx.awx are installed.
 
     Raises:

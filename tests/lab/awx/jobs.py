@@ -14,7 +14,7 @@ from typing import Any
 import jinja2
 from ansible.parsing.dataloader import DataLoader
 
-from lab.awx.validation import accepts
+from lab.awx.validation import accepts_answer
 from lab.runners.playbooks import AWX, PlaybookRun, Workspace
 
 CREDENTIAL_TYPES = DataLoader().load_from_file(str(AWX / "vars/credential_types.yml"))["awx_setup_credential_types"]
@@ -44,11 +44,11 @@ def survey_answers(name: str, **given: Any) -> dict[str, Any]:
     if unknown := given.keys() - questions.keys():
         raise ValueError(f"the survey {name} does not ask for {', '.join(sorted(unknown))}")
     # For a question that nobody answered AWX passes on the default, if that is a valid answer.
-    defaults = {variable: it["default"] for variable, it in questions.items() if accepts(it, it.get("default"))}
+    defaults = {variable: it["default"] for variable, it in questions.items() if accepts_answer(it, it.get("default"))}
     return {**_about_the_job(), **defaults, **given}
 
 
-def launched(survey: str, **sent: Any) -> dict[str, Any]:
+def api_launch_variables(survey: str, **sent: Any) -> dict[str, Any]:
     """Return the variables of a job that is launched through the API. AWX drops those that the survey does not ask for.
 
     Raises:
@@ -56,7 +56,9 @@ def launched(survey: str, **sent: Any) -> dict[str, Any]:
     """
     questions = _questions(survey)
     if refused := [
-        name for name, it in questions.items() if (not accepts(it, sent[name]) if name in sent else it["required"])
+        name
+        for name, it in questions.items()
+        if (not accepts_answer(it, sent[name]) if name in sent else it["required"])
     ]:
         raise ValueError(f"400: {', '.join(refused)}")
     return survey_answers(survey, **{name: value for name, value in sent.items() if name in questions})
@@ -67,7 +69,7 @@ class Workflow:
 
     def __init__(self, name: str, workspace: Workspace, environment: Mapping[str, str], **answers: Any) -> None:
         self._nodes = {node["identifier"]: node for node in WORKFLOWS[name]["nodes"]}
-        self._answers = launched(WORKFLOWS[name]["survey"], **answers)
+        self._answers = api_launch_variables(WORKFLOWS[name]["survey"], **answers)
         self._workspace, self._environment = workspace, environment
         self._job_ids = itertools.count(4712)
         self.artifacts: dict[str, Any] = {}
@@ -98,7 +100,7 @@ class Workflow:
         return runs
 
 
-def injected(
+def credential_environment(
     kind: str = "Redis and Valkey under Sentinel", folder: Path | None = None, **inputs: Any
 ) -> dict[str, str]:
     """Return the environment variables that AWX injects for a credential. Its files are written to `folder`."""

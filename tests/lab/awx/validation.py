@@ -53,7 +53,7 @@ def _lines(choices: str | Sequence[str]) -> list[str]:
     return [line for line in choices.splitlines() if line.strip()] if isinstance(choices, str) else list(choices)
 
 
-def survey_faults(survey: Item) -> list[str]:
+def survey_errors(survey: Item) -> list[str]:
     """Why AWX would not store a survey."""
     if faults := _needs(survey, {"name": str, "description": str, "spec": list}):
         return faults
@@ -85,7 +85,7 @@ def _choice_faults(question: Item, chosen: Sequence[str]) -> Iterator[str]:
         yield "there are several defaults"
 
 
-def accepts(question: Item, answer: Any) -> bool:
+def accepts_answer(question: Item, answer: Any) -> bool:
     """Whether AWX takes this answer. It also gives a job the default of a question only if it would take that as an answer."""
     kind = question["type"]
     if kind in _CHOICES:
@@ -98,7 +98,7 @@ def accepts(question: Item, answer: Any) -> bool:
     return bool((least is None or least <= size) and (most is None or size <= most))
 
 
-def credential_type_faults(kind: Item) -> list[str]:
+def credential_type_errors(kind: Item) -> list[str]:
     """Why AWX would not store a credential type."""
     inputs, injectors = kind.get("inputs", {}), kind.get("injectors", {})
     fields = inputs.get("fields", [])

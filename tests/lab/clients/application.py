@@ -23,9 +23,9 @@ from lab.clients.haproxy import Haproxy
 from lab.clients.libraries import Library
 from lab.clients.runtimes import runtime
 from lab.clients.tally import ERROR, GOT, OK, Call, Tally, failures_key, tally
-from lab.clients.works import Lane, Pace, Work, work_of
+from lab.clients.works import Lane, Pace, Workload, find_workload
 from lab.errors import LabError
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 from lab.servers.cluster import Cluster
 from lab.servers.deployment import Deployment
 
@@ -39,7 +39,7 @@ _USUAL_PACE = Pace()
 
 
 @dataclass(frozen=True)
-class Trouble:
+class WorkloadFailure:
     """A work has not come back after a move. `kind` is `EXIT` or `HANG`, and `said` the end of what its processes wrote."""
 
     kind: str
@@ -100,7 +100,7 @@ class Application:
     ) -> None:
         self.library = library
         key_prefix = deployment.key_prefix if isinstance(deployment, Cluster) else ""
-        self.works = [work_of(library, name, pace, key_prefix) for name in works]
+        self.works = [find_workload(library, name, pace, key_prefix) for name in works]
         self._deployment = deployment
         self._runtime = runtime(library.runtime)
         self.version = self._runtime.versions[library.package]
@@ -141,7 +141,7 @@ class Application:
             LabError: One has not.
         """
 
-        def has_written(work: Work) -> bool:
+        def has_written(work: Workload) -> bool:
             return self._has_written(work, 1000 * since_s, count)
 
         self._wait(has_written, patience_s)
@@ -153,7 +153,7 @@ class Application:
         for name in ("go", "go-idle"):
             (self._folder / name).unlink(missing_ok=True)
 
-    def troubles(self, since_s: float, patience_s: float) -> dict[str, Trouble]:
+    def troubles(self, since_s: float, patience_s: float) -> dict[str, WorkloadFailure]:
         """Wait until each work has succeeded with a call that began after a moment of the wall clock, and rest. Return those that have not, by name."""
         since_ms = 1000 * since_s
         for name in ("go", "go-idle"):
@@ -165,10 +165,10 @@ class Application:
         for work in self.works:
             said = "".join(program.said for program in self._programs[work.name])
             if not self._is_alive(work):
-                found[work.name] = Trouble(EXIT, said)
+                found[work.name] = WorkloadFailure(EXIT, said)
             elif not (self._has_written(work, since_ms) and self._has_read(work, since_ms)):
                 errors = [call.text for call in self._calls_of(work) if call.status == ERROR]
-                found[work.name] = Trouble(HANG, said + "".join(errors[-1:]))
+                found[work.name] = WorkloadFailure(HANG, said + "".join(errors[-1:]))
         return found
 
     def restart(self, names: Sequence[str]) -> None:
@@ -241,14 +241,14 @@ class Application:
             groups = [lanes] if self._runtime.concurrent else [[lane] for lane in lanes]
             yield from ((go_file, group) for group in groups if group)
 
-    def _programs_of(self, works: Sequence[Work]) -> list[_Program]:
+    def _programs_of(self, works: Sequence[Workload]) -> list[_Program]:
         return list(dict.fromkeys(program for work in works for program in self._programs[work.name]))
 
     def _wait_until_it_works(self) -> None:
         for name, trouble in self.troubles(time.time(), _START_S).items():
             raise LabError(f"{self.library.name} does not start its work {name!r} ({trouble.kind}): {trouble.said}")
 
-    def _wait(self, is_done: Callable[[Work], bool], patience_s: float) -> None:
+    def _wait(self, is_done: Callable[[Workload], bool], patience_s: float) -> None:
         """Wait until every work is done or has ended. While the lanes rest, the patience begins again whenever a worker has run a job."""
         began_s = time.monotonic()
         while True:
@@ -256,7 +256,7 @@ class Application:
                 began_s = time.monotonic()
             if all(is_done(work) or not self._is_alive(work) for work in self.works):
                 return
-            if time.monotonic() - began_s > patience_s * times_slower():
+            if time.monotonic() - began_s > patience_s * slowdown_factor():
                 return
             time.sleep(_POLL_S)
 
@@ -268,10 +268,10 @@ class Application:
             self._calls[call.key].append(call)
         return any(call.status == GOT for call in calls)
 
-    def _is_alive(self, work: Work) -> bool:
+    def _is_alive(self, work: Workload) -> bool:
         return all(program.alive for program in self._programs[work.name])
 
-    def _calls_of(self, work: Work) -> list[Call]:
+    def _calls_of(self, work: Workload) -> list[Call]:
         keys = [*(lane.key for lane in work.writers), *([failures_key(work.reader)] if work.reader else [])]
         return [call for key in keys for call in self._calls[key]]
 
@@ -284,21 +284,21 @@ class Application:
                 found.append(call)
         return found
 
-    def _has_written(self, work: Work, since_ms: float, count: int = _CALLS_AFTER_A_MOVE) -> bool:
+    def _has_written(self, work: Workload, since_ms: float, count: int = _CALLS_AFTER_A_MOVE) -> bool:
         return all(len(self._since(lane.key, since_ms, OK)) >= count for lane in work.writers)
 
-    def _only_fails(self, work: Work, since_ms: float) -> bool:
+    def _only_fails(self, work: Workload, since_ms: float) -> bool:
         """Whether a lane has failed so often that a busy machine cannot be the reason."""
         return any(len(self._since(lane.key, since_ms, ERROR)) * lane.pause_ms > _FAILING_MS for lane in work.writers)
 
-    def _has_read(self, work: Work, since_ms: float) -> bool:
+    def _has_read(self, work: Workload, since_ms: float) -> bool:
         return not work.is_consumed or bool(self._sent(work, since_ms) & self._got(work))
 
-    def _has_read_all(self, work: Work) -> bool:
+    def _has_read_all(self, work: Workload) -> bool:
         return not work.is_consumed or self._sent(work, 0) <= self._got(work)
 
-    def _sent(self, work: Work, since_ms: float) -> set[str]:
+    def _sent(self, work: Workload, since_ms: float) -> set[str]:
         return {f"{call.number}.0" for call in self._since(work.writers[0].key, since_ms, OK)}
 
-    def _got(self, work: Work) -> set[str]:
+    def _got(self, work: Workload) -> set[str]:
         return {call.text for call in self._calls[work.writers[0].key] if call.status == GOT}

@@ -21,7 +21,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Self
 
-from lab.servers.binaries import cache_folder, download_packages, locked, server_environment
+from lab.servers.binaries import cache_folder, download_packages, install_lock, server_environment
 from lab.servers.deployment import Deployment
 from lab.servers.ports import PortReservation
 
@@ -65,7 +65,7 @@ def haproxy_argv() -> tuple[str, ...]:
         NotAvailableError: The package cannot be downloaded.
     """
     folder = cache_folder() / ".haproxy"
-    with locked("haproxy"):
+    with install_lock("haproxy"):
         if not folder.is_dir():
             _install(folder)
     return (str(next(folder.glob("ld-linux*.so.*"))), "--library-path", str(folder), str(folder / "haproxy"))
@@ -149,7 +149,7 @@ class Haproxy:
         return {int(row[1]): row[_STATUS_COLUMN] for row in rows}
 
 
-class StayingClient:
+class PersistentClient:
     """An application that repeats one command, and connects anew only when its connection closes. An error leaves it where it is.
 
     Args:

@@ -118,7 +118,7 @@ CLUSTER_CLIENTS = {
 """The cluster client of a library, at its defaults, by the name of that library."""
 
 
-def find(name: str) -> Library:
+def find_library(name: str) -> Library:
     """Return the library of this name.
 
     Raises:

@@ -21,11 +21,11 @@ def connection(node: Process, *setup: str) -> Iterator[socket.socket]:
     """A connection that has run these commands, each of which answers OK."""
     with socket.create_connection((node.host, node.port), timeout=60) as opened:
         for command in setup:
-            assert ask(opened, command) == b"+OK\r\n"
+            assert send_command(opened, command) == b"+OK\r\n"
         yield opened
 
 
-def ask(opened: socket.socket, command: str) -> bytes:
+def send_command(opened: socket.socket, command: str) -> bytes:
     """Send a command, and return its whole reply. It is empty if the server has closed the connection."""
     with suppress(ConnectionError):
         opened.sendall(f"{command}\r\n".encode())
@@ -45,7 +45,7 @@ def _reply(stream: RawIOBase) -> bytes:
     return head
 
 
-def block(deployment: Deployment, node: Process, opened: socket.socket, command: str) -> None:
+def send_blocking_command(deployment: Deployment, node: Process, opened: socket.socket, command: str) -> None:
     """Send a command, and wait until it waits."""
 
     def blocked() -> int:
@@ -57,7 +57,7 @@ def block(deployment: Deployment, node: Process, opened: socket.socket, command:
     deployment.wait_for(lambda: blocked() > before, 30, f"{command} to wait")
 
 
-def rest(opened: socket.socket) -> bytes:
+def read_until_closed(opened: socket.socket) -> bytes:
     """Everything that the server sends until it closes the connection."""
     return b"".join(iter(lambda: opened.recv(1000), b""))
 
@@ -70,7 +70,7 @@ def is_closed(opened: socket.socket) -> bool:
         return True
 
 
-class RoleKeeper:
+class RoleCachingClient:
     """A client that behaves as StackExchange.Redis does: it stays connected to every node, and asks for its role only when it connects."""
 
     def __init__(self, nodes: Sequence[Process]) -> None:
@@ -92,10 +92,10 @@ class RoleKeeper:
                 self._connections.pop(node)[0].close()
             if node not in self._connections and node.alive:
                 opened = socket.create_connection((node.host, node.port), timeout=60)
-                self._connections[node] = opened, b"\r\nmaster\r\n" in ask(opened, "ROLE")
+                self._connections[node] = opened, b"\r\nmaster\r\n" in send_command(opened, "ROLE")
         return [node for node, (_opened, is_master) in self._connections.items() if is_master]
 
     def can_write(self) -> bool:
         """Whether it knows one master, and that takes a write."""
         masters = self.masters()
-        return len(masters) == 1 and ask(self._connections[masters[0]][0], "INCR counter").startswith(b":")
+        return len(masters) == 1 and send_command(self._connections[masters[0]][0], "INCR counter").startswith(b":")

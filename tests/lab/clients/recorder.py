@@ -50,7 +50,7 @@ from lab.clients.recorder_writer import (
     Configuration,
     connection_options,
     parse_address,
-    reachable,
+    reachable_address,
 )
 from lab.errors import LabError, NotAvailableError
 
@@ -371,7 +371,7 @@ class Recorder:
             result: What the module returned.
             until: The kind of the entry in its timeline with which the fence has ended.
         """
-        fence_s, ended_s = moment_of(result, "fence_raised"), moment_of(result, until)
+        fence_s, ended_s = time_of_first_entry(result, "fence_raised"), time_of_first_entry(result, until)
         if fence_s is None or ended_s is None:
             raise RecorderError(f"the run raised no fence, or has no entry {until}")
         gap_began_s, gap_ended_s = self.gap_within(fence_s, ended_s)
@@ -452,7 +452,7 @@ class Recorder:
         return f"{self._configuration['key_prefix']}{writer}:{sequence}"
 
     def _connect(self, node: str) -> redis.Redis:
-        host, port = reachable(*parse_address(node), self._configuration["address_map"])
+        host, port = reachable_address(*parse_address(node), self._configuration["address_map"])
         options = connection_options(self._configuration, to_sentinel=False) | {"socket_timeout": _READ_TIMEOUT_S}
         return redis.Redis(host=host, port=port, **options)
 
@@ -502,7 +502,7 @@ def longest_gap(acknowledged_ns: Iterable[int], began_ns: int, ended_ns: int) ->
     return longest, longest_began
 
 
-def moment_of(result: Mapping[str, Any], kind: str) -> float | None:
+def time_of_first_entry(result: Mapping[str, Any], kind: str) -> float | None:
     """Return when the first entry of a kind was made, in the time of `time.monotonic()`. The module itself reports UTC."""
     at_ms: float | None = next((entry["at_ms"] for entry in result.get("timeline", []) if entry["kind"] == kind), None)
     if at_ms is None:

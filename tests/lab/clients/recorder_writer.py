@@ -90,7 +90,7 @@ def format_address(host: str, port: int) -> str:
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
-def reachable(host: str, port: int, address_map: Mapping[str, str]) -> tuple[str, int]:
+def reachable_address(host: str, port: int, address_map: Mapping[str, str]) -> tuple[str, int]:
     """Return the address at which this machine reaches a node that is announced as host and port."""
     mapped = address_map.get(format_address(host, port))
     return parse_address(mapped) if mapped else (address_map.get(host, host), port)
@@ -124,7 +124,7 @@ def connection_options(configuration: Configuration, *, to_sentinel: bool) -> di
 
 
 @dataclass
-class Exchange:
+class WriteAttempt:
     """What is known of the write under way: whether it was sent, and the error with which the server answered it."""
 
     sent: bool = False
@@ -153,7 +153,7 @@ class _Observing:
     Only the write itself counts, not what the library sends while it connects.
     """
 
-    def __init__(self, *, exchange: Exchange, **options: Any) -> None:
+    def __init__(self, *, exchange: WriteAttempt, **options: Any) -> None:
         self._exchange = exchange
         super().__init__(**options)
 
@@ -201,7 +201,7 @@ class _MappedSentinel(Sentinel):
 
     def discover_master(self, service_name: str) -> tuple[str, int]:
         host, port = Sentinel.discover_master(self, service_name)
-        return reachable(host, port, self._address_map)
+        return reachable_address(host, port, self._address_map)
 
 
 class Application(Protocol):
@@ -225,7 +225,7 @@ class _OfSentinel:
 class _OfNodes:
     """Knows the nodes themselves, and turns to the next one after a failed write."""
 
-    def __init__(self, configuration: Configuration, exchange: Exchange) -> None:
+    def __init__(self, configuration: Configuration, exchange: WriteAttempt) -> None:
         options = connection_options(configuration, to_sentinel=False)
         self._clients = [
             Redis(
@@ -247,7 +247,7 @@ class _OfNodes:
 class _OfCluster:
     """Knows the nodes of a cluster. The library finds the node that has a slot, with its default settings."""
 
-    def __init__(self, configuration: Configuration, exchange: Exchange) -> None:
+    def __init__(self, configuration: Configuration, exchange: WriteAttempt) -> None:
         self._exchange = exchange
         # redis-py has no types for this class.
         node: Any = ClusterNode
@@ -269,7 +269,7 @@ class _OfCluster:
         """Do nothing: the library recovers by itself."""
 
 
-def application(configuration: Configuration, exchange: Exchange) -> Application:
+def application(configuration: Configuration, exchange: WriteAttempt) -> Application:
     """Return a new client. Each writer has its own, as separate applications do."""
     if configuration["client"] == "redis-py nodes":
         return _OfNodes(configuration, exchange)
@@ -294,7 +294,7 @@ def application(configuration: Configuration, exchange: Exchange) -> Application
     return _OfSentinel(client)
 
 
-class Stop:
+class StopSignal:
     """Tells threads and forked processes to stop. It is a pipe, so it is also set when the process that made it is killed."""
 
     def __init__(self) -> None:
@@ -309,9 +309,9 @@ class Stop:
         return bool(select.select([self._read_end], [], [], timeout_s)[0])
 
 
-def write_until(stop: Stop, configuration: Configuration, writer: int, attempts: memoryview) -> None:
+def write_until(stop: StopSignal, configuration: Configuration, writer: int, attempts: memoryview) -> None:
     """Write unique keys one after another, and record what became of each."""
-    exchange = Exchange()
+    exchange = WriteAttempt()
     client = application(configuration, exchange)
     key_prefix = f"{configuration['key_prefix']}{writer}:"
     pause_s, backoff_s = configuration["pause_ms"] / 1000, configuration["backoff_ms"] / 1000
@@ -354,7 +354,7 @@ def _end_the_process(error: threading.ExceptHookArgs) -> None:
 def main() -> None:
     """Run the writers until the recorder asks for the end or has died, or until the time is up."""
     configuration: Configuration = json.loads(sys.stdin.buffer.readline())
-    stop = Stop()
+    stop = StopSignal()
     attempts = memoryview(mmap.mmap(-1, 8 * configuration["writers"])).cast("Q")
 
     threading.excepthook = _end_the_process

@@ -9,11 +9,11 @@ import select
 import socket
 from contextlib import suppress
 
-from lab.background import Background
+from lab.background import BackgroundThread
 from lab.servers.process import Process
 
 
-class FromElsewhere(Background):
+class RemoteClientProxy(BackgroundThread):
     """Passes connections on to a server from 127.0.0.2, which Redis 7.0 takes for another host."""
 
     def __init__(self, server: Process) -> None:

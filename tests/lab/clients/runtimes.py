@@ -21,7 +21,7 @@ from pathlib import Path
 from lab.checkout import CHECKOUT
 from lab.errors import LabError, NotAvailableError
 from lab.runners.interpreters import make_environment
-from lab.servers.binaries import download_packages, install_from_conda_forge, locked
+from lab.servers.binaries import download_packages, install_from_conda_forge, install_lock
 
 SOURCES = Path(__file__).resolve().parent
 _CACHE = CHECKOUT / ".cache" / "clients"
@@ -206,7 +206,7 @@ def _tools(package: str, *programs: str) -> dict[str, str]:
 def _make(folder: Path, source: str, install: Callable[[], None]) -> None:
     """Install into an empty folder, unless it was made from this text already."""
     wanted, made = hashlib.sha256(source.encode()).hexdigest(), folder / ".made-from"
-    with locked(f"clients-{folder.name}"):
+    with install_lock(f"clients-{folder.name}"):
         if not made.exists() or made.read_text() != wanted:
             print(f"clients: installing {folder.relative_to(CHECKOUT)}", file=sys.stderr)
             shutil.rmtree(folder, ignore_errors=True)

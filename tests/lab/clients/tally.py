@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from lab.clients.works import Lane, Work
+from lab.clients.works import Lane, Workload
 
 OK, ERROR, GOT, STOPPED = "ok", "error", "got", "stopped"
 _OUTSIDE_A_TRANSACTION = "without MULTI"
@@ -65,7 +65,7 @@ class Tally:
 
 
 def tally(
-    work: Work, calls: Sequence[Call], stored: Mapping[str, Sequence[str]], moves_ms: Sequence[float]
+    work: Workload, calls: Sequence[Call], stored: Mapping[str, Sequence[str]], moves_ms: Sequence[float]
 ) -> list[Tally]:
     """Return a tally for each move. A call belongs to the last move that began before it ended.
 
@@ -105,7 +105,7 @@ def _add_gaps(tallies: Sequence[Tally], calls: Sequence[Call], moves_ms: Sequenc
                 del began_ms[move]
 
 
-def _count_failure(into: Tally, work: Work, call: Call) -> None:
+def _count_failure(into: Tally, work: Workload, call: Call) -> None:
     if call.status == STOPPED:
         into.stops.append(call.text)
     elif work.reader and call.key == failures_key(work.reader):

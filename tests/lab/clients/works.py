@@ -43,7 +43,7 @@ class Lane:
 
 
 @dataclass(frozen=True)
-class Work:
+class Workload:
     """One kind of work of one application.
 
     Attributes:
@@ -71,25 +71,25 @@ class Work:
         return bool(self.reader or self.queue)
 
 
-def work_of(library: Library, name: str, pace: Pace, key_prefix: str = "") -> Work:
+def find_workload(library: Library, name: str, pace: Pace, key_prefix: str = "") -> Workload:
     """Return the work of this name, one of `library.works`. Its keys are those of no other library."""
     key = key_prefix + f"{library.name}-{name}".replace("/", "-").replace(".", "-")
     if name == "pool":
         clients = [name if library.pooled else f"{name}{number}" for number in range(POOL_SIZE)]
-        return Work(name, tuple(Lane("single", _POOL_MS, 1, it, f"{key}{n}") for n, it in enumerate(clients)))
+        return Workload(name, tuple(Lane("single", _POOL_MS, 1, it, f"{key}{n}") for n, it in enumerate(clients)))
     fixed = (
-        Work("blocking", (Lane("single", _MESSAGE_MS, 1, "sender", key),), Lane("pop", 10, 0, name, key)),
-        Work("stream", (Lane("append", _STREAM_MS, 1, "sender", key),), Lane("listen", 10, 0, name, key)),
-        Work("lock", tuple(Lane("lock", _LOCK_MS, 0, name, f"{key}{number}") for number in range(2))),
-        Work("unawaited", (Lane("unawaited", _TURN_MS, 1, name, key),)),
+        Workload("blocking", (Lane("single", _MESSAGE_MS, 1, "sender", key),), Lane("pop", 10, 0, name, key)),
+        Workload("stream", (Lane("append", _STREAM_MS, 1, "sender", key),), Lane("listen", 10, 0, name, key)),
+        Workload("lock", tuple(Lane("lock", _LOCK_MS, 0, name, f"{key}{number}") for number in range(2))),
+        Workload("unawaited", (Lane("unawaited", _TURN_MS, 1, name, key),)),
     )
     for work in fixed:
         if work.name == name:
             return work
     if name in ("idle", "light"):
-        return Work(name, (Lane("enqueue", _MESSAGE_MS, 0, name, key),), queue=key)
+        return Workload(name, (Lane("enqueue", _MESSAGE_MS, 0, name, key),), queue=key)
     if name == "busy":
         # A job takes as long as the pause between two, so the worker falls behind.
-        return Work(name, (Lane("enqueue", library.job_ms, library.job_ms, name, key),), queue=key)
+        return Workload(name, (Lane("enqueue", library.job_ms, library.job_ms, name, key),), queue=key)
     writes = {"single": 1, "pipeline": pace.pipeline_writes, "transaction": _WRITES_OF_A_TRANSACTION}[name]
-    return Work(name, (Lane(name, pace.pause_ms, writes, name, key),))
+    return Workload(name, (Lane(name, pace.pause_ms, writes, name, key),))

@@ -10,7 +10,7 @@
     python -m lab.clients.write_load serve                for each line of standard input, `{"folder": ..., "options": ...}`: writes until `FOLDER/stop` has the
                                             address of a node, or until `max_s` have passed
 
-What became of the writes is one line of JSON. Its `times_slower` is the factor by which things may have taken longer than on an idle machine.
+What became of the writes is one line of JSON. Its `slowdown_factor` is the factor by which things may have taken longer than on an idle machine.
 The file `FOLDER/writing` exists as soon as writes are acknowledged.
 """
 
@@ -32,7 +32,7 @@ from typing import Any, NoReturn
 
 from lab.clients.recorder import Access, Recorder
 from lab.errors import LabError
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 
 _PREFIX = "redis-ha-load-"
 _POLL_S = 0.02
@@ -69,7 +69,7 @@ def run(folder: Path, options: Mapping[str, Any]) -> str:
         master = (folder / "stop").read_text().strip()
         recording = recorder.finish(master)
         recorder.cleanup(master)
-    return json.dumps({**dataclasses.asdict(recording), "times_slower": times_slower()})
+    return json.dumps({**dataclasses.asdict(recording), "slowdown_factor": slowdown_factor()})
 
 
 def begin(options: str) -> str:

@@ -20,10 +20,10 @@ import time
 from collections.abc import Iterator, Sequence
 
 from lab.checkout import CHECKOUT
-from lab.containers.engine import lacking, own_engine
+from lab.containers.engine import missing_docker_requirement, private_engine
 from lab.containers.images import REPOSITORY
 from lab.errors import LabError, NotAvailableError
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 from lab.runners.playbooks import Workspace
 from lab.servers.binaries import find_server
 
@@ -69,7 +69,7 @@ class ComposeHost:
 
     def wait_ready(self) -> None:
         """Wait until every Sentinel sees two replicas in sync and two other Sentinels."""
-        deadline_s = time.monotonic() + _READY_S * times_slower()
+        deadline_s = time.monotonic() + _READY_S * slowdown_factor()
         while not all(map(self._sees_everything, SENTINELS)):
             if time.monotonic() > deadline_s:
                 raise LabError(f"the example is not ready:\n{self.type('docker compose logs --tail 20')}")
@@ -104,19 +104,19 @@ class ComposeHost:
 @contextlib.contextmanager
 def compose_host(workspace: Workspace) -> Iterator[ComposeHost]:
     """Build the image, and start a private engine."""
-    if missing := lacking():
+    if missing := missing_docker_requirement():
         raise NotAvailableError(missing)
     if os.geteuid() != 0 or not shutil.which("dockerd"):
         raise NotAvailableError("the Compose example runs on a private Docker engine, which needs root and dockerd")
     has_plugin = subprocess.run(["docker", "compose", "version"], capture_output=True, check=False).returncode == 0
     if not has_plugin and not shutil.which("docker-compose"):
         raise NotAvailableError("Docker Compose is missing: sudo apt-get install docker-compose")
-    with own_engine(isolated=False) as (docker_host, inside):
+    with private_engine(isolated=False) as (docker_host, inside):
         environment = {**os.environ, "DOCKER_HOST": docker_host, "PYTHONPATH": str(CHECKOUT / "tests")}
         subprocess.run(
             [*inside, sys.executable, "-m", "lab.containers.images", "redis-8.0"], env=environment, check=True
         )
         build = ["docker", "build", "--quiet", "--force-rm", "--network", "none", "--tag", _IMAGE, "-"]
         subprocess.run(build, input=_DOCKERFILE, text=True, env=environment, check=True)
-    with own_engine(isolated=True) as (docker_host, inside):
+    with private_engine(isolated=True) as (docker_host, inside):
         yield ComposeHost(workspace, docker_host, inside)

@@ -21,7 +21,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from lab.checkout import CHECKOUT
-from lab.containers.leftovers import engine_paths_as_before, folder_of_this_run, processes_with
+from lab.containers.leftovers import folder_of_this_run, processes_matching, restore_engine_paths
 from lab.signals import interruptible
 
 CACHE = CHECKOUT / ".cache"
@@ -34,7 +34,7 @@ class EngineUnusableError(Exception):
     """There is no engine and none can be started, or the engine does not stop."""
 
 
-def answers(docker_host: str) -> bool:
+def engine_is_running(docker_host: str) -> bool:
     """Whether a Docker engine listens at an address."""
     with contextlib.suppress(FileNotFoundError, PermissionError):
         return (
@@ -46,9 +46,9 @@ def answers(docker_host: str) -> bool:
     return False
 
 
-def lacking() -> str:
+def missing_docker_requirement() -> str:
     """Return what this machine lacks to run containers, and how to install it. The text is empty if it lacks nothing."""
-    if answers(os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")):
+    if engine_is_running(os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")):
         return ""
     if os.geteuid() != 0:
         return "no Docker engine answers this user: install and start Docker, and join the group docker"
@@ -63,7 +63,7 @@ def lacking() -> str:
 
 
 @contextlib.contextmanager
-def own_engine(*, isolated: bool) -> Iterator[tuple[str, Sequence[str]]]:
+def private_engine(*, isolated: bool) -> Iterator[tuple[str, Sequence[str]]]:
     """Run an engine that only this program uses, until the `with` block ends.
 
     Yield its address, and the words that run a command in its namespaces. An isolated engine reaches nothing but its containers.
@@ -75,7 +75,7 @@ def own_engine(*, isolated: bool) -> Iterator[tuple[str, Sequence[str]]]:
         raise EngineUnusableError("no Docker engine answers, and only root can start one")
     with (
         _locked() as lock,
-        engine_paths_as_before(),
+        restore_engine_paths(),
         _namespaces(isolated=isolated) as inside,
         folder_of_this_run("redis-ha-docker-") as folder,
         _daemon(folder, inside, lock) as docker_host,
@@ -142,7 +142,7 @@ def _daemon(folder: Path, inside: Sequence[str], lock: int) -> Iterator[str]:
         *("--bridge", "none"),
         *("--iptables=false", "--ip-masq=false", "--ip-forward=false"),
     ]
-    # The networks of the last engine have ended with its namespace. Its records of them may be wrong: see `lab.containers.leftovers.sweep_run`.
+    # The networks of the last engine have ended with its namespace. Its records of them may be wrong: see `leftovers.clean_up_run`.
     with contextlib.suppress(FileNotFoundError):
         shutil.rmtree(CACHE / "docker" / "network")
     log = CACHE / "docker.log"
@@ -160,7 +160,7 @@ def _daemon(folder: Path, inside: Sequence[str], lock: int) -> Iterator[str]:
         try:
             deadline = time.monotonic() + _START_S
             with interruptible():
-                while not answers(address):
+                while not engine_is_running(address):
                     if engine.poll() is not None or time.monotonic() > deadline:
                         text = log.read_text(errors="replace")[-3000:]
                         raise EngineUnusableError(f"the Docker engine does not start:\n{text}")
@@ -180,7 +180,7 @@ def _stop(engine: subprocess.Popen[bytes], folder: Path) -> None:
     # containerd and the shims of the containers end after the engine. If they have not ended after half of the time, they are killed.
     ending = time.monotonic() + _STOP_S
     killing = ending - _STOP_S / 2
-    while left := processes_with("cmdline", str(folder)):
+    while left := processes_matching("cmdline", str(folder)):
         if time.monotonic() > ending:
             raise EngineUnusableError(f"processes of the Docker engine still run: {left}")
         for process in left if time.monotonic() > killing else ():

@@ -24,7 +24,7 @@ import yaml
 
 from lab.checkout import CHECKOUT
 from lab.errors import LabError
-from lab.servers.binaries import ARCHIVE, debian_mirrors, find_server, mirror_with
+from lab.servers.binaries import ARCHIVE, debian_mirrors, find_mirror_for_suite, find_server
 
 REPOSITORY = "redis-ha-sentinel-test"
 MADE_FROM = "redis-ha-sentinel.made-from"
@@ -67,7 +67,7 @@ def build(images: Sequence[Image]) -> list[str]:
     stale = [image for image in images if _label(image.tag) != _made_from(image)]
     with ThreadPoolExecutor(max_workers=2) as pool:
         suites = list(dict.fromkeys(image.suite for image in stale))
-        list(pool.map(ensure_base, suites))
+        list(pool.map(ensure_base_image, suites))
         # The first image of a suite makes the layers that the others share.
         firsts = [next(image for image in stale if image.suite == suite) for suite in suites]
         list(pool.map(_build, firsts))
@@ -110,7 +110,7 @@ def _build(image: Image) -> None:
         )
 
 
-def pulled(tag: str) -> bool:
+def pull_if_missing(tag: str) -> bool:
     """Whether the engine has an image, or can get it from a registry."""
     return (
         _docker("image", "inspect", tag, check=False).returncode == 0
@@ -118,14 +118,14 @@ def pulled(tag: str) -> bool:
     )
 
 
-def ensure_base(suite: str) -> None:
+def ensure_base_image(suite: str) -> None:
     """Let the engine have debian:SUITE-slim."""
     tag = f"debian:{suite}-slim"
     if _docker("image", "inspect", tag, check=False).returncode == 0:
         return
-    mirror = mirror_with(suite)
+    mirror = find_mirror_for_suite(suite)
     # The registry's image of an archived suite asks a mirror that no longer has its packages.
-    if not mirror.endswith(ARCHIVE) and pulled(tag):
+    if not mirror.endswith(ARCHIVE) and pull_if_missing(tag):
         return
     with tempfile.TemporaryDirectory(prefix="redis-ha-base-") as folder:
         archive = Path(folder) / "root.tar"

@@ -36,12 +36,12 @@ _NETWORKS = Path("/run/netns")
 _SWEEP_S = 30
 
 
-class EngineTroubleError(Exception):
+class DockerCommandError(Exception):
     """The Docker engine refused a command."""
 
 
 @dataclass
-class Swept:
+class CleanupResult:
     """What was found and removed, and what is still there."""
 
     removed: list[str] = field(default_factory=list)
@@ -54,11 +54,11 @@ def docker(docker_host: str, *words: str) -> str:
         ["docker", *words], env={**os.environ, "DOCKER_HOST": docker_host}, capture_output=True, text=True, check=False
     )
     if done.returncode != 0:
-        raise EngineTroubleError(f"`docker {' '.join(words)}` failed: {done.stderr.strip()}")
+        raise DockerCommandError(f"`docker {' '.join(words)}` failed: {done.stderr.strip()}")
     return done.stdout
 
 
-def sweep_run(docker_host: str, run: str, *, isolated: bool = False) -> Swept:
+def clean_up_run(docker_host: str, run: str, *, isolated: bool = False) -> CleanupResult:
     """End all processes of a run, and remove its containers, networks and volumes.
 
     Docker may count the containers of a network wrongly, and then never removes that network (moby/moby#42119, seen with 20.10). The networks of
@@ -69,38 +69,38 @@ def sweep_run(docker_host: str, run: str, *, isolated: bool = False) -> Swept:
     return _sweep(docker_host, f"LAB_RUN={run}\0", dict.fromkeys(kinds, labelled))
 
 
-def sweep_engine(docker_host: str, environment: str) -> Swept:
+def clean_up_engine(docker_host: str, environment: str) -> CleanupResult:
     """Clean up an engine that only this checkout uses. What runs and failed builds have left is removed, and complete images stay."""
     labelled = ("--filter", f"label={RUN_LABEL}")
     wanted = {"container": (), "network": labelled, "volume": labelled, "image": ("--filter", "dangling=true")}
     return _sweep(docker_host, environment, wanted)
 
 
-def _sweep(docker_host: str, environment: str, wanted: dict[str, tuple[str, ...]]) -> Swept:
+def _sweep(docker_host: str, environment: str, wanted: dict[str, tuple[str, ...]]) -> CleanupResult:
     """End and remove things until nothing is found any more. A process that is being ended may still make something."""
     swept: dict[str, None] = {}
     deadline = time.monotonic() + _SWEEP_S
     while True:
         found: list[str] = []
         errors: list[str] = []
-        for process in processes_with("environ", environment):
+        for process in processes_matching("environ", environment):
             found.append(f"process {process}")
             with contextlib.suppress(ProcessLookupError):
                 os.kill(process, signal.SIGKILL)
         for kind, filters in wanted.items():
             try:
                 listing = docker(docker_host, kind, *_LISTING[kind], *filters)
-            except EngineTroubleError as trouble:
+            except DockerCommandError as trouble:
                 errors.append(str(trouble))
                 continue
             found += [f"{kind} {line.split(maxsplit=1)[1]}" for line in listing.splitlines()]
             errors += _removed(docker_host, kind, listing)
         swept.update(dict.fromkeys(found))
         if not found and not errors:
-            return Swept(removed=list(swept))
+            return CleanupResult(removed=list(swept))
         if time.monotonic() > deadline:
             remaining = list(dict.fromkeys([*found, *errors]))
-            return Swept(removed=[what for what in swept if what not in remaining], remaining=remaining)
+            return CleanupResult(removed=[what for what in swept if what not in remaining], remaining=remaining)
         time.sleep(0.1)
 
 
@@ -110,7 +110,7 @@ def _removed(docker_host: str, kind: str, listing: str) -> list[str]:
     for line in listing.splitlines():
         try:
             docker(docker_host, kind, *_REMOVAL[kind], line.split(maxsplit=1)[0])
-        except EngineTroubleError as trouble:
+        except DockerCommandError as trouble:
             errors.append(str(trouble))
     return errors
 
@@ -129,7 +129,7 @@ _REMOVAL = {
 }
 
 
-def processes_with(file_name: str, text: str) -> list[int]:
+def processes_matching(file_name: str, text: str) -> list[int]:
     """List the other processes that have a text in their command line or in their environment, as /proc shows it."""
     found = []
     for path in Path("/proc").glob(f"[0-9]*/{file_name}"):
@@ -167,7 +167,7 @@ def remove_folders_of_dead_runs() -> list[str]:
     return removed
 
 
-def traces(*, used: bool) -> set[str]:
+def find_leftovers(*, used: bool) -> set[str]:
     """Return what runs, their tools and their engines have left outside of the checkout. `used` includes what a process still uses."""
     there = Path(tempfile.gettempdir()).iterdir()
     # No scenario starts these tools. If their folders are there, they belong to the linters, which run at the same time.
@@ -183,7 +183,7 @@ def traces(*, used: bool) -> set[str]:
 
 
 @contextlib.contextmanager
-def engine_paths_as_before() -> Iterator[None]:
+def restore_engine_paths() -> Iterator[None]:
     """Remove what the engine makes outside of its own folders, unless it existed before, or somebody has put something into it."""
     absent = [Path(path) for path in _ENGINE_PATHS if not Path(path).exists()]
     try:
@@ -204,7 +204,7 @@ def _mounts() -> list[str]:
 
 def _is_used(path: Path) -> bool:
     """Whether a process names a path in its command line or its environment, or has it open."""
-    if processes_with("cmdline", str(path)) or processes_with("environ", str(path)):
+    if processes_matching("cmdline", str(path)) or processes_matching("environ", str(path)):
         return True
     for opened in Path("/proc").glob("[0-9]*/fd/*"):
         with contextlib.suppress(OSError):

@@ -12,11 +12,11 @@ from typing import Any
 
 import redis
 
-from lab.faults.node_faults import NOT_YET
+from lab.faults.node_faults import NO_ROLE_CHANGES
 from lab.servers.deployment import Deployment
-from lab.servers.files import configure, delete_snapshot
+from lab.servers.files import delete_snapshot, edit_config_file
 from lab.servers.process import Process
-from lab.servers.queries import NAME, entry, info, keys_of, reported
+from lab.servers.queries import NAME, info, keys_of, reported_master, sentinel_master_entry
 
 DOWN_AFTER_MS = 300_000
 """So long that Sentinel does not move a dead master before the test has, and recover does not wait for that."""
@@ -26,7 +26,7 @@ GIVES_UP_THE_MASTER = {"accept_loss": True}
 
 
 @dataclass
-class Broken:
+class ExpectedRecovery:
     """What a recovery must reach.
 
     Attributes:
@@ -47,14 +47,18 @@ class Broken:
 
 
 @contextlib.contextmanager
-def patient_deployment(spec: str | None = None, **more: Any) -> Iterator[Deployment]:
-    """A deployment whose Sentinels neither fail over nor change a role until `unleash`."""
-    settings = {"down_after_ms": DOWN_AFTER_MS, "failover_timeout_ms": 180_000, "sentinel_master_config": NOT_YET}
+def deployment_with_passive_sentinels(spec: str | None = None, **more: Any) -> Iterator[Deployment]:
+    """A deployment whose Sentinels neither fail over nor change a role until `allow_sentinel_role_changes`."""
+    settings = {
+        "down_after_ms": DOWN_AFTER_MS,
+        "failover_timeout_ms": 180_000,
+        "sentinel_master_config": NO_ROLE_CHANGES,
+    }
     with Deployment(spec, **{**settings, **more}) as deployment:
         yield deployment
 
 
-def write(
+def write_keys(
     deployment: Deployment, node: Process, prefix: str, reaching: Iterable[Process] = (), count: int = 20, size: int = 1
 ) -> set[str]:
     """Write keys, and wait until these replicas have them."""
@@ -68,14 +72,14 @@ def write(
     return keys
 
 
-def cut_off(replica: Process) -> None:
+def point_at_dead_master(replica: Process) -> None:
     """Let a replica follow an address at which nobody listens."""
     replica.command("REPLICAOF", replica.host, DEAD_PORT)
 
 
-def start_as(node: Process, master: Process | None) -> None:
+def start_with_role(node: Process, master: Process | None) -> None:
     """Start a node that has ended, as a master or as the replica of another."""
-    configure(node, ["replicaof"], [f"replicaof {master.host} {master.port}"] if master else [])
+    edit_config_file(node, ["replicaof"], [f"replicaof {master.host} {master.port}"] if master else [])
     node.start()
 
 
@@ -90,26 +94,26 @@ def reset_sentinels(deployment: Deployment, host: str, port: int) -> None:
         sentinel.start()
 
 
-def knows_histories(deployment: Deployment) -> bool:
+def keeps_replid_on_restart(deployment: Deployment) -> bool:
     """Whether a master that loads a snapshot keeps its replication id."""
     return deployment.server.family == "valkey" or deployment.server.version >= (7, 0, 0)
 
 
-def master_loads_an_older_snapshot(deployment: Deployment) -> Broken:
+def master_loads_an_older_snapshot(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = deployment.nodes()
     a.command("CONFIG", "SET", "rdbcompression", "no")
     # A node that loads answers after so many bytes, and sleeps after each key. Before 7.0 the number of bytes is fixed.
-    count, size, delay_us = (3000, 1100, 50_000) if knows_histories(deployment) else (90, 2**21, 300_000)
-    keys = write(deployment, a, "saved", [b, c], count, size)
+    count, size, delay_us = (3000, 1100, 50_000) if keeps_replid_on_restart(deployment) else (90, 2**21, 300_000)
+    keys = write_keys(deployment, a, "saved", [b, c], count, size)
     a.command("SAVE", timeout_s=60)
-    keys |= write(deployment, a, "replicated", [b, c], count=500)
-    cut_off(c)
-    keys |= write(deployment, a, "last", [b])
+    keys |= write_keys(deployment, a, "replicated", [b, c], count=500)
+    point_at_dead_master(c)
+    keys |= write_keys(deployment, a, "last", [b])
     a.kill()
     c.command("REPLICAOF", a.host, a.port)
-    answering = ["loading-process-events-interval-bytes 1024"] if knows_histories(deployment) else []
-    configure(a, add=[f"key-load-delay {delay_us}", *answering])
-    if not knows_histories(deployment):
+    answering = ["loading-process-events-interval-bytes 1024"] if keeps_replid_on_restart(deployment) else []
+    edit_config_file(a, add=[f"key-load-delay {delay_us}", *answering])
+    if not keeps_replid_on_restart(deployment):
         b.command("CONFIG", "SET", "repl-diskless-sync", "yes")
         b.command("CONFIG", "SET", "repl-diskless-sync-delay", 5)
     a.launch()
@@ -125,106 +129,106 @@ def master_loads_an_older_snapshot(deployment: Deployment) -> Broken:
 
         deployment.wait_for(is_set, 120, "the old master to take a setting")
 
-    return Broken(b, keys, meanwhile=finish_loading)
+    return ExpectedRecovery(b, keys, meanwhile=finish_loading)
 
 
-def sentinels_were_reset(deployment: Deployment) -> Broken:
+def sentinels_were_reset(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = deployment.nodes()
-    keys = write(deployment, a, "before", [b, c])
+    keys = write_keys(deployment, a, "before", [b, c])
     b.command("REPLICAOF", "NO", "ONE")
     for node in (a, c):
         node.command("REPLICAOF", b.host, b.port)
-    keys |= write(deployment, b, "after", [a, c])
+    keys |= write_keys(deployment, b, "after", [a, c])
     reset_sentinels(deployment, a.host, a.port)
     # A hello that reaches the old master after the promotion costs a full synchronization, and then nothing is proved.
-    return Broken(b, keys, lossless=info(b)["sync_full"] == 0)
+    return ExpectedRecovery(b, keys, lossless=info(b)["sync_full"] == 0)
 
 
-def all_follow_a_dead_address(deployment: Deployment) -> Broken:
+def all_follow_a_dead_address(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = deployment.nodes()
-    keys = write(deployment, a, "first", [b, c])
-    cut_off(b)
-    keys |= write(deployment, a, "second", [c])
+    keys = write_keys(deployment, a, "first", [b, c])
+    point_at_dead_master(b)
+    keys |= write_keys(deployment, a, "second", [c])
     a.command("DEL", *sorted(keys)[:30])
     keys = set(sorted(keys)[30:])
     deployment.wait_for(lambda: keys_of(c) == keys, 30, "the deletion")
     for node in (c, a):
-        cut_off(node)
+        point_at_dead_master(node)
     a.kill()
     reset_sentinels(deployment, a.host, DEAD_PORT)
     # The newest node has the fewest keys.
-    return Broken(c, keys, {"nodes": [b.address, c.address]}, "no_node")
+    return ExpectedRecovery(c, keys, {"nodes": [b.address, c.address]}, "no_node")
 
 
-def master_and_two_sentinels_are_dead(deployment: Deployment) -> Broken:
+def master_and_two_sentinels_are_dead(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = deployment.nodes()
-    keys = write(deployment, a, "first", [b, c])
-    cut_off(b)
-    keys |= write(deployment, a, "second", [c])
+    keys = write_keys(deployment, a, "first", [b, c])
+    point_at_dead_master(b)
+    keys |= write_keys(deployment, a, "second", [c])
     for process in (a, *deployment.sentinels[1:]):
         process.kill()
-    return Broken(c, keys, {"min_sentinels": 1, "accept_loss": True}, "sentinels_missing")
+    return ExpectedRecovery(c, keys, {"min_sentinels": 1, "accept_loss": True}, "sentinels_missing")
 
 
-def two_masters_were_written_to(deployment: Deployment) -> Broken:
+def two_masters_were_written_to(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = deployment.nodes()
-    keys = write(deployment, a, "both", [b, c])
+    keys = write_keys(deployment, a, "both", [b, c])
     b.command("REPLICAOF", "NO", "ONE")
-    write(deployment, a, "a", [c], count=50)
-    keys |= write(deployment, b, "b")
-    return Broken(b, keys, {"target": b.address, "accept_loss": True}, "target_needed")
+    write_keys(deployment, a, "a", [c], count=50)
+    keys |= write_keys(deployment, b, "b")
+    return ExpectedRecovery(b, keys, {"target": b.address, "accept_loss": True}, "target_needed")
 
 
-def power_cut_with_snapshots(deployment: Deployment) -> Broken:
+def power_cut_with_snapshots(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = nodes = deployment.nodes()
     keys: set[str] = set()
     for node in (a, c, b):
-        keys |= write(deployment, a, node.name, [b, c])
+        keys |= write_keys(deployment, a, node.name, [b, c])
         node.command("SAVE")
     _restart_as_masters(deployment, nodes)
-    if knows_histories(deployment):
-        return Broken(b, keys)
-    return Broken(b, keys, {"target": b.address, "accept_loss": True}, "target_needed")
+    if keeps_replid_on_restart(deployment):
+        return ExpectedRecovery(b, keys)
+    return ExpectedRecovery(b, keys, {"target": b.address, "accept_loss": True}, "target_needed")
 
 
-def power_cut_with_append_only_files(deployment: Deployment) -> Broken:
+def power_cut_with_append_only_files(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = nodes = deployment.nodes()
     for node in nodes:
-        configure(node, add=["appendonly yes", "appendfsync always"])
+        edit_config_file(node, add=["appendonly yes", "appendfsync always"])
         node.command("CONFIG", "SET", "appendfsync", "always")
         node.command("CONFIG", "SET", "appendonly", "yes")
     states = ("aof_rewrite_in_progress", "aof_rewrite_scheduled")
     deployment.wait_for(lambda: not any(info(it)[state] for it in nodes for state in states), 30, "the files")
-    keys = write(deployment, a, "all", [b, c])
+    keys = write_keys(deployment, a, "all", [b, c])
     _restart_as_masters(deployment, nodes)
-    return Broken(a, keys)
+    return ExpectedRecovery(a, keys)
 
 
 def _restart_as_masters(deployment: Deployment, nodes: Sequence[Process]) -> None:
     for node in nodes:
         node.kill()
     for node in nodes:
-        start_as(node, None)
+        start_with_role(node, None)
     for node in nodes:
         # Sentinel's hellos move the offsets, too.
         node.command("PUBLISH", "lab", "no write")
 
 
-def master_came_back_empty_as_a_replica(deployment: Deployment) -> Broken:
+def master_came_back_empty_as_a_replica(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = deployment.nodes()
-    keys = write(deployment, a, "first", [b, c])
-    cut_off(b)
-    keys |= write(deployment, a, "second", [c])
+    keys = write_keys(deployment, a, "first", [b, c])
+    point_at_dead_master(b)
+    keys |= write_keys(deployment, a, "second", [c])
     a.kill()
     delete_snapshot(a)
-    start_as(a, b)
-    return Broken(c, keys)
+    start_with_role(a, b)
+    return ExpectedRecovery(c, keys)
 
 
 def _fail_over_halfway(deployment: Deployment) -> set[str]:
     """Let the first Sentinel promote the first replica, and wait in vain for the second one to follow. Return the keys that all nodes have."""
     (a, b, c), leader = deployment.nodes(), deployment.sentinels[0]
-    keys = write(deployment, a, "first", [b, c])
+    keys = write_keys(deployment, a, "first", [b, c])
     c.command("CONFIG", "SET", "replica-priority", 0)
     c.command("CONFIG", "SET", "masterauth", "wrong")
     leader.command("SENTINEL", "RESET", NAME)
@@ -233,41 +237,41 @@ def _fail_over_halfway(deployment: Deployment) -> set[str]:
         rows = [dict(zip(it[::2], it[1::2], strict=True)) for it in leader.command("SENTINEL", "REPLICAS", NAME)]
         return (
             sorted(it["slave-priority"] for it in rows if it["runid"]) == ["0", "100"]
-            and entry(leader)["num-other-sentinels"] == "2"
+            and sentinel_master_entry(leader)["num-other-sentinels"] == "2"
         )
 
     deployment.wait_for(has_seen_both, 60, "the leader to see the priorities")
     leader.command("SENTINEL", "SET", NAME, "rename-command", "SLAVEOF", "SLAVEOF")
     leader.command("SENTINEL", "FAILOVER", NAME)
     deployment.wait_for(lambda: info(c)["master_port"] == b.port, 60, "the leader to reconfigure the replica")
-    deployment.wait_for(lambda: {reported(it) for it in deployment.sentinels} == {b.address}, 30, "the hello")
+    deployment.wait_for(lambda: {reported_master(it) for it in deployment.sentinels} == {b.address}, 30, "the hello")
     b.kill()
     c.command("CONFIG", "SET", "replica-priority", 100)
     c.command("CONFIG", "SET", "masterauth", "")
-    assert entry(leader)["failover-state"] == "reconf_slaves"
+    assert sentinel_master_entry(leader)["failover-state"] == "reconf_slaves"
     return keys
 
 
-def new_master_died_during_a_failover(deployment: Deployment) -> Broken:
+def new_master_died_during_a_failover(deployment: Deployment) -> ExpectedRecovery:
     a, _b, c = deployment.nodes()
     keys = _fail_over_halfway(deployment)
     a.kill()
     deployment.sentinels[2].kill()
-    return Broken(c, keys, GIVES_UP_THE_MASTER.copy())
+    return ExpectedRecovery(c, keys, GIVES_UP_THE_MASTER.copy())
 
 
-def new_master_died_and_the_old_one_is_newest(deployment: Deployment) -> Broken:
+def new_master_died_and_the_old_one_is_newest(deployment: Deployment) -> ExpectedRecovery:
     a = deployment.nodes()[0]
     keys = _fail_over_halfway(deployment)
-    return Broken(a, keys | write(deployment, a, "later"), GIVES_UP_THE_MASTER.copy())
+    return ExpectedRecovery(a, keys | write_keys(deployment, a, "later"), GIVES_UP_THE_MASTER.copy())
 
 
-def links_were_down_too_long(deployment: Deployment) -> Broken:
+def links_were_down_too_long(deployment: Deployment) -> ExpectedRecovery:
     a, b, c = deployment.nodes()
-    keys = write(deployment, a, "first", [b, c])
-    cut_off(b)
-    keys |= write(deployment, a, "second", [c])
-    cut_off(c)
+    keys = write_keys(deployment, a, "first", [b, c])
+    point_at_dead_master(b)
+    keys |= write_keys(deployment, a, "second", [c])
+    point_at_dead_master(c)
     deployment.wait_for(lambda: info(c)["master_link_down_since_seconds"] >= 8, 60, "the links to be down for long")
     first = deployment.sentinels[0]
 
@@ -292,14 +296,14 @@ def links_were_down_too_long(deployment: Deployment) -> Broken:
         sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", DOWN_AFTER_MS)
     # A Sentinel that has lost the vote stays in its election for ten seconds.
     deployment.wait_for(
-        lambda: not any("failover_in_progress" in entry(it)["flags"] for it in deployment.sentinels),
+        lambda: not any("failover_in_progress" in sentinel_master_entry(it)["flags"] for it in deployment.sentinels),
         60,
         "every election to end",
     )
-    return Broken(c, keys, GIVES_UP_THE_MASTER.copy())
+    return ExpectedRecovery(c, keys, GIVES_UP_THE_MASTER.copy())
 
 
-STATES: dict[str, Callable[[Deployment], Broken]] = {
+STATES: dict[str, Callable[[Deployment], ExpectedRecovery]] = {
     it.__name__: it
     for it in (
         master_loads_an_older_snapshot,

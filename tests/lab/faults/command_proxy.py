@@ -14,8 +14,8 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from lab.errors import LabError
-from lab.faults.latency import Distance, Link, Tap
-from lab.faults.write_commands import Transactions, changes
+from lab.faults.latency import LatencyProxy, Link, TrafficHook
+from lab.faults.write_commands import Transactions, mutating_commands
 
 _NETLINK_SOCK_DIAG, _SOCK_DIAG_BY_FAMILY, _NLM_F_REQUEST = 4, 20, 1
 _HEADER = struct.Struct("=IHH8x")
@@ -23,7 +23,7 @@ _REQUEST = struct.Struct("!BB2xiHH16s16s4xq")
 _REPLY = struct.Struct("=68xI")
 
 
-class Tripwire(Distance, Tap):
+class CommandFaultProxy(LatencyProxy, TrafficHook):
     """Kills the module at an order, or does something else there. It strikes once. An order is a message that changes something on a server.
 
     Args:
@@ -56,7 +56,7 @@ class Tripwire(Distance, Tap):
 
     def request(self, link: Link, data: bytes) -> bool:
         """Strike if this is the chosen order. Return whether the message is still to be passed on."""
-        order = "; ".join(" ".join(command) for command in changes(self._transactions.run_by(link, data)))
+        order = "; ".join(" ".join(command) for command in mutating_commands(self._transactions.run_by(link, data)))
         if not order or not self._armed():
             return True
         self.orders += 1

@@ -123,12 +123,12 @@ def _order(server: Address, *words: str) -> Any:
         return connection.read_response()
 
 
-def is_moment(entry: TimelineEntry, moment: str) -> bool:
+def is_fault_point(entry: TimelineEntry, moment: str) -> bool:
     """Whether an entry of the module marks the chosen moment: the beginning of the step of that name, or an entry of that kind."""
     return entry.who == WHO_MODULE and moment in (entry.kind, entry.step if entry.kind == EntryKind.STEP_BEGINS else "")
 
 
-def check_moment(moment: str) -> None:
+def validate_fault_point(moment: str) -> None:
     """Check that a step or a kind of entry has this name.
 
     Raises:
@@ -144,10 +144,10 @@ def main(disturbance: Disturbance, options: dict[str, Any]) -> None:
     On a slow host the module may leave the promotion to Sentinel. Then the run skips some steps, or the disturbance comes too late. In that case the
     master is moved again, unless 60 s have passed.
     """
-    check_moment(disturbance.step)
+    validate_fault_point(disturbance.step)
     deadline_s = time.monotonic() + _COMES_WITHIN_S
     while True:
-        disturbed, result = attempt(disturbance, options)
+        disturbed, result = run_disturbed_failover(disturbance, options)
         if disturbed or time.monotonic() > deadline_s:
             break
     print(json.dumps(result))
@@ -155,14 +155,16 @@ def main(disturbance: Disturbance, options: dict[str, Any]) -> None:
         sys.exit(f"no run was disturbed in time at {disturbance.step}")
 
 
-def attempt(disturbance: Disturbance, options: dict[str, Any]) -> tuple[bool, dict[str, Any]]:
+def run_disturbed_failover(disturbance: Disturbance, options: dict[str, Any]) -> tuple[bool, dict[str, Any]]:
     """Run a failover once. Return whether it was disturbed in time, and its result."""
     in_time: list[bool] = []
-    result = run_with({disturbance.step: lambda run: in_time.append(disturbance.strike(run))}, options)
+    result = run_failover_with_hooks({disturbance.step: lambda run: in_time.append(disturbance.strike(run))}, options)
     return any(in_time), result
 
 
-def run_with(actions: Mapping[str, Callable[[Run], object]], options: Mapping[str, Any]) -> dict[str, Any]:
+def run_failover_with_hooks(
+    actions: Mapping[str, Callable[[Run], object]], options: Mapping[str, Any]
+) -> dict[str, Any]:
     """Run a failover in this process, and return its result. Each action is called when its moment comes first, and the run waits for it."""
     defaults = {name: spec.get("default") for name, spec in {**CONNECTION, **FAILOVER}.items()}
     params = {**defaults, **options}
@@ -171,7 +173,7 @@ def run_with(actions: Mapping[str, Callable[[Run], object]], options: Mapping[st
     to_come = dict(actions)
 
     def act(entry: TimelineEntry) -> None:
-        for moment in [moment for moment in actions if moment in to_come and is_moment(entry, moment)]:
+        for moment in [moment for moment in actions if moment in to_come and is_fault_point(entry, moment)]:
             to_come.pop(moment)(run)
 
     run = Run(pool, failover_request(params), clock, Timeline(clock, act))

@@ -57,7 +57,7 @@ class Link:
             way.sink.close()
 
 
-class Tap:
+class TrafficHook:
     """Sees the traffic, in the thread that carries it. It may hold or close a link. This one lets everything pass."""
 
     def request(self, link: Link, data: bytes) -> bool:
@@ -68,7 +68,7 @@ class Tap:
         """The server has sent something, which the client has not got yet."""
 
 
-class Distance:
+class LatencyProxy:
     """Second addresses for servers, as a context manager.
 
     Args:
@@ -82,7 +82,7 @@ class Distance:
 
     def __init__(self, servers: Iterable[str], round_trip_ms: float) -> None:
         self.address_map: dict[str, str] = {}
-        self.tap = Tap()
+        self.tap = TrafficHook()
         self._servers = tuple(servers)
         self._one_way_s = round_trip_ms / 2000
         self._ports = PortReservation()

@@ -32,7 +32,7 @@ from typing import Any, Self
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
 
 from lab.errors import LabError
-from lab.faults.interrupted_run import check_moment, run_with
+from lab.faults.interrupted_run import run_failover_with_hooks, validate_fault_point
 
 NODE_PORT, SENTINEL_PORT = 6379, 26379
 SHORT_PACKET_BYTES = 100
@@ -53,7 +53,7 @@ LEFT_OVER = {"min-replicas-to-write": "0", "min-replicas-max-lag": "10", "replic
 _END = "-- end --"
 
 
-class NeverCameError(LabError):
+class FaultNotInjectedError(LabError):
     """The case did not come about, because the host is too slow.
 
     If the module cannot promote in time, it leaves that to Sentinel. If a cut lasts too long, Sentinel fails over by itself.
@@ -122,7 +122,7 @@ def _apart(address: str, port: str = "") -> Rules:
     return [f"INPUT -s {address} {ports}", f"OUTPUT -d {address} {ports}"]
 
 
-def rules_of(kind: str, controller: str, peers: Sequence[str]) -> Rules:
+def packet_filter_rules(kind: str, controller: str, peers: Sequence[str]) -> Rules:
     """Return which packets a host drops in a cut of this kind.
 
     Raises:
@@ -144,13 +144,13 @@ def rules_of(kind: str, controller: str, peers: Sequence[str]) -> Rules:
 
 
 @dataclass
-class Case:
+class PartitionCase:
     """What is cut, where, when, and for how long.
 
     Attributes:
         name: The name of the case.
         step: When the cut is made: at the beginning of the step of that name, or at the first entry of that kind.
-        cut: The kind of the cut, see ``rules_of``.
+        cut: The kind of the cut, see ``packet_filter_rules``.
         host: The host that drops packets: ``master``, ``target``, ``sibling`` or ``leader``.
         heal_s: After how many seconds the network is fixed. If it is ``None``, the cut lasts until the run has ended.
         options: Further options of the run.
@@ -164,7 +164,7 @@ class Case:
     options: dict[str, Any] = field(default_factory=dict)
 
 
-class Lab:
+class ContainerDeployment:
     """A deployment in containers. The lab sees it through redis-cli on its hosts."""
 
     def __init__(self, description: Mapping[str, Any]) -> None:
@@ -187,7 +187,7 @@ class Lab:
     def cut(self, host: Host, kind: str) -> None:
         """Drop packets on a host until `fix` is called."""
         peers = [other.address for other in self.hosts if other is not host]
-        rules = rules_of(kind, self.controller, peers)
+        rules = packet_filter_rules(kind, self.controller, peers)
         said = host.run("\n".join(f"iptables -w -I {rule} -j DROP 2>&1" for rule in rules))
         if said:
             raise LabError(f"iptables on {host.address}: {said}")
@@ -271,7 +271,7 @@ def _row(words: Sequence[str]) -> dict[str, str]:
 class Writers:
     """Four applications on a host of their own. They write during each case."""
 
-    def __init__(self, lab: Lab) -> None:
+    def __init__(self, lab: ContainerDeployment) -> None:
         self._lab = lab
         self._shell = Host(lab.client, "the host of the applications")
         self._process = subprocess.Popen(
@@ -338,7 +338,7 @@ class Writers:
         return recording
 
 
-def wait_until_nothing_is_on_its_way(lab: Lab) -> None:
+def wait_for_tcp_queues_to_drain(lab: ContainerDeployment) -> None:
     """Wait until the deployment has acknowledged every packet. TCP sends a packet again until then, also after a cut.
 
     Raises:
@@ -357,14 +357,18 @@ def wait_until_nothing_is_on_its_way(lab: Lab) -> None:
         time.sleep(0.2)
 
 
-def program(lab: Lab, options: Mapping[str, Any], actions: Mapping[str, Callable[[Run], None]]) -> dict[str, Any]:
+def run_failover(
+    lab: ContainerDeployment, options: Mapping[str, Any], actions: Mapping[str, Callable[[Run], None]]
+) -> dict[str, Any]:
     """Run a failover once, with the module's own code. Each action is called at its moment."""
-    return run_with(actions, {"master_name": lab.master_name, "connect_timeout": 1.0, **options})
+    return run_failover_with_hooks(actions, {"master_name": lab.master_name, "connect_timeout": 1.0, **options})
 
 
-def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[str, Host]) -> dict[str, Any]:
+def run_failover_with_partition(
+    lab: ContainerDeployment, case: PartitionCase, options: Mapping[str, Any], places: Mapping[str, Host]
+) -> dict[str, Any]:
     """Run a failover, and cut the network during it. Fix the network during the run if the case says when."""
-    check_moment(case.step)
+    validate_fault_point(case.step)
     made = threading.Event()
     timers: list[threading.Timer] = []
 
@@ -379,21 +383,23 @@ def disturbed(lab: Lab, case: Case, options: Mapping[str, Any], places: Mapping[
             timers.append(threading.Timer(case.heal_s, lab.fix))
             timers[0].start()
 
-    result = program(lab, {**options, **case.options}, {case.step: disturb})
+    result = run_failover(lab, {**options, **case.options}, {case.step: disturb})
     if not made.is_set():
-        raise NeverCameError(f"the run never came to {case.step}: {result['outcome']} {result.get('msg')}")
+        raise FaultNotInjectedError(f"the run never came to {case.step}: {result['outcome']} {result.get('msg')}")
     for timer in timers:
         timer.join()
     return result
 
 
-def repoint_as_advised(lab: Lab, node: str, refusal: Mapping[str, Any]) -> None:
+def repoint_as_advised(lab: ContainerDeployment, node: str, refusal: Mapping[str, Any]) -> None:
     """Send the node the commands that a refusal with ``target_chained`` prints."""
     if advised := re.search(r"send it (REPLICAOF \S+ \d+) and (CONFIG REWRITE)", refusal["msg"]):
         lab.by_node(node).replies(*advised.groups())
 
 
-def again(lab: Lab, options: Mapping[str, Any], sibling: Host) -> tuple[dict[str, Any], list[str]]:
+def rerun_as_advised(
+    lab: ContainerDeployment, options: Mapping[str, Any], sibling: Host
+) -> tuple[dict[str, Any], list[str]]:
     """Repeat the run as long as its result asks for that. Return the last result, and the errors of the runs before it.
 
     A run is refused until the Sentinels see each other again. If it joins a failover that Sentinel has begun, the master may end up elsewhere.
@@ -402,9 +408,9 @@ def again(lab: Lab, options: Mapping[str, Any], sibling: Host) -> tuple[dict[str
     errors: list[str] = []
     deadline_s = time.monotonic() + AGAIN_S
     while True:
-        result = program(lab, options, {})
+        result = run_failover(lab, options, {})
         once_more = (
-            result["outcome"] == "refused" or result["error"] == "master_elsewhere" or sentinel_was_faster(result)
+            result["outcome"] == "refused" or result["error"] == "master_elsewhere" or sentinel_promoted_first(result)
         )
         if not once_more or time.monotonic() > deadline_s:
             return result, errors
@@ -414,7 +420,7 @@ def again(lab: Lab, options: Mapping[str, Any], sibling: Host) -> tuple[dict[str
         time.sleep(RETRY_S)
 
 
-def sentinel_was_faster(result: Mapping[str, Any]) -> bool:
+def sentinel_promoted_first(result: Mapping[str, Any]) -> bool:
     """Whether the leading Sentinel had already promoted another replica when the module told it of the new master.
 
     That can happen on a busy host. The other replica has every write, too. But for a moment the module's replica was a master as well. Nobody can
@@ -425,7 +431,7 @@ def sentinel_was_faster(result: Mapping[str, Any]) -> bool:
     return bool(promoted and result["outcome"] == "incomplete" and shown)
 
 
-def contradictions(lab: Lab, result: Mapping[str, Any], old: Host) -> list[str]:
+def result_mismatches(lab: ContainerDeployment, result: Mapping[str, Any], old: Host) -> list[str]:
     """List where a result differs from what redis-cli says."""
     outcome = result["outcome"]
     found = [f"lossless, though {outcome}"] if result["lossless"] and outcome not in ("switched", "incomplete") else []
@@ -436,7 +442,7 @@ def contradictions(lab: Lab, result: Mapping[str, Any], old: Host) -> list[str]:
     return found
 
 
-def _contradictions_of_no_move(lab: Lab, result: Mapping[str, Any], old: Host) -> list[str]:
+def _contradictions_of_no_move(lab: ContainerDeployment, result: Mapping[str, Any], old: Host) -> list[str]:
     outcome, roles, found = result["outcome"], lab.roles(), []
     left = any("set replica-priority back" in note for note in result["notes"])
     # A rollback rewrites the old master's file.
@@ -450,7 +456,7 @@ def _contradictions_of_no_move(lab: Lab, result: Mapping[str, Any], old: Host) -
     return found
 
 
-def _contradictions_of_a_move(lab: Lab, result: Mapping[str, Any]) -> list[str]:
+def _contradictions_of_a_move(lab: ContainerDeployment, result: Mapping[str, Any]) -> list[str]:
     outcome, roles, found = result["outcome"], lab.roles(), []
     master = "{host}:{port}".format(**result["new_master"])
     deadline_s = time.monotonic() + SPREAD_S
@@ -479,7 +485,7 @@ def summary(result: Mapping[str, Any]) -> dict[str, Any]:
     return {key: result.get(key) for key in keys}
 
 
-def cut_and_mend(lab: Lab, writers: Writers, case: Case) -> dict[str, Any]:
+def run_partition_case(lab: ContainerDeployment, writers: Writers, case: PartitionCase) -> dict[str, Any]:
     """Cut the network during a run, fix it, run again, and count the writes. Return the report on the case.
 
     Raises:
@@ -496,25 +502,27 @@ def cut_and_mend(lab: Lab, writers: Writers, case: Case) -> dict[str, Any]:
     places = {"master": old, "target": target, "sibling": sibling}
     writers.begin()
     began_s = time.monotonic()
-    first = disturbed(lab, case, options, places)
+    first = run_failover_with_partition(lab, case, options, places)
     first_s = time.monotonic() - began_s
-    wrong = [f"first run: {text}" for text in contradictions(lab, first, old)]
+    wrong = [f"first run: {text}" for text in result_mismatches(lab, first, old)]
     lab.fix()
-    wait_until_nothing_is_on_its_way(lab)
-    second, errors = again(lab, options, sibling)
+    wait_for_tcp_queues_to_drain(lab)
+    second, errors = rerun_as_advised(lab, options, sibling)
     if second["outcome"] not in ("switched", "unchanged"):
         if any(entry["kind"] == "+odown" for result in (first, second) for entry in result["timeline"]):
-            raise NeverCameError(f"Sentinel called the master down before the cut was fixed: {second.get('msg')}")
+            raise FaultNotInjectedError(
+                f"Sentinel called the master down before the cut was fixed: {second.get('msg')}"
+            )
         wrong.append(f"second run: {second['outcome']}, {second.get('msg')}")
     else:
-        wrong += [f"second run: {text}" for text in contradictions(lab, second, old)]
+        wrong += [f"second run: {text}" for text in result_mismatches(lab, second, old)]
     wrong += [f"in the end: {text}" for text in (*lab.wait_until_whole(), *lab.left_over())]
     recording = writers.end(next(iter(lab.named().values())))
     wrong += [f"{recording[name]} {name}" for name in ("writes_lost", "denied_but_present") if recording[name]]
     figures = Path(os.environ["LAB_RESULTS"]) / f"partition-{case.name}.json"
     figures.write_text(json.dumps({**recording, "name": case.name}))
     return {
-        "first": {**summary(first), "sentinel_was_faster": sentinel_was_faster(first), "took_s": round(first_s, 1)},
+        "first": {**summary(first), "sentinel_was_faster": sentinel_promoted_first(first), "took_s": round(first_s, 1)},
         "second": {**summary(second), "before": errors},
         "recording": recording,
         "dropped_packets": lab.dropped_packets,
@@ -523,7 +531,7 @@ def cut_and_mend(lab: Lab, writers: Writers, case: Case) -> dict[str, Any]:
     }
 
 
-def one_after_the_other(description: Mapping[str, Any], cases: Sequence[Case]) -> Iterator[dict[str, Any]]:
+def run_partition_cases(description: Mapping[str, Any], cases: Sequence[PartitionCase]) -> Iterator[dict[str, Any]]:
     """Yield the report on each case, in their order.
 
     A case that does not come about because the host is too slow is tried again, five times in all. After that, or after any other error, it is
@@ -532,15 +540,15 @@ def one_after_the_other(description: Mapping[str, Any], cases: Sequence[Case]) -
     left = list(cases)
     tries = Counter[str]()
     while left:
-        with Lab(description) as lab, Writers(lab) as writers:
+        with ContainerDeployment(description) as lab, Writers(lab) as writers:
             for case in list(left):
                 began_s = time.monotonic()
                 left.remove(case)
                 tries[case.name] += 1
                 try:
-                    said = cut_and_mend(lab, writers, case)
+                    said = run_partition_case(lab, writers, case)
                 except (LabError, OSError, LookupError, ValueError, subprocess.SubprocessError) as error:
-                    if isinstance(error, NeverCameError) and tries[case.name] < MOST_TRIES:
+                    if isinstance(error, FaultNotInjectedError) and tries[case.name] < MOST_TRIES:
                         left.insert(0, case)
                     else:
                         yield {"name": case.name, "wrong": [traceback.format_exc()]}
@@ -548,12 +556,12 @@ def one_after_the_other(description: Mapping[str, Any], cases: Sequence[Case]) -
                 yield {"name": case.name, "took_s": round(time.monotonic() - began_s, 1), **said}
 
 
-def main(description: Mapping[str, Any], cases: Sequence[Case]) -> int:
+def main(description: Mapping[str, Any], cases: Sequence[PartitionCase]) -> int:
     """Run all cases, and print the reports."""
-    print(json.dumps(list(one_after_the_other(description, cases))))
+    print(json.dumps(list(run_partition_cases(description, cases))))
     return 0
 
 
 if __name__ == "__main__":
     request = json.load(sys.stdin)
-    sys.exit(main(request["lab"], [Case(**case) for case in request["cases"]]))
+    sys.exit(main(request["lab"], [PartitionCase(**case) for case in request["cases"]]))

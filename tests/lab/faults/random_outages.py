@@ -14,7 +14,7 @@ from typing import Any, Protocol
 NODES = 3
 
 
-class Stage(Protocol):
+class FaultTarget(Protocol):
     """A deployment to which things happen. Each call returns when the replicas have caught up."""
 
     def address(self, node: int) -> str: ...
@@ -48,7 +48,7 @@ class Stage(Protocol):
     def recover(self, **options: Any) -> dict[str, Any]: ...
 
 
-def break_down(stage: Stage, seed: int) -> None:
+def inject_random_faults(stage: FaultTarget, seed: int) -> None:
     """Let a few things happen, which leave a node running."""
     dice = random.Random(seed)
     stage.write(0, "first")
@@ -73,21 +73,21 @@ def break_down(stage: Stage, seed: int) -> None:
             _use(stage, dice, dice.choice(masters), f"key:{number}")
 
 
-def _use(stage: Stage, dice: random.Random, master: int, key: str) -> None:
+def _use(stage: FaultTarget, dice: random.Random, master: int, key: str) -> None:
     if dice.random() < 0.75:
         stage.write(master, key)
     else:
         stage.publish(master)
 
 
-def _change_role(stage: Stage, dice: random.Random, node: int, masters: list[int]) -> None:
+def _change_role(stage: FaultTarget, dice: random.Random, node: int, masters: list[int]) -> None:
     if node not in masters and dice.random() < 0.4:
         stage.promote(node)
     else:
         stage.follow(node, dice.choice([None, *(it for it in masters if it != node)]))
 
 
-def recover_and_judge(stage: Stage, seed: int) -> str:
+def recover_and_verify(stage: FaultTarget, seed: int) -> str:
     """Recover without `accept_loss`, and with it if that is refused. Return the first run's error or outcome."""
     keys, masters = stage.keys(), stage.masters()
     nodes = [stage.address(node) for node in range(NODES)] * (stage.recover(check_mode=True)["error"] == "foreign_node")

@@ -49,7 +49,7 @@ _NOBODY = "redis_ha.sentinel:"
 Command = list[str]
 
 
-def commands_of(message: bytes) -> list[Command]:
+def parse_commands(message: bytes) -> list[Command]:
     """Return the commands of a message, as a server reads them."""
     return _split(message)[0]
 
@@ -71,7 +71,7 @@ def _split(message: bytes) -> tuple[list[Command], bytes]:
     return commands, message
 
 
-def changes(commands: Sequence[Command]) -> list[Command]:
+def mutating_commands(commands: Sequence[Command]) -> list[Command]:
     """Return the commands that change something. A transaction that is discarded has none."""
     if commands and commands[-1][0].upper() == "DISCARD":
         return []

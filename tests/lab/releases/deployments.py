@@ -11,14 +11,14 @@ from dataclasses import replace
 from typing import Any
 
 from lab.faults.unwritable_config import unwritable_files
-from lab.servers.deployment import Deployment, Place
+from lab.servers.deployment import Deployment, ProcessSlot
 
 HOSTS = ("127.0.0.51", "127.0.0.52", "127.0.0.53")
 SECOND_ADDRESS = "127.0.0.54"
 
 
 class _FirstSentinelApart(Deployment):
-    def _new_place(self, name: str | None, index: int, offset: int) -> Place:
+    def _new_place(self, name: str | None, index: int, offset: int) -> ProcessSlot:
         place = super()._new_place(name, index, offset)
         return place if name or index else replace(place, host=SECOND_ADDRESS)
 

@@ -15,15 +15,15 @@ import yaml
 from packaging.version import Version
 
 from lab.checkout import CHECKOUT
-from lab.releases.plays import CASES, outcome, plays_of
-from lab.releases.records import having, kept
-from lab.sites.user_plays import Ended, Site
+from lab.releases.plays import CASES, outcome, recorded_play_names
+from lab.releases.records import read_recorded_file, releases_with_file
+from lab.sites.user_plays import PlayOutcome, Site
 
 V1_0, V1_1, V1_2, V1_3 = "1.0.0", "1.1.0", "1.2.0", "1.3.0"
 
 
 @dataclass(frozen=True)
-class Step:
+class UpgradeStep:
     """An upgrade step, and the differences that it explains.
 
     Attributes:
@@ -53,47 +53,55 @@ _CHECKS = ("* reads precheck_result: *", "* reads postcheck_result: *")
 _OF_HOOKS = tuple(f"east2 reads {name}: *" for name in ("cache_host", "stage", "is_warm", "_ticket"))
 
 STEPS = (
-    Step(V1_1, "some harmless plays are no longer refused", _RUN_AGAIN),
-    Step(V1_1, "leaves a skipped result", ("*skipped*", "* with when"), ("* reads *: * -> skipped",)),
-    Step(V1_1, "every host gets what a hook sets", ("hooks",), _OF_HOOKS),
-    Step(V1_1, "saves the priority of an earlier run", ("a cordon that *",), ("* reads saved: False -> True",)),
+    UpgradeStep(V1_1, "some harmless plays are no longer refused", _RUN_AGAIN),
+    UpgradeStep(V1_1, "leaves a skipped result", ("*skipped*", "* with when"), ("* reads *: * -> skipped",)),
+    UpgradeStep(V1_1, "every host gets what a hook sets", ("hooks",), _OF_HOOKS),
+    UpgradeStep(V1_1, "saves the priority of an earlier run", ("a cordon that *",), ("* reads saved: False -> True",)),
     *(
         step
         for release in (V1_0, V1_1)
         for step in (
-            Step(release, "saves the priority of an earlier run", ("a cordon that *",), ("*: ok -> changed",)),
-            Step(release, "a host without a master's name", ("a move beside *",), ("status: 2 -> 0", "web1 *")),
+            UpgradeStep(release, "saves the priority of an earlier run", ("a cordon that *",), ("*: ok -> changed",)),
+            UpgradeStep(release, "a host without a master's name", ("a move beside *",), ("status: 2 -> 0", "web1 *")),
         )
     ),
     # 1.0.0 followed the first host alone, and left the master on a host that went on.
-    Step(
+    UpgradeStep(
         V1_0,
         "every host of a batch counts",
         ("* with when", "failover with [tdc]*", "drain with run_once", "drain with delegate_to", "postcheck with two"),
     ),
-    Step(V1_0, "every host of a batch counts", ("* with rescue",), ("status: 2 -> 0", "east2 *: None -> *")),
-    Step(V1_0, "several hosts of one deployment need `serial: 1`", ("drain with free",)),
-    Step(V1_0, "several hosts of one deployment need `serial: 1`", ("* with free",), ("status: 1 -> 2",)),
-    Step(
+    UpgradeStep(V1_0, "every host of a batch counts", ("* with rescue",), ("status: 2 -> 0", "east2 *: None -> *")),
+    UpgradeStep(V1_0, "several hosts of one deployment need `serial: 1`", ("drain with free",)),
+    UpgradeStep(V1_0, "several hosts of one deployment need `serial: 1`", ("* with free",), ("status: 1 -> 2",)),
+    UpgradeStep(
         V1_0,
         "no longer pass a failed pre-check",
         tuple(f"{role} with ignore_errors" for role in ("drain", "cordon", "move_back")),
     ),
-    Step(V1_0, "a role that has failed `is failed`", ("* with ignore_errors", "* with rescue"), ("* -> failed",)),
-    Step(V1_0, "refused if the run could break that guard", ("an expected_master that is not",)),
-    Step(V1_0, "keeps the results of earlier checks", ("a role skipped after *", "a skipped playbook"), _CHECKS),
-    Step(V1_0, "put a `when` with the lookup `master`", ("a condition on *",), ("*failover_result: skipped -> ok",)),
-    Step(V1_2, "monitor a master by host name", ("the status of a master *",), ("* reads status: ok -> warning",)),
+    UpgradeStep(
+        V1_0, "a role that has failed `is failed`", ("* with ignore_errors", "* with rescue"), ("* -> failed",)
+    ),
+    UpgradeStep(V1_0, "refused if the run could break that guard", ("an expected_master that is not",)),
+    UpgradeStep(V1_0, "keeps the results of earlier checks", ("a role skipped after *", "a skipped playbook"), _CHECKS),
+    UpgradeStep(
+        V1_0, "put a `when` with the lookup `master`", ("a condition on *",), ("*failover_result: skipped -> ok",)
+    ),
+    UpgradeStep(
+        V1_2, "monitor a master by host name", ("the status of a master *",), ("* reads status: ok -> warning",)
+    ),
 )
 
 FIXES = (
-    Step(V1_2, "keeps the value that a hook gives it", ("a fact for all hosts but one",), ("east2 reads *",)),
-    Step(V1_3, "with the master still on it", ("a maintenance of a machine *",), ("moves: 0 -> 1", "*master*")),
-    Step(V1_3, "no longer stops at a replica that could not take over", ("a maintenance resumed at *",)),
-    Step(
+    UpgradeStep(V1_2, "keeps the value that a hook gives it", ("a fact for all hosts but one",), ("east2 reads *",)),
+    UpgradeStep(V1_3, "with the master still on it", ("a maintenance of a machine *",), ("moves: 0 -> 1", "*master*")),
+    UpgradeStep(V1_3, "no longer stops at a replica that could not take over", ("a maintenance resumed at *",)),
+    UpgradeStep(
         V1_3, "the remaining hosts get the fact", ("a fact for all hosts but one",), ("status: 2 -> 0", "*: None -> *")
     ),
-    Step(V1_3, "a dry run no longer reports a change", ("a lifted cordon *",), ("* reads dry_run: True -> False",)),
+    UpgradeStep(
+        V1_3, "a dry run no longer reports a change", ("a lifted cordon *",), ("* reads dry_run: True -> False",)
+    ),
 )
 """Wrong results of a release. They need no step of the user, so their words are those of a later bug fix."""
 
@@ -118,17 +126,17 @@ def upgrade_steps(release: str) -> str:
     return "\n".join([_notes(release, "breaking_changes"), *later])
 
 
-def recorded(release: str) -> dict[str, dict[str, Any]]:
+def recorded_outcomes(release: str) -> dict[str, dict[str, Any]]:
     """How each play has ended on a release."""
-    found: dict[str, dict[str, Any]] = json.loads(kept(release, "plays.json"))
+    found: dict[str, dict[str, Any]] = json.loads(read_recorded_file(release, "plays.json"))
     return found
 
 
-def unlisted(name: str, here: Mapping[str, Any]) -> list[str]:
+def unexplained_differences(name: str, here: Mapping[str, Any]) -> list[str]:
     """The differences from the releases that no upgrade step explains."""
     found = []
-    for release in (release for release in having("plays.json") if name in plays_of(release)):
-        there = recorded(release)[name]
+    for release in (release for release in releases_with_file("plays.json") if name in recorded_play_names(release)):
+        there = recorded_outcomes(release)[name]
         for key in sorted({*there, *here}):
             difference = f"{key}: {there.get(key)} -> {here.get(key)}"
             is_listed = any(step.explains(release, name, difference) for step in (*STEPS, *FIXES))
@@ -137,9 +145,9 @@ def unlisted(name: str, here: Mapping[str, Any]) -> list[str]:
     return found
 
 
-def run_as_on_the_releases(site: Site, name: str) -> Ended:
+def assert_play_matches_releases(site: Site, name: str) -> PlayOutcome:
     """Run a play, and fail if it ends otherwise than on a release."""
     ended = CASES[name].run(site)
-    differences = unlisted(name, outcome(site, ended))
+    differences = unexplained_differences(name, outcome(site, ended))
     assert not differences, "\n".join(differences)
     return ended

@@ -15,7 +15,7 @@ from typing import Any
 from lab.releases import deployments
 from lab.servers.deployment import Deployment
 from lab.servers.replica_priority import priority
-from lab.sites.user_plays import LEAVE, NEXT, Ended, Site, play, playbook, role_task, site_of
+from lab.sites.user_plays import LEAVE, NEXT, PlayOutcome, Site, make_site, play, playbook, role_task
 
 RESULTS = (
     *("precheck_result", "postcheck_result", "postcheck_wait", "postcheck_marker_result"),
@@ -26,7 +26,7 @@ RESULTS = (
 _STATE = "'undefined' if X is undefined else 'skipped' if X is skipped else 'failed' if X is failed else 'changed' if X is changed else 'ok'"
 
 
-def read(**expressions: str) -> dict[str, Any]:
+def show_variables_task(**expressions: str) -> dict[str, Any]:
     """A task that shows what a host can read: the state of each result, and these expressions."""
     shown = {**{name: _STATE.replace("X", name) for name in RESULTS}, **expressions}
     words = " ".join(f"{label}={{{{ {expression} }}}}" for label, expression in shown.items())
@@ -51,10 +51,10 @@ class Case:
     @contextmanager
     def site(self, east: Deployment, west: Deployment) -> Iterator[Site]:
         """A new site for this play, on these servers unless it has its own."""
-        with self.east() if self.east else nullcontext(east) as own, site_of(own, west, bool(self.east)) as site:
+        with self.east() if self.east else nullcontext(east) as own, make_site(own, west, bool(self.east)) as site:
             yield site
 
-    def run(self, site: Site, **environment: str) -> Ended:
+    def run(self, site: Site, **environment: str) -> PlayOutcome:
         """Run it. Whoever could choose prefers the first host, so the end is no matter of chance."""
         for group, deployment in (("east", site.east), ("west", site.west)):
             ports = {"second_port": deployment.nodes()[1].port, "third_port": deployment.nodes()[2].port}
@@ -66,7 +66,7 @@ class Case:
         return [site.run(*self.plays, words=self.words.format(**nodes), **environment) for _ in range(self.runs)][-1]
 
 
-def outcome(site: Site, ended: Ended) -> dict[str, Any]:
+def outcome(site: Site, ended: PlayOutcome) -> dict[str, Any]:
     """What is compared. A variable that a host cannot read has no key."""
     found: dict[str, Any] = {"status": ended.status, "moves": ended.moves}
     for group, deployment in (("east", site.east), ("west", site.west)):
@@ -151,7 +151,7 @@ def _of_the_table(role: str, keyword: str, form: str, serial: int) -> Case:
         call = {"block": [call], "rescue": [{"debug": {"msg": "RESCUED {{ ansible_failed_result.msg | length > 0 }}"}}]}
     made = play(hosts="east1,east2,west1,west2" if keyword == "two" else "east1,east2", serial=serial)
     made |= {"strategy": "free" if keyword == "free" else "linear"}
-    made |= {"tasks": [call, read(), {**NEXT, "tags": ["patch"]}]}
+    made |= {"tasks": [call, show_variables_task(), {**NEXT, "tags": ["patch"]}]}
     if form == "roles":
         made |= {"roles": [{"role": f"redis_ha.sentinel.{role}", **keywords}], "tasks": made["tasks"][1:]}
     return Case([made], "--tags patch" if keyword == "tags" else "", files)
@@ -203,7 +203,7 @@ _IS_MASTER = "lookup('redis_ha.sentinel.master', 'mymaster', sentinels=redis_ha_
 
 def _after_a_hook(expression: str) -> Case:
     hook = {"hook.yml": [{"set_fact": {"seen": f"{{{{ {expression} }}}}"}}]}
-    later = play(read(seen="seen | default('undefined')"), hosts="west")
+    later = play(show_variables_task(seen="seen | default('undefined')"), hosts="west")
     return Case([playbook("failover"), later], "--limit west", {**_LENT, **hook})
 
 
@@ -234,19 +234,32 @@ _FOR_THE_SECOND_HOST = [
 FURTHER = {
     "skipped roles": Case(
         [
-            *(play(role_task(role, when=False), read(), hosts=role) for role in _ROLES),
-            play(read(), hosts="by_roles", roles=[{"role": "redis_ha.sentinel.failover", "when": False}]),
-            play(role_task("failover", "include_role", when=False), read(), hosts="by_include"),
+            *(play(role_task(role, when=False), show_variables_task(), hosts=role) for role in _ROLES),
+            play(
+                show_variables_task(), hosts="by_roles", roles=[{"role": "redis_ha.sentinel.failover", "when": False}]
+            ),
+            play(role_task("failover", "include_role", when=False), show_variables_task(), hosts="by_include"),
         ],
         "-i web",
         {**_WEB, "group_vars/web": {"redis_ha_master_name": "mymaster"}},
     ),
-    "a role skipped after its run": Case([play(_FAILOVER, role_task("failover", when=False), read(), hosts="east2")]),
+    "a role skipped after its run": Case(
+        [play(_FAILOVER, role_task("failover", when=False), show_variables_task(), hosts="east2")]
+    ),
     "a skipped playbook": Case(
-        [{**playbook("failover"), "when": False}, play(read(), hosts="localhost", vars={"ask_role": "echo none"})]
+        [
+            {**playbook("failover"), "when": False},
+            play(show_variables_task(), hosts="localhost", vars={"ask_role": "echo none"}),
+        ]
     ),
     "hooks": Case(
-        [play({"set_fact": {"stage": "idle", "own": "{{ inventory_hostname }}"}}, _FAILOVER, read(**_OF_HOOKS))],
+        [
+            play(
+                {"set_fact": {"stage": "idle", "own": "{{ inventory_hostname }}"}},
+                _FAILOVER,
+                show_variables_task(**_OF_HOOKS),
+            )
+        ],
         files=_HOOKS,
     ),
     "a target from the last result": Case(
@@ -259,15 +272,15 @@ FURTHER = {
                     "include_role",
                     vars={"failover_target": "{{ failover_result.old_master.host }}", "failover_prefer": []},
                 ),
-                read(),
+                show_variables_task(),
             )
         ]
     ),
     "a check beside a web host": Case(
-        [play(_UNVALIDATED_PRECHECK, read(), hosts="east1,east2,web1")], "-i web", _SENTINELS_FOR_ALL
+        [play(_UNVALIDATED_PRECHECK, show_variables_task(), hosts="east1,east2,web1")], "-i web", _SENTINELS_FOR_ALL
     ),
     "a move beside a web host": Case(
-        [play(_FAILOVER, read(), hosts="east2,web1", vars=OPTIONS["failover"])],
+        [play(_FAILOVER, show_variables_task(), hosts="east2,web1", vars=OPTIONS["failover"])],
         "-i web",
         _SENTINELS_FOR_ALL,
     ),
@@ -280,7 +293,7 @@ FURTHER = {
                     role_task("cordon", "include_role", vars={"cordon_rewrite_config": saves})
                     for saves in (False, True)
                 ),
-                read(saved="'replica-priority 2000000100' in lookup('file', config_file)"),
+                show_variables_task(saved="'replica-priority 2000000100' in lookup('file', config_file)"),
                 hosts="east3",
                 vars=OPTIONS["cordon"],
             )
@@ -290,7 +303,7 @@ FURTHER = {
         [
             play(
                 _FAILOVER,
-                read(),
+                show_variables_task(),
                 hosts="east2,west2",
                 strategy="free",
                 vars={"redis_ha_run_once": False, **OPTIONS["failover"]},
@@ -301,38 +314,45 @@ FURTHER = {
         [
             play(
                 role_task("failover", "include_role", when="inventory_hostname == 'east2'"),
-                read(),
+                show_variables_task(),
                 hosts="east2,east3",
                 strategy="free",
             )
         ]
     ),
-    "a time limit of one host": Case([play(_FAILOVER, read())], files={"host_vars/east2": {"postcheck_timeout": 600}}),
+    "a time limit of one host": Case(
+        [play(_FAILOVER, show_variables_task())], files={"host_vars/east2": {"postcheck_timeout": 600}}
+    ),
     "other options of one host": Case(
-        [play(_FAILOVER, read())],
+        [play(_FAILOVER, show_variables_task())],
         files={
             "host_vars/east1": {"failover_target": "east3"},
             "host_vars/east2": {"failover_disconnect_clients": "late"},
         },
     ),
-    "the play's own expected_master": Case([play(_ASSERT, _FAILOVER, read())], "-e expected_master={east2}"),
+    "the play's own expected_master": Case(
+        [play(_ASSERT, _FAILOVER, show_variables_task())], "-e expected_master={east2}"
+    ),
     "the play's own expected_master, host by host": Case(
-        [play(_ASSERT, _FAILOVER, read(), hosts="east2,east3", serial=1, vars=OPTIONS["failover"])],
+        [play(_ASSERT, _FAILOVER, show_variables_task(), hosts="east2,east3", serial=1, vars=OPTIONS["failover"])],
         "-e expected_master=east2",
     ),
-    "an expected_master that is not": Case([play(_FAILOVER, read())], "-e expected_master={east3}"),
+    "an expected_master that is not": Case([play(_FAILOVER, show_variables_task())], "-e expected_master={east3}"),
     "the play's own avoid and not_after": Case(
-        [play(_FAILOVER, read())], "-e avoid=east2 -e not_after=2999-01-01T00:00:00Z"
+        [play(_FAILOVER, show_variables_task())], "-e avoid=east2 -e not_after=2999-01-01T00:00:00Z"
     ),
     "a start at a task under a limit": Case(
-        [playbook("failover"), play(read(), hosts="west")], "--limit west --start-at-task 'Check the variables'"
+        [playbook("failover"), play(show_variables_task(), hosts="west")],
+        "--limit west --start-at-task 'Check the variables'",
     ),
-    "a condition on the master": Case([play(role_task("failover", when=_IS_MASTER), read(), hosts="east2")]),
+    "a condition on the master": Case(
+        [play(role_task("failover", when=_IS_MASTER), show_variables_task(), hosts="east2")]
+    ),
     "a loss in module_defaults": Case(
         [
             play(
                 _FAILOVER,
-                read(strategy="failover_result.strategy"),
+                show_variables_task(strategy="failover_result.strategy"),
                 module_defaults={"redis_ha.sentinel.failover": {"accept_loss": True, "strategy": "plain"}},
             )
         ]
@@ -363,7 +383,7 @@ SINCE_1_2 = {
         [
             play(
                 role_task("failover", "include_role", when="inventory_hostname != 'west1'"),
-                read(redis_role="redis_role", weight="weight + 10"),
+                show_variables_task(redis_role="redis_role", weight="weight + 10"),
                 hosts="east,west1",
                 vars={"failover_after_tasks": "hook.yml"},
             )
@@ -377,14 +397,22 @@ SINCE_1_2 = {
                 _module("cordon", "lifted", hosts=LEAVE, state="absent"),
                 _module("cordon", "dry_run", True, hosts=LEAVE, state="absent"),
                 _module("cordon", "real_run", hosts=LEAVE, state="absent"),
-                read(**{name: f"{name}.changed" for name in ("cordoned", "lifted", "dry_run", "real_run")}),
+                show_variables_task(
+                    **{name: f"{name}.changed" for name in ("cordoned", "lifted", "dry_run", "real_run")}
+                ),
                 hosts="east3",
             )
         ],
         east=deployments.unwritable,
     ),
     "the status of a master that is monitored by name": Case(
-        [play(_module("status_info", "seen", fail_on="warning"), read(status="seen.status"), hosts="east3")],
+        [
+            play(
+                _module("status_info", "seen", fail_on="warning"),
+                show_variables_task(status="seen.status"),
+                hosts="east3",
+            )
+        ],
         east=deployments.monitored_by_name,
     ),
 }
@@ -394,6 +422,6 @@ FURTHER |= SINCE_1_2
 CASES = {**TABLE, **FURTHER}
 
 
-def plays_of(release: str) -> list[str]:
+def recorded_play_names(release: str) -> list[str]:
     """The names of the plays that are recorded of a release."""
     return [name for name in CASES if name not in SINCE_1_2 or release not in ("1.0.0", "1.1.0")]

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.checkout import CHECKOUT
-from lab.runners.manual_pages import with_addresses
+from lab.runners.manual_pages import replace_example_addresses
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.deployment import Deployment
 
@@ -54,12 +54,12 @@ SETTLE = {
 }
 
 
-def kept(release: str, name: str) -> str:
+def read_recorded_file(release: str, name: str) -> str:
     """The text of a file that is kept of a release."""
     return (FOLDER / release / name).read_text()
 
 
-def names(release: str, file: str) -> set[str]:
+def read_names(release: str, file: str) -> set[str]:
     """Read the names of one release from surface.txt or results.txt.
 
     These files list each name once, in sections. A heading such as `[1.1.0 1.2.0]` says which releases have them.
@@ -70,7 +70,7 @@ def names(release: str, file: str) -> set[str]:
 
 def store_names(release: str, file: str, found: Iterable[str]) -> None:
     """Replace the names of one release in surface.txt or results.txt."""
-    by_release = {other: names(other, file) for other in RELEASES} | {release: set(found)}
+    by_release = {other: read_names(other, file) for other in RELEASES} | {release: set(found)}
     sections: dict[str, str] = {}
     for name in sorted(set().union(*by_release.values())):
         heading = " ".join(other for other in RELEASES if name in by_release[other])
@@ -91,19 +91,19 @@ def render_applied_config(tree: Path, workspace: Workspace) -> str:
     return applied.read_text()
 
 
-def having(name: str) -> list[str]:
+def releases_with_file(name: str) -> list[str]:
     """The releases of which a file of this name is kept."""
     return [release for release in RELEASES if (FOLDER / release / name).exists()]
 
 
-def having_distinct(name: str) -> list[str]:
+def releases_with_distinct_file(name: str) -> list[str]:
     """One release for each content of a file, so that releases which have stored the same share a test."""
-    return list({kept(release, name): release for release in having(name)}.values())
+    return list({read_recorded_file(release, name): release for release in releases_with_file(name)}.values())
 
 
 def examples(release: str) -> dict[str, Any]:
     """The examples of a release: `modules`, `plays` and `commands`."""
-    found: dict[str, Any] = json.loads(kept(release, "examples.json"))
+    found: dict[str, Any] = json.loads(read_recorded_file(release, "examples.json"))
     return found
 
 
@@ -162,7 +162,9 @@ def run_examples(
     # What one example registers would beat the `vars` of a later one's task.
     in_order = sorted(plays, key=lambda text: '"vars": {"moved"' not in text)
     text = f"[{', '.join(in_order)}]".replace("/var/lib/changes", str(folder))
-    (folder / "examples.yml").write_text(with_addresses(deployment, re.sub(r'"(orders|shop)"', '"mymaster"', text)))
+    (folder / "examples.yml").write_text(
+        replace_example_addresses(deployment, re.sub(r'"(orders|shop)"', '"mymaster"', text))
+    )
     given = {"REDIS_SENTINELS": deployment.sentinel_addresses[0], **(environment or {})}
     return workspace.run("examples.yml", {}, project=folder, environment=given, inventory=inventory(workspace))
 

@@ -18,7 +18,7 @@ from pathlib import Path
 
 from lab.checkout import CHECKOUT
 from lab.errors import LabError, NotAvailableError
-from lab.servers.binaries import download_packages, install_from_conda_forge, locked
+from lab.servers.binaries import download_packages, install_from_conda_forge, install_lock
 
 CACHE = CHECKOUT / ".cache" / "interpreters"
 
@@ -57,7 +57,7 @@ def interpreter(version: str, log: Path) -> Path:
         NotAvailableError: Neither can be had.
     """
     # Linters and suites run in parallel, and may need it at the same moment.
-    with locked(f"python-{version}"):
+    with install_lock(f"python-{version}"):
         try:
             return _debian_python(version, log)
         except NotAvailableError as of_debian:
@@ -125,13 +125,15 @@ def make_environment(
         "\n".join((str(python), *requirements, *([pins.read_text()] if pins else []))),
     )
     # The unit tests and an integration test may want the same environment at the same time.
-    with locked(f"environment-{folder.parent.name}-{folder.name}"):
+    with install_lock(f"environment-{folder.parent.name}-{folder.name}"):
         if not made_from.exists() or made_from.read_text() != wanted:
-            _install((*requirements, *(["-c", str(pins)] if pins else [])), folder, python, pip_for_others(log), log)
+            _install(
+                (*requirements, *(["-c", str(pins)] if pins else [])), folder, python, pip_for_other_python(log), log
+            )
             made_from.write_text(wanted)
 
 
-def pip_for_others(log: Path) -> list[str]:
+def pip_for_other_python(log: Path) -> list[str]:
     """Return a command that runs this checkout's pip for another Python, which may have none. The path of that Python is to follow.
 
     Raises:
@@ -148,7 +150,7 @@ def _tools(log: Path) -> Path:
     """Return the environment with the tools that make the other ones. It has the Python in use."""
     folder, wanted = CACHE / "tools", "\n".join(TOOLS)
     # The sanity tests and the unit tests run in parallel, and may need it at the same moment.
-    with locked("tools-of-interpreters"):
+    with install_lock("tools-of-interpreters"):
         ready = folder / "ready"
         if not ready.exists() or ready.read_text() != wanted:
             in_use = Path(sys.executable)

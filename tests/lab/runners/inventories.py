@@ -21,7 +21,7 @@ PLUGIN = "redis_ha.sentinel.sentinel"
 
 
 @dataclass(frozen=True)
-class Listing:
+class InventoryListing:
     """What `ansible-inventory --list --export` printed.
 
     Attributes:
@@ -42,7 +42,9 @@ def write_source(folder: Path, options: Mapping[str, Any], name: str = "sentinel
     return path
 
 
-def list_inventory(workspace: Workspace, source: Path, environment: Mapping[str, str] | None = None) -> Listing:
+def list_inventory(
+    workspace: Workspace, source: Path, environment: Mapping[str, str] | None = None
+) -> InventoryListing:
     """List an inventory.
 
     Raises:
@@ -51,10 +53,10 @@ def list_inventory(workspace: Workspace, source: Path, environment: Mapping[str,
     shown, said = _run(workspace, environment, "ansible-inventory", "-i", str(source), "--list", "--export")
     listed = _plain(json.loads(shown))
     variables = listed.pop("_meta")["hostvars"]
-    return Listing(variables, {name: _members(listed, name) for name in listed}, said)
+    return InventoryListing(variables, {name: _members(listed, name) for name in listed}, said)
 
 
-def read_by_a_play(
+def load_inventory_in_playbook(
     workspace: Workspace, source: Path, environment: Mapping[str, str] | None = None, *words: str
 ) -> None:
     """Let `ansible-playbook` read an inventory, with a play that does nothing.

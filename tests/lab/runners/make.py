@@ -19,14 +19,14 @@ REAL: Mapping[str, str] = {".cache/venv/bin/python": f'exec {shlex.quote(sys.exe
 """Scripts for `checkout_for_make`: Python is the one that runs the tests, and the set-up does nothing."""
 
 
-def recording(file: Path, *programs: str) -> Mapping[str, str]:
-    """Return scripts for these programs and for the set-up. They only write to a file how they are called; `recorded` reads it."""
+def call_recording_scripts(file: Path, *programs: str) -> Mapping[str, str]:
+    """Return scripts for these programs and for the set-up. They only write to a file how they are called; `recorded_calls` reads it."""
     # make may run two programs at once, so each writes its line in one piece.
     line = f"""printf '%s\\n' "$(printf '%s\\t' "${{0##*/}}" "$@")" >> {shlex.quote(str(file))}"""
     return dict.fromkeys((*(f".cache/venv/bin/{program}" for program in programs), _SETUP), line)
 
 
-def recorded(file: Path) -> list[list[str]]:
+def recorded_calls(file: Path) -> list[list[str]]:
     """Return the calls in their order. Each is a list: the program's name, then its arguments."""
     lines = file.read_text().splitlines() if file.exists() else []
     return [line.split("\t")[:-1] for line in lines]

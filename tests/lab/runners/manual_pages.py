@@ -69,7 +69,7 @@ NOT_RUN = {
 
 
 @dataclass(frozen=True)
-class Block:
+class CodeBlock:
     """A code block of a page.
 
     Attributes:
@@ -97,22 +97,22 @@ class Block:
         return tuple(" ".join(line.split()) for line in bare if line.strip())
 
 
-def blocks() -> Iterator[Block]:
+def code_blocks() -> Iterator[CodeBlock]:
     """Yield every code block of every page, in their order."""
     for page in PAGES:
         text = (CHECKOUT / page).read_text()
         for found in re.finditer(r"^```(\S*)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL):
-            yield Block(page, text.count("\n", 0, found.start()) + 1, found[1], found[2])
+            yield CodeBlock(page, text.count("\n", 0, found.start()) + 1, found[1], found[2])
 
 
-def is_as_shown(page: str, output: str) -> bool:
+def matches_documented_output(page: str, output: str) -> bool:
     """Whether an output has every line of the first output that a page shows, whatever its numbers, paths and spaces."""
 
     def plain(text: str) -> str:
         # On a busy machine, a time in milliseconds may become one in seconds.
         return re.sub(r"\d[\d.]*( m?s\b)?", "0", re.sub(r"/\S+", "/", " ".join(text.split())))
 
-    shown = next(block.text for block in blocks() if block.page == page and block.language == "text")
+    shown = next(block.text for block in code_blocks() if block.page == page and block.language == "text")
     return all(plain(line) in plain(output) for line in shown.splitlines() if line.strip() != "...")
 
 
@@ -126,7 +126,7 @@ def _named(command: str, beginnings: Iterable[str]) -> str | None:
     return max((beginning for beginning in beginnings if begins_with(command, beginning)), key=len, default=None)
 
 
-def run_elsewhere(command: str) -> str | None:
+def dedicated_test_for(command: str) -> str | None:
     """Return the test that `RUN_ELSEWHERE` names for a command, if it names one."""
     named = _named(command, RUN_ELSEWHERE)
     return RUN_ELSEWHERE[named] if named else None
@@ -135,16 +135,16 @@ def run_elsewhere(command: str) -> str | None:
 def why_not_run(command: str) -> str | None:
     """Return why no test runs a command as it stands, or `None` if one does."""
     named = _named(command, NOT_RUN)
-    return NOT_RUN[named] if named and not run_elsewhere(command) else None
+    return NOT_RUN[named] if named and not dedicated_test_for(command) else None
 
 
-def command_of_a_page(beginning: str) -> str:
+def documented_command(beginning: str) -> str:
     """Return the one command that the pages show for this beginning in `RUN_ELSEWHERE`. Several pages may show it."""
-    (command,) = {it for block in blocks() for it in block.commands if _named(it, RUN_ELSEWHERE) == beginning}
+    (command,) = {it for block in code_blocks() for it in block.commands if _named(it, RUN_ELSEWHERE) == beginning}
     return command
 
 
-def with_addresses(deployment: Deployment, text: str) -> str:
+def replace_example_addresses(deployment: Deployment, text: str) -> str:
     """Replace the example addresses in a text by those of a deployment: Sentinels from 192.0.2.11 on, nodes from 192.0.2.21 on."""
     names = {f"192.0.2.{11 + index}:26379": it.address for index, it in enumerate(deployment.sentinels)}
     names |= {f"192.0.2.{21 + index}:6379": it.address for index, it in enumerate(deployment.nodes())}

@@ -29,7 +29,7 @@ PYTHON = os.environ.get("REDIS_HA_LAB_PYTHON") or sys.executable
 """The Python that runs modules and Ansible itself. In a run of the matrix it is not the Python of the tests."""
 
 
-def modules_that_run() -> list[str]:
+def public_module_names() -> list[str]:
     """Return the names of the modules that do something. The other files beside them are internal."""
     texts = {path.stem: path.read_text() for path in (CHECKOUT / "plugins/modules").glob("*.py")}
     return sorted(name for name, text in texts.items() if "def main(" in text and "[INTERNAL]" not in text)

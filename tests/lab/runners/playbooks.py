@@ -21,7 +21,7 @@ from typing import Any
 import ansible_runner
 import yaml
 
-from lab.background import Background
+from lab.background import BackgroundThread
 from lab.checkout import CHECKOUT, COLLECTIONS
 from lab.errors import LabError
 from lab.runners.modules import PYTHON
@@ -37,12 +37,12 @@ class _UnsafeDumper(yaml.SafeDumper):
 _UnsafeDumper.add_representer(str, lambda dumper, text: dumper.represent_scalar("!unsafe", text, style="'"))
 
 
-def as_awx_writes(variables: Mapping[str, Any]) -> str:
+def awx_extra_vars_yaml(variables: Mapping[str, Any]) -> str:
     """The file of a job's extra variables: `!unsafe 'name': !unsafe 'text'`. ansible-core 2.19 reads such a text as if it had no quotes."""
     return yaml.dump(json.loads(json.dumps(dict(variables))), Dumper=_UnsafeDumper, default_flow_style=False)
 
 
-def refuse_deprecations(output: str) -> None:
+def fail_on_deprecations(output: str) -> None:
     """In the version matrix, fail if Ansible warns of a deprecation. Its warning about Mitogen's strategy is not ours.
 
     Raises:
@@ -202,7 +202,7 @@ class Workspace:
             json.dumps({"report_directory": str(self.reports)})
         )
         (folder / "env" / "extravars").write_text(
-            as_awx_writes(variables) if "awx_job_id" in variables else json.dumps(dict(variables))
+            awx_extra_vars_yaml(variables) if "awx_job_id" in variables else json.dumps(dict(variables))
         )
 
         def keep(event: dict[str, Any]) -> bool:
@@ -231,7 +231,7 @@ class Workspace:
         if "template errors" in stdout:
             raise LabError(f"Ansible could not fill in a template, and went on:\n{stdout}")
         if project == AWX or playbook.startswith("redis_ha.sentinel."):
-            refuse_deprecations(stdout)
+            fail_on_deprecations(stdout)
         artifacts = stats[-1].get("artifact_data", {}) if stats else {}
         return PlaybookRun(run.status, events, stdout, artifacts, seconds, folder)
 
@@ -261,7 +261,7 @@ class Workspace:
         """Run a command `ansible-playbook NAME ...` from a page, with the page's own options.
 
         Args:
-            command: The command; `with_addresses` has put the addresses of a deployment into it.
+            command: The command; `replace_example_addresses` has put the addresses of a deployment into it.
             inventory: Text of the inventory, in place of the file that follows `-i`.
             folder: The folder with the files that the command names.
             environment: As for `run`.
@@ -286,7 +286,7 @@ class _WithoutSettingsOfTheUser:
         os.environ.update(self._saved)
 
 
-class CommandLines(Background):
+class ProcessListScanner(BackgroundThread):
     """Searches the command lines of all processes of this machine for some texts, until the `with` block ends."""
 
     def __init__(self, wanted: list[str]) -> None:
@@ -321,7 +321,7 @@ class CommandLines(Background):
             self.found.add(program)
 
 
-def files_with(folder: Path, texts: list[str], but: Callable[[Path], bool] = lambda _path: False) -> list[str]:
+def files_containing(folder: Path, texts: list[str], but: Callable[[Path], bool] = lambda _path: False) -> list[str]:
     """List the files below a folder that contain one of the texts, except those for which `but` is true."""
     pattern = re.compile("|".join(map(re.escape, texts)).encode())
     return [

@@ -18,7 +18,7 @@ _SLOW_SAVE = re.compile(
 )
 
 
-def follow(remedy: str, *servers: Process) -> None:
+def follow_remedy(remedy: str, *servers: Process) -> None:
     """Send each server the `CONFIG SET`, `CONFIG REWRITE` and `SENTINEL SET` commands of a text."""
     commands = _COMMAND.findall(remedy)
     assert commands, f"no command in {remedy!r}"
@@ -27,38 +27,38 @@ def follow(remedy: str, *servers: Process) -> None:
             server.command(*command.split())
 
 
-def unexpected(checks: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
+def unexpected_checks(checks: Iterable[dict[str, Any]]) -> list[dict[str, Any]]:
     """The checks of `health_check` that are not ok. The lab's nodes save nothing on purpose, so that warning does not count."""
     return [it for it in checks if it["status"] != "ok" and it["name"] != "persistence"]
 
 
-def without_slow_saves(text: str) -> str:
+def strip_slow_save_warnings(text: str) -> str:
     """The text as one line, without the warning that a Sentinel was slow to save. A busy machine can cause that in any move."""
     return _SLOW_SAVE.sub("", " ".join(text.split())).strip()
 
 
-def all_printed(remedy: str) -> list[tuple[str, dict[str, str]]]:
+def printed_commands(remedy: str) -> list[tuple[str, dict[str, str]]]:
     """The module and the options of each command in a remedy."""
     found = re.findall(r"ansible localhost -m redis_ha\.sentinel\.(\w+) -a ('[^']*')", remedy)
     return [(module, dict(word.split("=", 1) for word in shlex.split(text)[0].split())) for module, text in found]
 
 
-def pastes_unsaid_loss(message: str) -> bool:
+def offers_accept_loss_without_warning(message: str) -> bool:
     """Whether a command in a message has `accept_loss`, and the sentence before it does not say what that gives up."""
     parts = re.split(r"ansible localhost -m \S+ -a ('[^']*')", message)
     pairs = zip(parts[::2], parts[1::2], strict=False)
-    return any("accept_loss" in options and not names_a_loss(text) for text, options in pairs)
+    return any("accept_loss" in options and not warns_of_data_loss(text) for text, options in pairs)
 
 
-def names_a_loss(text: str) -> bool:
+def warns_of_data_loss(text: str) -> bool:
     """Whether the sentence before the first command of a text says that writes are given up or overwritten."""
     label = text.partition("ansible localhost")[0].rpartition(". ")[2]
     return bool(re.search(r"giv(e|ing) up|overwrite", label))
 
 
-def printed(remedy: str) -> tuple[str, dict[str, str]]:
+def first_printed_command(remedy: str) -> tuple[str, dict[str, str]]:
     """The first command in a remedy."""
-    found = all_printed(remedy)
+    found = printed_commands(remedy)
     assert found, remedy
     return found[0]
 

@@ -18,7 +18,7 @@ _TYPES: dict[str, tuple[type, ...]] = {
 }
 
 
-def mismatches(values: Mapping[str, Any], documented: Mapping[str, Any], where: str = "") -> list[str]:
+def return_doc_mismatches(values: Mapping[str, Any], documented: Mapping[str, Any], where: str = "") -> list[str]:
     """List the keys that are returned but not documented, or the other way round, and the values that do not have the documented type.
 
     Args:
@@ -43,4 +43,4 @@ def _value_mismatches(value: Any, entry: Mapping[str, Any], where: str) -> list[
     if isinstance(value, list):
         row: dict[str, Any] = {"type": entry.get("elements", "str"), "contains": contains}
         return sorted({text for element in value for text in _value_mismatches(element, row, f"{where}[]")})
-    return mismatches(value, contains, f"{where}.") if isinstance(value, dict) and contains else []
+    return return_doc_mismatches(value, contains, f"{where}.") if isinstance(value, dict) and contains else []

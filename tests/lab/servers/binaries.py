@@ -91,7 +91,7 @@ def known_specs() -> tuple[str, ...]:
     return tuple(source.key for source in _SOURCES)
 
 
-def further_specs() -> tuple[str, ...]:
+def conda_forge_specs() -> tuple[str, ...]:
     """The servers that `make servers` tests. Only conda-forge has them."""
     return tuple(source.key for source in _FURTHER_SOURCES)
 
@@ -163,7 +163,7 @@ def _describe(argv: tuple[str, ...], cli_argv: tuple[str, ...] | None) -> Server
 def _obtain(source: _Source) -> Server:
     folder = cache_folder() / source.key
     if not folder.is_dir():
-        with locked(source.key):
+        with install_lock(source.key):
             # Another process may have installed it while this one waited for the lock.
             if not folder.is_dir():
                 _install(source, folder)
@@ -195,7 +195,7 @@ def _unpacked(source: _Source, work: Path) -> Path:
     (unpacked / "bin").mkdir(parents=True)
     (unpacked / "lib").mkdir()
     source.unpack(unpacked)
-    verify(_server_in(unpacked))
+    verify_server_starts(_server_in(unpacked))
     return unpacked
 
 
@@ -213,7 +213,7 @@ def _loader(folder: Path) -> tuple[str, ...]:
 
 
 @contextmanager
-def locked(key: str) -> Iterator[None]:
+def install_lock(key: str) -> Iterator[None]:
     """Hold the lock for something that is made once in a checkout. Others that need it wait, and then find it made."""
     cache_folder().mkdir(parents=True, exist_ok=True)
     with (cache_folder() / f".{key}.lock").open("w") as lock:
@@ -221,7 +221,7 @@ def locked(key: str) -> Iterator[None]:
         yield
 
 
-def verify(server: Server, timeout_s: float = 20) -> None:
+def verify_server_starts(server: Server, timeout_s: float = 20) -> None:
     """Start the server once as a node and once as Sentinel, and check the role that each reports."""
     for arguments, role in (((), "master"), (("--sentinel",), "sentinel")):
         with tempfile.TemporaryDirectory(prefix="redis-ha-lab-") as folder:
@@ -325,7 +325,7 @@ def download_packages(suite: str, packages: str, work: Path) -> list[Path]:
     failures = []
     # The keys of an archived suite leave the keyring for a file beside it.
     keyrings = ",".join(map(str, (keyring, *keyring.parent.glob(f"debian-archive-removed-keys{keyring.suffix}"))))
-    for mirror in with_archives(debian_mirrors()):
+    for mirror in mirrors_and_archives(debian_mirrors()):
         (work / "sources.list").write_text(f"deb [signed-by={keyrings}] {mirror} {suite} main\n")
         try:
             _run([*apt, "update"], env)
@@ -347,7 +347,7 @@ def debian_mirrors() -> list[str]:
     """
     if named := os.environ.get(MIRROR_VARIABLE):
         return [named]
-    mirrors = mirrors_in(_run(["apt-get", "update", "--print-uris"]), Path("/etc/os-release").read_text())
+    mirrors = parse_apt_mirrors(_run(["apt-get", "update", "--print-uris"]), Path("/etc/os-release").read_text())
     if not mirrors:
         raise NotAvailableError(
             f"this machine's apt knows no mirror of Debian: set {MIRROR_VARIABLE} to the URL of one"
@@ -355,15 +355,15 @@ def debian_mirrors() -> list[str]:
     return mirrors
 
 
-def with_archives(mirrors: Sequence[str]) -> list[str]:
+def mirrors_and_archives(mirrors: Sequence[str]) -> list[str]:
     """The mirrors, and then where each would keep the suites that Debian has archived."""
     return [*mirrors, *(f"{it.removesuffix('/debian')}{ARCHIVE}" for it in mirrors if it.endswith("/debian"))]
 
 
-def mirror_with(suite: str) -> str:
+def find_mirror_for_suite(suite: str) -> str:
     """The first mirror or archive that has a suite; empty if none is known to."""
     with suppress(LabError), tempfile.TemporaryDirectory() as work:
-        for mirror in with_archives(debian_mirrors()):
+        for mirror in mirrors_and_archives(debian_mirrors()):
             with suppress(LabError):
                 _run(
                     ["/usr/lib/apt/apt-helper", "download-file", f"{mirror}/dists/{suite}/InRelease", f"{work}/release"]
@@ -372,7 +372,7 @@ def mirror_with(suite: str) -> str:
     return ""
 
 
-def mirrors_in(uris: str, release: str) -> list[str]:
+def parse_apt_mirrors(uris: str, release: str) -> list[str]:
     """The mirrors of Debian in the output of `apt-get update --print-uris`, on a machine with this `os-release`. Those that end with `/debian` come first."""
     if re.search(r"^UBUNTU_CODENAME=", release, re.MULTILINE):
         return []
@@ -405,7 +405,7 @@ def install_from_conda_forge(requirement: str, prefix: Path) -> None:
         if (settings := Path.home() / f".{variable.lower()}").exists():
             private.setdefault(variable, str(settings))
     try:
-        with locked("conda-forge"):
+        with install_lock("conda-forge"):
             _run([*create, "--prefix", str(prefix), requirement], private)
     except LabError as error:
         raise NotAvailableError(f"{requirement} cannot be had from conda-forge: {error}") from error

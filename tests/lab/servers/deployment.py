@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, Any, Self, TypeVar
 import redis
 
 from lab.errors import LabError
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 from lab.servers.binaries import Server, find_server
 from lab.servers.ports import PortReservation
 from lab.servers.process import Access, Process
@@ -50,7 +50,7 @@ class NotReadyError(LabError):
 
 
 @dataclass(frozen=True)
-class Place:
+class ProcessSlot:
     """The process that a configuration is for. `index` counts from 0; node 0 is the master at the start."""
 
     master_name: str | None
@@ -59,7 +59,7 @@ class Place:
     port: int
 
 
-Lines = Sequence[str] | Callable[[Place], Sequence[str]]
+Lines = Sequence[str] | Callable[[ProcessSlot], Sequence[str]]
 Credentials = tuple[str | None, str]
 
 
@@ -67,7 +67,7 @@ class Deployment:
     """Masters with replicas, and Sentinels. This context manager starts and ends all of them.
 
     `node_config` and `sentinel_config` are lines to add to the configuration of each process, or a function that returns
-    them for a `Place`. `sentinel_master_config` is added once for each master, whose name replaces `{name}`. Such lines set
+    them for a `ProcessSlot`. `sentinel_master_config` is added once for each master, whose name replaces `{name}`. Such lines set
     up passwords and users. The lab itself then logs in with `node_auth` and `sentinel_auth` (user or None, password).
     `host` may be `::1`, or several loopback addresses: node i of each master, and Sentinel i, is on the one at position i
     (modulo their number). In a `mixed` deployment, the nodes of the next master begin one address further on, so that
@@ -290,14 +290,14 @@ class Deployment:
             except (NotReadyError, redis.ConnectionError) as error:
                 seen = str(error)
             waited_s = time.monotonic() - began_s
-            if waited_s > timeout_s * times_slower():
+            if waited_s > timeout_s * slowdown_factor():
                 raise LabError(f"waited {timeout_s} s in vain for {what}; seen last: {seen}")
             time.sleep(_pause_s(waited_s))
 
     def _wait_until(self, find_missing: Callable[[], Iterator[str]], began_s: float, timeout_s: float) -> None:
         # A check ends at the first thing that is missing. Only the error needs all of them.
         while first := next(missing := find_missing(), ""):
-            if time.monotonic() - began_s > timeout_s * times_slower():
+            if time.monotonic() - began_s > timeout_s * slowdown_factor():
                 logs = [
                     f"{process.name} does not run; its log ends:\n{process.log_text(15)}"
                     for process in self.processes
@@ -380,10 +380,12 @@ class Deployment:
 
     # Configuration
 
-    def _new_place(self, name: str | None, index: int, offset: int) -> Place:
+    def _new_place(self, name: str | None, index: int, offset: int) -> ProcessSlot:
         shift = self.master_names.index(name) if self._mixed and name is not None else 0
         host = self._hosts[(index + shift) % len(self._hosts)]
-        return Place(name, index, host, self._ports.take(None if self._base_port is None else self._base_port + offset))
+        return ProcessSlot(
+            name, index, host, self._ports.take(None if self._base_port is None else self._base_port + offset)
+        )
 
     def _new_node(self, name: str, index: int) -> Process:
         position = self.master_names.index(name) * (self.replicas_per_master + 1) + index
@@ -443,7 +445,7 @@ class Deployment:
             )
         return sentinels
 
-    def _common_config(self, place: Place, label: str, server: Server) -> list[str]:
+    def _common_config(self, place: ProcessSlot, label: str, server: Server) -> list[str]:
         data = self.folder / f"{label}.data"
         data.mkdir(exist_ok=True)
         listen = self.tls.server_config(place.port) if self.tls else [f"port {place.port}"]
@@ -498,7 +500,7 @@ def _ask(client: Any, *command: str) -> Any:
     return client.execute_command(*command)
 
 
-def _lines(lines: Lines, place: Place) -> Sequence[str]:
+def _lines(lines: Lines, place: ProcessSlot) -> Sequence[str]:
     return lines(place) if callable(lines) else lines
 
 

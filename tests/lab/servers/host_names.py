@@ -12,7 +12,7 @@ from pathlib import Path
 from lab.servers.binaries import Server
 
 
-def looking_up_in(server: Server, hosts: Path) -> Server:
+def with_hosts_file(server: Server, hosts: Path) -> Server:
     """The same server, but in a mount namespace of its own, where `hosts` takes the place of /etc/hosts."""
     script = 'mount --bind "$0" /etc/hosts && exec "$@"'
     in_own_namespace = ("unshare", *(() if os.geteuid() == 0 else ("--map-root-user",)), "--mount")

@@ -17,7 +17,7 @@ from lab.errors import LabError
 
 _LOWEST = 10_000
 _ROWS = range(5_000, _LOWEST, 10)
-"""The first ports of the rows that `row_for_a_lab` gives. No `PortReservation` chooses such a port by itself."""
+"""The first ports of the rows that `free_port_range` gives. No `PortReservation` chooses such a port by itself."""
 _EPHEMERAL_RANGE = Path("/proc/sys/net/ipv4/ip_local_port_range")
 
 
@@ -88,7 +88,7 @@ class PortReservation:
 
 
 @contextmanager
-def row_for_a_lab() -> Iterator[int]:
+def free_port_range() -> Iterator[int]:
     """Yield the first of ten free ports in a row, for a lab that is told its base port and reserves the ports itself.
 
     Nobody else gets them until the `with` block ends.

@@ -22,7 +22,7 @@ from redis.retry import Retry
 
 from lab.clients.recorder_writer import NAMELESS
 from lab.errors import LabError, NotAvailableError
-from lab.machine_load import times_slower
+from lab.machine_load import slowdown_factor
 from lab.servers.binaries import Server, server_environment
 
 if TYPE_CHECKING:
@@ -161,7 +161,7 @@ class Process:
                     return
                 if not self.alive:
                     raise self._ended_while_starting()
-                if time.monotonic() - began_s > timeout_s * times_slower():
+                if time.monotonic() - began_s > timeout_s * slowdown_factor():
                     raise LabError(f"{self.name} does not answer after {timeout_s} s: {last}\n{self.log_text(20)}")
                 time.sleep(_POLL_S)
 

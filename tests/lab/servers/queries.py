@@ -17,12 +17,12 @@ def info(node: Process) -> dict[str, Any]:
     return answer
 
 
-def entry(sentinel: Process) -> dict[str, str]:
+def sentinel_master_entry(sentinel: Process) -> dict[str, str]:
     row = sentinel.command("SENTINEL", "MASTER", NAME)
     return dict(zip(row[::2], row[1::2], strict=True))
 
 
-def reported(sentinel: Process) -> str:
+def reported_master(sentinel: Process) -> str:
     return ":".join(sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME))
 
 
@@ -30,5 +30,5 @@ def keys_of(node: Process) -> set[str]:
     return set(node.command("KEYS", "*"))
 
 
-def setting(node: Process, name: str) -> str:
+def config_get(node: Process, name: str) -> str:
     return str(node.command("CONFIG", "GET", name)[1])

@@ -15,7 +15,7 @@ def priority(node: Process) -> int:
         return int(client.config_get("replica-priority")["replica-priority"])
 
 
-def shown_priorities(deployment: Deployment, node: Process) -> set[int]:
+def priorities_seen_by_sentinels(deployment: Deployment, node: Process) -> set[int]:
     """What the running Sentinels show for a replica."""
     shown = set()
     for sentinel in (it for it in deployment.sentinels if it.alive):
@@ -34,5 +34,7 @@ def reset_priorities(deployment: Deployment) -> None:
     deployment.wait_ready()
     replicas = [node for name in deployment.master_names for node in deployment.replicas(name)]
     deployment.wait_for(
-        lambda: all(shown_priorities(deployment, node) == {100} for node in replicas), 30, "the default priorities"
+        lambda: all(priorities_seen_by_sentinels(deployment, node) == {100} for node in replicas),
+        30,
+        "the default priorities",
     )

@@ -16,7 +16,7 @@ from lab.servers.ports import PortReservation
 from lab.servers.process import Access, Process, Role
 
 
-class Spares(ExitStack):
+class SpareServers(ExitStack):
     """Starts empty nodes and further Sentinels, and ends them with the `with` block."""
 
     def __init__(self, deployment: Deployment) -> None:
@@ -43,7 +43,7 @@ class Spares(ExitStack):
 
         def have_met() -> bool:
             return all(
-                new.address in listed(it, name) and it.address in listed(new, name)
+                new.address in listed_by_sentinel(it, name) and it.address in listed_by_sentinel(new, name)
                 for it in old
                 for name in deployment.master_names
             )
@@ -70,7 +70,9 @@ class Spares(ExitStack):
         return process
 
 
-def listed(sentinel: Process, name: str = "mymaster", kinds: Sequence[str] = ("REPLICAS", "SENTINELS")) -> set[str]:
+def listed_by_sentinel(
+    sentinel: Process, name: str = "mymaster", kinds: Sequence[str] = ("REPLICAS", "SENTINELS")
+) -> set[str]:
     """The addresses that a Sentinel lists for a master."""
     rows = [row for kind in kinds for row in sentinel.command("SENTINEL", kind, name)]
     fields = [row if isinstance(row, dict) else dict(zip(row[::2], row[1::2], strict=True)) for row in rows]

@@ -13,7 +13,7 @@ from typing import Any, Self
 
 
 @dataclass(frozen=True)
-class Asked:
+class HttpRequest:
     """One request: its method, its path with the query, its headers and its body."""
 
     method: str
@@ -34,11 +34,11 @@ class WebServer:
         kind: The content type of every answer.
     """
 
-    def __init__(self, answer: Callable[[Asked], Answer], kind: str = "application/json") -> None:
+    def __init__(self, answer: Callable[[HttpRequest], Answer], kind: str = "application/json") -> None:
         class Handler(http.server.BaseHTTPRequestHandler):
             def _do(self) -> None:
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                status, answered = answer(Asked(self.command, self.path, dict(self.headers), body))
+                status, answered = answer(HttpRequest(self.command, self.path, dict(self.headers), body))
                 self.send_response(status)
                 self.send_header("Content-Type", kind)
                 self.send_header("Content-Length", str(len(answered)))

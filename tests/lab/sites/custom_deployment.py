@@ -25,7 +25,7 @@ from lab.runners.modules import PYTHON, run_module
 from lab.runners.playbooks import Workspace
 from lab.servers.binaries import Server
 from lab.servers.deployment import Deployment
-from lab.servers.host_names import looking_up_in
+from lab.servers.host_names import with_hosts_file
 from lab.servers.process import Access, Process
 
 ConfigFile = Literal["writable", "read-only", "none"]
@@ -65,7 +65,7 @@ class Setup:
     login: Mapping[str, str] = field(default_factory=dict)
 
 
-class RebuiltDeployment(Deployment):
+class CustomDeployment(Deployment):
     """The servers of a `Setup`. The master is called `mymaster`, and three Sentinels watch it with a quorum of 2."""
 
     def __init__(self, setup: Setup) -> None:
@@ -116,7 +116,7 @@ class RebuiltDeployment(Deployment):
 
     def _on_controller(self, *words: str) -> str:
         if self.setup.resolves:
-            words = looking_up_in(replace(self.server, argv=words), self._hosts_file()).argv
+            words = with_hosts_file(replace(self.server, argv=words), self._hosts_file()).argv
         return shlex.join(words)
 
     def _hosts_file(self) -> Path:
@@ -165,7 +165,7 @@ class RebuiltDeployment(Deployment):
         )
         prefix = "redis" if role == "node" else "sentinel"
         access = Access(self.setup.login.get(f"{prefix}_username"), self.setup.login.get(f"{prefix}_password"))
-        server = looking_up_in(server, self._hosts_file())
+        server = with_hosts_file(server, self._hosts_file())
         return Process(server, role, name, self.names[name], port, self.folder, config, access)
 
 

@@ -18,7 +18,7 @@ from typing import Any
 
 import redis
 
-from lab.background import Background
+from lab.background import BackgroundThread
 from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
 from lab.errors import LabError
@@ -301,7 +301,7 @@ class ExampleSite:
             raise LabError(f"{recording.writes_lost} writes are lost; two masters: {watch.seen}; copies: {copies}")
 
 
-class _TwoMasters(Background):
+class _TwoMasters(BackgroundThread):
     """Looks ten times a second whether two nodes are masters."""
 
     def __init__(self, site: ExampleSite) -> None:

@@ -15,11 +15,11 @@ from pathlib import Path
 
 import redis
 
-from lab.background import Background
+from lab.background import BackgroundThread
 from lab.runners.modules import PYTHON
 from lab.servers.deployment import Deployment
 from lab.servers.process import Process
-from lab.servers.web_server import Answer, Asked, WebServer
+from lab.servers.web_server import Answer, HttpRequest, WebServer
 
 RESTART = Path(__file__).parent / "restart.yml"
 """A file for rolling_maintenance_tasks. Its task asks the `Restarter`, whose address is in the variable `restarter`, to restart a host."""
@@ -40,7 +40,7 @@ module.exit_json(changed=True)
 """
 
 
-def service_managers(folder: Path, restarter: str, hosts: Sequence[str]) -> dict[str, Path]:
+def fake_service_managers(folder: Path, restarter: str, hosts: Sequence[str]) -> dict[str, Path]:
     """Make hosts on which the `Restarter` restarts the services redis-server and redis-sentinel.
 
     Args:
@@ -67,7 +67,7 @@ def managed_inventory(folder: Path, deployment: Deployment, restarter: str) -> t
     `node_file` is the file of a host's first node. The state file is in the folder.
     """
     (folder / "managers").mkdir(exist_ok=True)
-    pythons = service_managers(folder / "managers", restarter, sorted({it.host for it in deployment.processes}))
+    pythons = fake_service_managers(folder / "managers", restarter, sorted({it.host for it in deployment.processes}))
     files = {node.host: node.config_path for node in deployment.nodes()}
     rows = (
         f"redis-{number} ansible_host={host} ansible_python_interpreter={python} node_file={files.get(host, '')}\n"
@@ -78,7 +78,7 @@ def managed_inventory(folder: Path, deployment: Deployment, restarter: str) -> t
     return inventory, {"ANSIBLE_LIBRARY": str(folder / "managers")}
 
 
-class Away(Background):
+class DowntimeTracker(BackgroundThread):
     """Watches which nodes of each master are away. A node is away from the moment before it is stopped until it is in sync again."""
 
     def __init__(self, deployment: Deployment) -> None:
@@ -118,7 +118,7 @@ class Away(Background):
 class Restarter(WebServer):
     """Restarts every server of a host when a maintenance task asks for it, as the machine's own service manager would."""
 
-    def __init__(self, deployment: Deployment, away: Away) -> None:
+    def __init__(self, deployment: Deployment, away: DowntimeTracker) -> None:
         self._deployment = deployment
         self._away = away
         self.restarted: list[str] = []
@@ -128,7 +128,7 @@ class Restarter(WebServer):
         self.keeps_down: set[str] = set()
         super().__init__(self._answer)
 
-    def _answer(self, asked: Asked) -> Answer:
+    def _answer(self, asked: HttpRequest) -> Answer:
         host = asked.path.strip("/")
         if host in self.refuses:
             return 500, b""
@@ -146,11 +146,11 @@ class Restarter(WebServer):
         for node in nodes:
             self.started_with[node] = node.command("INFO", "replication").get("master_port")
         self._away.runs(nodes)
-        look_often([process for process in there if process.role == "sentinel"])
+        shorten_sentinel_info_period([process for process in there if process.role == "sentinel"])
         self.restarted.append(host)
 
 
-def look_often(sentinels: list[Process]) -> None:
+def shorten_sentinel_info_period(sentinels: list[Process]) -> None:
     """Make Sentinels look at the replicas every 500 ms instead of every ten seconds, so that tests need not wait."""
     for sentinel in sentinels:
         # Redis before 7.0 cannot do that.

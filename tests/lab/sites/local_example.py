@@ -20,7 +20,7 @@ from lab.clients.recorder import Recorder
 from lab.runners.playbooks import Workspace
 from lab.servers.binaries import find_server
 from lab.servers.deployment import Deployment
-from lab.sites.host_maintenance import service_managers
+from lab.sites.host_maintenance import fake_service_managers
 
 
 def _cli_script(deployment: Deployment) -> str:
@@ -50,7 +50,7 @@ class LocalExample:
         self._workspace, self.folder = workspace, workspace.folder
         shutil.copytree(source, self.folder, dirs_exist_ok=True)
         (self.folder / "managers").mkdir()
-        pythons = service_managers(self.folder / "managers", restarter, [node.host for node in deployment.nodes()])
+        pythons = fake_service_managers(self.folder / "managers", restarter, [node.host for node in deployment.nodes()])
         hosts = {
             f"redis-{number}": {
                 "ansible_host": node.host,

@@ -40,7 +40,7 @@ def playbook(name: str, **variables: Any) -> dict[str, Any]:
 
 
 @dataclass(frozen=True)
-class Ended:
+class PlayOutcome:
     """How a run has ended.
 
     Attributes:
@@ -74,12 +74,12 @@ class Site:
         path.write_text(content if isinstance(content, str) else json.dumps(content))
         return path
 
-    def run(self, *plays: dict[str, Any], words: str = "", **environment: str) -> Ended:
+    def run(self, *plays: dict[str, Any], words: str = "", **environment: str) -> PlayOutcome:
         """Run a playbook of these plays."""
         self.write("site.yml", list(plays))
         return self.type(f"ansible-playbook -i hosts site.yml {words}", **environment)
 
-    def type(self, command: str, **environment: str) -> Ended:
+    def type(self, command: str, **environment: str) -> PlayOutcome:
         """Run a command. No run of this tree may show a template that Ansible could not fill in."""
         before = self._promotions()
         status, output = self.workspace.type(command, **environment)
@@ -88,7 +88,7 @@ class Site:
         assert is_release or not re.search(r"template error|<< error|has no attribute|Traceback", output), output
         went_on = dict(re.findall(r'"msg": "NEXT (\S+) (\w+)', output))
         corrected = len(re.findall(r"^ +[\d.]+ s +settle .* it is moved again$", output, re.MULTILINE))
-        return Ended(status, " ".join(output.split()), went_on, self._promotions() - before - corrected)
+        return PlayOutcome(status, " ".join(output.split()), went_on, self._promotions() - before - corrected)
 
     def _promotions(self) -> int:
         nodes = (*self.east.nodes(), *self.west.nodes())
@@ -108,7 +108,7 @@ def two_deployments() -> Iterator[tuple[Deployment, Deployment]]:
 
 
 @contextmanager
-def site_of(east: Deployment, west: Deployment, keeps_east: bool = False) -> Iterator[Site]:
+def make_site(east: Deployment, west: Deployment, keeps_east: bool = False) -> Iterator[Site]:
     """A new site on these servers. Each master is on the second host of its group, so the first host of a play does not have it.
 
     With `keeps_east`, the servers of east stay as they are.

@@ -14,15 +14,15 @@ import pytest
 
 from bench.clients import Code, _parser, in_turn
 from bench.clients_table import harm, report
-from lab.clients.libraries import LIBRARIES, find
+from lab.clients.libraries import LIBRARIES, find_library
 from lab.clients.runtimes import RUNTIMES
 from lab.clients.tally import Call, Tally, tally
-from lab.clients.works import Pace, work_of
+from lab.clients.works import Pace, find_workload
 
 
 def counted(name: str, lines: Sequence[str], stored: str = "", moves_ms: Sequence[float] = (100,)) -> list[Tally]:
     """Count lines of the form `NUMBER BEGAN ENDED STATUS TEXT`. A line that begins with `!` is a failed pop."""
-    work = work_of(find("redis-py"), name, Pace(pipeline_writes=2))
+    work = find_workload(find_library("redis-py"), name, Pace(pipeline_writes=2))
     key = work.writers[0].key
     printed = [key + "!" * line.startswith("!") + "\t" + line.lstrip("!").replace(" ", "\t") for line in lines]
     calls = [call for call in map(Call.parse, printed) if call]
@@ -85,7 +85,7 @@ def test_what_a_library_prints_itself_is_no_call() -> None:
 
 
 def test_libraries_can_share_a_deployment() -> None:
-    keys = [lane.key for it in LIBRARIES for work in it.works for lane in work_of(it, work, Pace()).writers]
+    keys = [lane.key for it in LIBRARIES for work in it.works for lane in find_workload(it, work, Pace()).writers]
     assert len(keys) == len(set(keys))
     assert {library.runtime for library in LIBRARIES} == set(RUNTIMES)
 
@@ -143,7 +143,7 @@ def test_what_fails_the_run() -> None:
 
 
 def test_a_lock_writes_nothing_and_counts_its_stops() -> None:
-    work = work_of(find("redisson"), "lock", Pace())
+    work = find_workload(find_library("redisson"), "lock", Pace())
     key = work.writers[0].key
     (found,) = tally(work, [Call(key, 1, 110, 130, "ok"), Call(key, 2, 140, 160, "stopped", "held")], {}, [100])
     assert (found.acknowledged, found.lost, found.errors, found.stops) == (1, 0, [], ["held"])

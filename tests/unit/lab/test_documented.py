@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from lab.runners.return_docs import mismatches
+from lab.runners.return_docs import return_doc_mismatches
 
 DOCUMENTED = {
     "name": {"type": "str"},
@@ -38,8 +38,8 @@ RIGHT: dict[str, Any] = {"name": "a", "count": 1, "words": ["b"], "rows": [{"up"
     ],
 )
 def test_mismatches(changes: dict[str, Any], expected: list[str]) -> None:
-    assert mismatches({**RIGHT, **changes}, DOCUMENTED) == expected
+    assert return_doc_mismatches({**RIGHT, **changes}, DOCUMENTED) == expected
 
 
 def test_a_missing_key() -> None:
-    assert mismatches({}, {"name": {"type": "str"}}) == ["name is documented and not returned"]
+    assert return_doc_mismatches({}, {"name": {"type": "str"}}) == ["name is documented and not returned"]

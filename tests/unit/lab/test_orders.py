@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from lab.faults.write_commands import changes, commands_of
+from lab.faults.write_commands import mutating_commands, parse_commands
 
 
 def message(*commands: str) -> bytes:
@@ -20,7 +20,7 @@ def message(*commands: str) -> bytes:
 
 
 def test_commands_are_read_as_a_server_reads_them() -> None:
-    assert commands_of(message("MULTI") + message("SET key *2\r\n")) == [["MULTI"], ["SET", "key", "*2\r\n"]]
+    assert parse_commands(message("MULTI") + message("SET key *2\r\n")) == [["MULTI"], ["SET", "key", "*2\r\n"]]
 
 
 @pytest.mark.parametrize(
@@ -39,7 +39,7 @@ def test_commands_are_read_as_a_server_reads_them() -> None:
     ],
 )
 def test_what_changes_something(command: str) -> None:
-    assert changes(commands_of(message(command))) == [command.split(" ")]
+    assert mutating_commands(parse_commands(message(command))) == [command.split(" ")]
 
 
 @pytest.mark.parametrize(
@@ -57,9 +57,11 @@ def test_what_changes_something(command: str) -> None:
     ],
 )
 def test_what_only_asks(command: str) -> None:
-    assert changes(commands_of(message(command))) == []
+    assert mutating_commands(parse_commands(message(command))) == []
 
 
 def test_a_transaction_that_is_thrown_away_changes_nothing() -> None:
-    assert changes(commands_of(message("REPLICAOF NO ONE", "DISCARD"))) == []
-    assert changes(commands_of(message("INFO replication", "REPLICAOF NO ONE", "EXEC"))) == [["REPLICAOF", "NO", "ONE"]]
+    assert mutating_commands(parse_commands(message("REPLICAOF NO ONE", "DISCARD"))) == []
+    assert mutating_commands(parse_commands(message("INFO replication", "REPLICAOF NO ONE", "EXEC"))) == [
+        ["REPLICAOF", "NO", "ONE"]
+    ]

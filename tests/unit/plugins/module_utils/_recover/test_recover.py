@@ -18,8 +18,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors im
 from unit.faults import Killed
 from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node, Sentinel, sentinel_id
 
-from lab.faults.random_outages import break_down, recover_and_judge
-from lab.runners.remedies import all_printed, pastes_unsaid_loss, words_besides_commands
+from lab.faults.random_outages import inject_random_faults, recover_and_verify
+from lab.runners.remedies import offers_accept_loss_without_warning, printed_commands, words_besides_commands
 
 A, B, C = map(str, NODES)
 HELD = {**USUAL, "masteruser": "redis_ha.sentinel:hold:1::", "masterauth": "redis_ha.sentinel:hold"}
@@ -28,7 +28,7 @@ BARRED = {**HELD, "masteruser": "redis_ha.sentinel:hold:1:100u:", "replica-prior
 
 def broken(seed):
     model = Model(modern=seed % 3 != 0)
-    break_down(model, seed)
+    inject_random_faults(model, seed)
     return model
 
 
@@ -74,7 +74,7 @@ def once(model, word, action):
 
 @pytest.mark.parametrize("seeds", [range(100), pytest.param(range(100, 1000), marks=pytest.mark.exhaustive)], ids=str)
 def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seeds):
-    ends = Counter(recover_and_judge(broken(seed), seed) for seed in seeds)
+    ends = Counter(recover_and_verify(broken(seed), seed) for seed in seeds)
     assert ends["switched"] > len(seeds) / 3, "refusing everything would discard nothing, too"
     assert ends["target_needed"] > len(seeds) / 10
 
@@ -1150,9 +1150,9 @@ def test_a_refusal_is_short_leaves_no_held_node_promotable_and_its_commands_make
             continue
         refusals += 1
         assert len(words_besides_commands(result)) <= 70, result["msg"]
-        assert not pastes_unsaid_loss(result["msg"]), result["msg"]
+        assert not offers_accept_loss_without_warning(result["msg"]), result["msg"]
         for _command in range(2):
-            for _module, printed in all_printed(result["msg"])[:1]:
+            for _module, printed in printed_commands(result["msg"])[:1]:
                 flags = {name: printed.get(name) == "true" for name in ("accept_loss", "keep_diverged")}
                 named = {"target": printed["target"]} if "target" in printed else {}
                 result = model.recover(nodes=filter(None, printed.get("nodes", "").split(",")), **named, **flags)
