@@ -57,7 +57,7 @@ class Node:
     started_s: float = 0.0
     killed_s: float = 0.0
     loads_until_s: float = 0.0
-    mutating_commands: int = 0
+    changes: int = 0
     saves: int = 0
     served: int = 0
     loaded: int = 0
