@@ -30,8 +30,9 @@ NOX := python -m nox --noxfile tests/tools/noxfile.py
 IN_PAIRS := --jobs=2 --output-sync --keep-going --no-print-directory
 OTHER_LINTERS := sanity lint artifact docs floor changelog licences
 LINTERS := $(OTHER_LINTERS) types style
-HALVED := contract timed integration molecule
-SUITES := unit $(HALVED)
+CI_LINTERS := sanity-ci lint floor changelog licences
+STAGES := contract timed modules playbooks molecule
+SUITES := unit contract timed integration molecule
 BY_PIP_ALONE := style types unit
 # With UNIT=coverage, make test runs the same unit tests with the newest Python, and measures their coverage.
 UNIT := unit
@@ -58,18 +59,22 @@ quick: setup-quick  ## Run ruff, shellcheck, mypy and the quick unit tests; need
 
 .PHONY: test
 test: setup-test  ## Run ruff, mypy, the unit and contract tests, and the smoke tests on real servers; needs no root
-	@$(NOX) -s style types $(UNIT) $(HALVED:=-smoke)
+	@$(NOX) -s style types $(UNIT) $(STAGES:=-smoke)
+
+.PHONY: test-ci
+test-ci: setup  ## Run what CI runs after make test: the tests marked ci, a network partition, ansible-lint and sanity
+	@$(NOX) -s $(STAGES:=-ci); tests=$$?; $(MAKE) $(IN_PAIRS) $(CI_LINTERS) && exit $$tests
 
 .PHONY: test-rest
-test-rest: setup  ## Run what else a pull request must pass: the other linters, and the main tests of each suite
-	@$(NOX) -s $(HALVED:=-rest); tests=$$?; $(MAKE) $(IN_PAIRS) $(OTHER_LINTERS) && exit $$tests
+test-rest: setup  ## Run all linters and main tests that make test leaves out; takes about an hour
+	@$(NOX) -s $(STAGES:=-rest); tests=$$?; $(MAKE) $(IN_PAIRS) $(OTHER_LINTERS) && exit $$tests
 
 .PHONY: test-all
 test-all: setup  ## Run all parts, one after the other; takes many hours
 	@$(NOX) -t part
 
 .PHONY: part
-part: setup  ## Run one part of all tests, as CI does each night; PART=roles, or without PART list them
+part: setup  ## Run one part of all tests; PART=roles, or without PART list them
 	@$(if $(PART),$(NOX) -s $(PART:%=part-%) -- $(ARGS),python tests/tools/parts.py)
 
 .PHONY: mutants
@@ -82,10 +87,10 @@ linters: setup  ## Run all linters in parallel
 
 # These install no system package.
 $(BY_PIP_ALONE): setup-quick
-$(filter-out $(BY_PIP_ALONE),$(LINTERS) $(SUITES)): setup
+$(filter-out $(BY_PIP_ALONE),$(LINTERS) $(SUITES)) sanity-ci: setup
 
-.PHONY: $(LINTERS)
-$(LINTERS):
+.PHONY: $(LINTERS) sanity-ci
+$(LINTERS) sanity-ci:
 	@$(NOX) -s $@
 
 .PHONY: $(SUITES)

@@ -22,6 +22,8 @@ ansible:
       localhost_warning: false
       nocows: true
       retry_files_enabled: false
+      # A Docker engine can deadlock. The scenario then fails instead of hanging.
+      task_timeout: 600
     inventory:
       unparsed_warning: false
     connection:

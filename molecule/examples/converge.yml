@@ -9,6 +9,7 @@
       ansible.builtin.raw: >-
         cd "$LAB_ROOT" && LAB_HOSTS={{ dict(groups.examples | zip(groups.examples | map('extract', hostvars, 'address'))) | to_json | quote }}
         {{ ansible_playbook_python }} -m pytest --tb=short --numprocesses=2 --dist=loadscope tests/over_ssh/test_example_site.py
+      timeout: 3600
       changed_when: true
       delegate_to: localhost
       vars:

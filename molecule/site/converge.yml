@@ -9,6 +9,7 @@
       ansible.builtin.raw: >-
         cd "$LAB_ROOT" && LAB_HOSTS={{ dict(groups.site | zip(outer | zip(inner))) | to_json | quote }}
         {{ ansible_playbook_python }} -m pytest --tb=short --numprocesses=0 -m "${LAB_MARKERS:-}" tests/over_ssh/test_playbooks_over_ssh.py
+      timeout: 3600
       changed_when: true
       delegate_to: localhost
       vars:

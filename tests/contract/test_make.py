@@ -37,6 +37,8 @@ IN_SENTENCES = [
 ]
 COMMANDS = sorted({*IN_BLOCKS, *IN_SENTENCES})
 PROGRAMS = ("python", "pytest")
+STAGES = ("contract", "timed", "modules", "playbooks", "molecule")
+CI_LINTERS = ("style", "types", "sanity-ci", "lint", "floor", "changelog", "licences")
 
 
 @pytest.fixture(scope="module")
@@ -172,28 +174,39 @@ def sessions_in(calls: list[list[str]]) -> list[str]:
 
 def test_ci_installs_everything_and_runs_each_linter_and_both_halves_of_every_suite(tmp_path: Path) -> None:
     code, calls = run_ci(tmp_path)
-    halved = ("contract", "timed", "integration", "molecule")
-    halves = [f"{suite}-{half}" for suite in halved for half in ("smoke", "rest")]
+    stages = [f"{stage}-{scope}" for stage in STAGES for scope in ("smoke", "ci")]
     assert (code, calls[0]) == (0, ["setup.sh", "dev"])
-    assert sorted(sessions_in(calls)) == sorted([*LINTERS, "coverage", *halves])
+    assert sorted(sessions_in(calls)) == sorted([*CI_LINTERS, "coverage", *stages])
 
 
-@pytest.mark.parametrize("failing", ["timed-smoke", "timed-rest", "integration-rest", "sanity"])
+def test_make_test_and_test_rest_run_every_linter_and_stage(typed: Mapping[str, list[list[str]]]) -> None:
+    stages = [f"{stage}-{scope}" for stage in STAGES for scope in ("smoke", "rest")]
+    assert sorted(sessions_in([*typed["make test"], *typed["make test-rest"]])) == sorted([*LINTERS, "unit", *stages])
+
+
+@pytest.mark.parametrize("failing", ["timed-smoke", "timed-ci", "modules-ci", "sanity"])
 def test_ci_fails_if_one_session_fails_and_still_runs_the_others(failing: str, tmp_path: Path) -> None:
     code, calls = run_ci(tmp_path, f'case "$*" in *{failing}*) exit 1; esac')
     assert code == 1
-    assert {"timed-smoke", "timed-rest", *LINTERS} <= set(sessions_in(calls))
+    assert {"timed-smoke", "timed-ci", *CI_LINTERS} <= set(sessions_in(calls))
 
 
 @pytest.mark.parametrize(
     ("failing", "line"),
     [
-        ("integration-rest", "FAILED tests/test_a.py::test_b - assert 1 == 2"),
+        ("modules-ci", "FAILED tests/test_a.py::test_b - assert 1 == 2"),
         ("sanity", "nox > Session sanity failed."),
     ],
 )
 def test_the_last_lines_of_ci_name_what_failed(failing: str, line: str, tmp_path: Path) -> None:
     run_ci(tmp_path, f'seq 100; case "$*" in *{failing}*) echo "{line}" >&2; exit 1; esac')
+    assert line in (tmp_path / "output").read_text().splitlines()[-5:]
+
+
+def test_green_ci_reports_a_restarted_lab_in_its_last_lines(tmp_path: Path) -> None:
+    line = "deployment.py:1: RuntimeWarning: the lab failed to start, and is started once more: port 1 is in use"
+    code, _calls = run_ci(tmp_path, f'case "$*" in *modules-smoke*) echo "{line}"; esac; seq 100')
+    assert code == 0
     assert line in (tmp_path / "output").read_text().splitlines()[-5:]
 
 

@@ -20,7 +20,7 @@ from tools.suites import LINTERS, SUITES, UNIT, Pytest
 
 from lab.checkout import CHECKOUT, tracked_files
 
-pytestmark = pytest.mark.tooling
+pytestmark = [pytest.mark.tooling, pytest.mark.ci]
 
 STEPS = [step for steps in PARTS.values() for step in steps]
 
@@ -101,3 +101,11 @@ def test_publishing_waits_for_ci_and_for_all_parts() -> None:
     assert called == ["test.yml", "nightly.yml"]
     assert all("workflow_call" in workflow(name)["on"] for name in called)
     assert workflow("test.yml")["jobs"]["test"]["steps"][-1]["run"] == ".ci/run"
+
+
+def test_contributing_names_existing_parts_for_every_private_package() -> None:
+    table = (CHECKOUT / "CONTRIBUTING.md").read_text().split("### Which part to run")[1].split("\n## ")[0]
+    rows = re.findall(r"^\| (`.*) \| (.*) \|$", table, re.MULTILINE)
+    folders, named = (set(" ".join(column).split("`")[1::2]) for column in zip(*rows, strict=True))
+    assert {path.name for path in CHECKOUT.glob("plugins/*_utils/_[a-z]*")} <= folders
+    assert set(parts.FILES) <= named <= set(PARTS)

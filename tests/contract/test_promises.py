@@ -12,14 +12,18 @@ from pathlib import Path
 
 import pytest
 from tools import scenarios
-from tools.suites import LINTERS, SUITES
+from tools.suites import STAGES, SUITES
 
-pytestmark = pytest.mark.tooling
+pytestmark = [pytest.mark.tooling, pytest.mark.ci]
 
 ROOT = Path(__file__).resolve().parents[2]
-TABLE = (ROOT / "docs/internals/testing.md").read_text().split("## Which promise is proved where")[1]
-ROWS = [line.split("|")[1:-1] for line in TABLE.splitlines() if line.startswith("| ")][1:]
-LINTED_BY = {word for steps in LINTERS.values() for step in steps for word in step.words()}
+TABLES = (ROOT / "docs/internals/testing.md").read_text().split("## Which promise is proved where")[1]
+CI_ROWS, OTHER_ROWS = (
+    [line.split("|")[1:-1] for line in table.splitlines() if line.startswith("| ")][1:]
+    for table in TABLES.split("### Other promises")
+)
+ROWS = [*CI_ROWS, *OTHER_ROWS]
+CI_SCOPES = ("smoke", "ci")
 
 
 def paths(cell: str) -> list[str]:
@@ -31,12 +35,16 @@ def paths(cell: str) -> list[str]:
 @pytest.fixture(scope="module")
 def selected() -> set[str]:
     """The files of the table that have a test in `.ci/run`."""
-    named = {path for _promise, proofs, _further in ROWS for path in paths(proofs)}
-    tests = sorted(path for path in named - LINTED_BY if path.startswith("tests/") and (ROOT / path).exists())
-    halves = [
-        SUITES[f"{suite}-{scope}"][0].markers for suite in ("timed", "integration") for scope in ("smoke", "rest")
-    ]
-    markers = " or ".join(f"({half})" for half in halves)
+    named = {path for _promise, proofs, _further in CI_ROWS for path in paths(proofs)}
+    tests = sorted(path for path in named if path.startswith("tests/") and (ROOT / path).exists())
+    stages = [SUITES[f"{stage}-{scope}"][0].markers for stage in STAGES for scope in CI_SCOPES]
+    return {
+        *files_with_tests([it for it in tests if "/integration/" in it], " or ".join(f"({it})" for it in stages)),
+        *files_with_tests([it for it in tests if "/integration/" not in it], SUITES["contract-smoke"][0].markers),
+    }
+
+
+def files_with_tests(tests: list[str], markers: str) -> set[str]:
     command = [sys.executable, "-m", "pytest", "--collect-only", "-qq", "--assert=plain", "-m", markers, *tests]
     collected = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert collected.returncode == 0, collected.stdout[-4000:]
@@ -51,9 +59,11 @@ def test_every_proof_exists() -> None:
 
 def test_ci_proves_every_promise(selected: set[str]) -> None:
     folders = {str(Path(file).parent) for file in selected}
-    halves = [*SUITES["molecule-smoke"], *SUITES["molecule-rest"]]
-    names = [name for step in halves for name in scenarios.scenarios_of(step.words()[2:])]
-    assert sorted(names) == sorted(scenarios.MAIN)
-    run = selected | folders | LINTED_BY | {f"molecule/{name}" for name in names}
-    assert [promise for promise, proofs, _further in ROWS if not paths(proofs)] == []
-    assert [path for _promise, proofs, _further in ROWS for path in paths(proofs) if path not in run] == []
+    main, in_ci = (
+        [name for scope in scopes for name in scenarios.scenarios_of(SUITES[f"molecule-{scope}"][0].words()[2:])]
+        for scopes in (("smoke", "rest"), CI_SCOPES)
+    )
+    assert sorted(main) == sorted(scenarios.MAIN)
+    run = selected | folders | {f"molecule/{name}" for name in in_ci}
+    assert [promise for promise, proofs, *_further in ROWS if not paths(proofs)] == []
+    assert [path for _promise, proofs, _further in CI_ROWS for path in paths(proofs) if path not in run] == []

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
+import socket
 from collections import Counter
 from pathlib import Path
 from unittest.mock import Mock
@@ -17,6 +19,8 @@ import yaml
 from tools import scenarios
 from tools.scenarios import SCENARIO_NUMBERS
 
+from lab.containers.docker_cli import DockerCommandError, docker
+from lab.errors import NotAvailableError
 from lab.machine_load import HOST_TOO_SLOW
 
 pytestmark = pytest.mark.tooling
@@ -56,6 +60,7 @@ def test_the_scenario_failover_knows_a_slow_machine_by_the_same_words_as_other_t
     ("words", "images", "run", "markers"),
     [
         (["test"], ["redis-7.0"], [[]], ""),
+        (["ci"], ["redis-7.0", "redis-8.0"], [["partition"]], ""),
         (["rest"], [], [["site", "partition", "on_sentinel_host"]], "not exhaustive"),
         ([], [], [[], ["site", "partition", "on_sentinel_host"]], "not exhaustive"),
         (["test", "-s", "site"], [], [["site"]], ""),
@@ -76,3 +81,10 @@ def test_the_words_choose_images_scenarios_and_markers(
     assert list(build.call_args.args[3]) == images
     assert [re.findall(r" -s (\w+)", " ".join(call.args[0])) for call in molecule.call_args_list] == run
     assert os.environ["LAB_MARKERS"] == markers
+
+
+def test_docker_command_fails_if_the_engine_never_answers() -> None:
+    if not shutil.which("docker"):
+        raise NotAvailableError("Docker's client is missing: sudo apt-get install docker.io")
+    with socket.create_server(("127.0.0.1", 0)) as stuck, pytest.raises(DockerCommandError, match="did not end within"):
+        docker(f"tcp://127.0.0.1:{stuck.getsockname()[1]}", "ps", timeout_s=1)

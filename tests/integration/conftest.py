@@ -61,6 +61,8 @@ PARTS = tuple(
     )
 )
 """Groups of tests that run in one process each, apart from the rest of their file. As one piece, such a file would end long after all others."""
+WITHOUT_PLAYBOOKS = tuple(HERE + beginning for beginning in ("bench/", "lab/", "modules/", "pages/test_emergency.py"))
+"""Tests that call modules or servers directly, unless they take the fixture `workspace`. All others count as playbook tests."""
 
 
 @pytest.fixture(scope="module")
@@ -110,6 +112,14 @@ def mark_further_versions(items: list[pytest.Item]) -> None:
             item.add_marker(pytest.mark.exhaustive)
 
 
+def mark_playbooks(items: list[pytest.Item]) -> None:
+    """Mark the tests that run Ansible itself, so that they get a stage of their own."""
+    for item in items:
+        has_workspace = "workspace" in getattr(item, "fixturenames", ())
+        if item.nodeid.startswith(HERE) and (has_workspace or not item.nodeid.startswith(WITHOUT_PLAYBOOKS)):
+            item.add_marker(pytest.mark.playbook)
+
+
 # The markers must be there before pytest selects by them.
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -118,6 +128,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     Those single tests mostly wait for Sentinel's timers, so they run before the playbooks keep the processor busy.
     """
     mark_further_versions(items)
+    mark_playbooks(items)
     sizes = Counter(unit_of(item.nodeid) for item in items)
     limits_s: dict[str, float] = {}
     for item in items:

@@ -20,8 +20,9 @@ import yaml
 from lab import Deployment
 from lab.awx.jobs import survey_answers
 from lab.checkout import CHECKOUT, copy_tracked, git
+from lab.containers.docker_cli import BUILD_TIMEOUT_S, docker
 from lab.containers.images import CERTIFICATES, REPOSITORY, Image, build, ensure_base_image, pull_if_missing
-from lab.containers.leftovers import RUN_LABEL, docker
+from lab.containers.leftovers import RUN_LABEL
 from lab.errors import NotAvailableError, may_skip
 from lab.runners.manual_pages import documented_command
 from lab.runners.playbooks import AWX
@@ -48,7 +49,15 @@ def base_image(docker_host: str, tmp_path: Path) -> str:
     context.mkdir()
     shutil.copy(CERTIFICATES, context)
     shutil.copy(CHECKOUT / "tests/images/for-awx.Dockerfile", context / "Dockerfile")
-    docker(docker_host, "build", "--force-rm", "--network=host", f"--tag={STAND_IN}", str(context))
+    docker(
+        docker_host,
+        "build",
+        "--force-rm",
+        "--network=host",
+        f"--tag={STAND_IN}",
+        str(context),
+        timeout_s=BUILD_TIMEOUT_S,
+    )
     return STAND_IN
 
 

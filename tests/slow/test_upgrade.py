@@ -11,8 +11,9 @@ import pytest
 import redis
 
 from lab.clients.recorder import Recorder
+from lab.containers.docker_cli import BUILD_TIMEOUT_S, docker
 from lab.containers.images import Image, build
-from lab.containers.leftovers import RUN_LABEL, docker
+from lab.containers.leftovers import RUN_LABEL
 from lab.runners.manual_pages import documented_command
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
@@ -62,7 +63,7 @@ def ports(docker_host: str, run_name: str) -> Iterator[tuple[int, int]]:
                 sentinel_port=sentinel_port,
                 follows="" if host == HOSTS[0] else f"replicaof {HOSTS[0]} {node_port}",
             )
-            docker(docker_host, "exec", name, "sh", "-ec", script)
+            docker(docker_host, "exec", name, "sh", "-ec", script, timeout_s=BUILD_TIMEOUT_S)
         yield node_port, sentinel_port
 
 

@@ -104,6 +104,9 @@ COVERAGE = replace(UNIT, options=["--cov", "--cov-report="], case=ENDS[1])
 CONTRACT = Pytest(["tests/contract"], variables=_IN_AMPLE_MEMORY)
 # These tests often wait for servers. tests/integration/conftest.py says which of them share a process.
 INTEGRATION = Pytest(["tests/integration"], processes=6, variables=_IN_AMPLE_MEMORY)
+# Ansible keeps a core busy, which upsets the tests that depend on the servers' timers. So the two never run together.
+MODULES = INTEGRATION.only("not playbook")
+PLAYBOOKS = replace(INTEGRATION.only("playbook"), processes=3)
 # One at a time: the module promotes a replica itself only if it is not held up for a twentieth of a second.
 TIMED = Pytest(["tests/integration"], "timed", processes=0, variables=_IN_MEMORY)
 
@@ -118,24 +121,31 @@ def on_further_servers(tests: Pytest) -> Pytest:
     )
 
 
+STAGES = {"timed": TIMED, "modules": MODULES, "playbooks": PLAYBOOKS}
+"""The integration tests, in the order in which they run."""
+SCOPES = {"smoke": "smoke", "ci": "ci and not smoke", "rest": "not smoke"}
+"""The markers of the integration tests in `make test`, `make test-ci` and `make test-rest`."""
+
 SUITES: Mapping[str, Sequence[Step]] = {
     "unit": [UNIT.only(MAIN)],
     # `make test` runs the files that this one leaves out.
     "unit-quick": [replace(UNIT.only(MAIN), options=["-q", *(f"--ignore={path}" for path in NOT_QUICK)])],
     "coverage": [COVERAGE.only(MAIN)],
-    # `make test` runs the smoke half of the next four suites, and `make test-rest` the other half.
     "contract": [CONTRACT.only(MAIN)],
     "contract-smoke": [CONTRACT.only(MAIN).only("not tooling")],
+    "contract-ci": [replace(CONTRACT.only(MAIN).only("tooling and ci"), processes=0)],
     "contract-rest": [CONTRACT.only(MAIN).only("tooling")],
     "timed": [TIMED.only(MAIN)],
-    "timed-smoke": [TIMED.only(MAIN).only("smoke")],
-    "timed-rest": [TIMED.only(MAIN).only("not smoke")],
     "integration": [INTEGRATION.only(MAIN)],
-    # Each process has to collect all tests first, so six do not pay for a few tests.
-    "integration-smoke": [replace(INTEGRATION.only(MAIN).only("smoke"), processes=4)],
-    "integration-rest": [INTEGRATION.only(MAIN).only("not smoke")],
+    **{
+        f"{stage}-{scope}": [tests.only(MAIN).only(markers)]
+        for stage, tests in STAGES.items()
+        for scope, markers in SCOPES.items()
+    },
+    "sanity-ci": [Program(f"python tests/tools/sanity.py --only {ENDS[0].core}")],
     "molecule": [Program(SCENARIOS)],
     "molecule-smoke": [Program(f"{SCENARIOS} test")],
+    "molecule-ci": [Program(f"{SCENARIOS} ci")],
     "molecule-rest": [Program(f"{SCENARIOS} rest")],
     "slow": [Pytest(["tests/slow"], processes=0)],
     "servers": [on_further_servers(TIMED), on_further_servers(INTEGRATION)],

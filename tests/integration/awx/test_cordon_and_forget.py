@@ -46,6 +46,7 @@ def priorities(deployment: Deployment) -> list[int]:
     return [priority(node) for name in ("shop", "mail") for node in deployment.nodes(name) if node.host == HOST]
 
 
+@pytest.mark.ci
 def test_every_node_of_a_host_is_cordoned_and_that_is_on_record(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
@@ -99,6 +100,7 @@ def test_a_server_in_use_is_not_forgotten(deployment: Deployment, workspace: Wor
     assert (run.status, run.artifacts["redis_ha_forget"]["error"]) == ("failed", "server_in_use")
 
 
+@pytest.mark.ci
 def test_a_replica_that_is_gone_is_forgotten(workspace: Workspace) -> None:
     with Deployment(sentinels=1, down_after_ms=2000) as deployment:
         deployment.ask_every_second()

@@ -86,6 +86,7 @@ def window(deployment: Deployment, workspace: Workspace, injected: dict[str, str
     return Workflow("Sentinel maintenance window", workspace, injected, **asked, **answers)
 
 
+@pytest.mark.ci
 def test_the_workflow_plans_then_makes_the_move_that_was_approved(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:

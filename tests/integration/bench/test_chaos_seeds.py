@@ -32,6 +32,7 @@ _DOWN_AFTER_MS = 30_000
 
 
 @pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.ci
 def test_a_seed_keeps_the_promise(seed: int, tmp_path: Path) -> None:
     plan = plan_of(seed)
     assert [str(fault) for fault in plan.faults] == [SEEDS[seed]]

@@ -325,6 +325,7 @@ def test_five_deployments_in_one_inventory(five: dict[str, Deployment], workspac
     assert len(found.groups["redis_masters"]) == len(found.groups["redis_sentinels"]) == 5
 
 
+@pytest.mark.ci
 def test_a_server_that_quotes_the_password_does_not_put_it_into_the_inventory(
     workspace: Workspace, tmp_path: Path
 ) -> None:

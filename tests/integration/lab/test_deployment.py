@@ -302,10 +302,19 @@ def test_an_exception_ends_everything() -> None:
 
 def test_a_server_that_does_not_start_is_reported_with_its_log() -> None:
     deployment = Deployment(node_config=["no-such-directive yes"])
-    with pytest.raises(LabError, match="no-such-directive"):
+    with pytest.warns(RuntimeWarning, match="failed to start"), pytest.raises(LabError, match="no-such-directive"):
         deployment.start()
     assert not any(process.alive for process in deployment.processes)
     assert not deployment.folder.exists()
+
+
+def test_failed_start_is_repeated_once_with_a_warning() -> None:
+    bad_lines = iter([["no-such-directive yes"]])
+    with (
+        pytest.warns(RuntimeWarning, match="(?s)the lab failed to start.*no-such-directive"),
+        Deployment(node_config=lambda _slot: next(bad_lines, [])) as deployment,
+    ):
+        assert [process.alive for process in deployment.processes] == [True] * 6
 
 
 def test_waiting_in_vain_says_what_is_missing() -> None:

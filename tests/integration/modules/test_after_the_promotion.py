@@ -50,6 +50,7 @@ def rewrites(deployment: Deployment) -> list[Any]:
     return [node.command("INFO", "commandstats").get("cmdstat_config|rewrite") for node in deployment.nodes()]
 
 
+@pytest.mark.ci
 def test_files_that_cannot_be_written_fail_module_and_drain_alike_until_they_can() -> None:
     with Deployment("redis-7.0", host=HOSTS) as deployment:
         deployment.ask_every_second()
@@ -94,6 +95,7 @@ def test_no_file_is_rewritten_if_the_caller_forbids_it() -> None:
 
 
 @pytest.mark.parametrize("replicas", [1, 2])
+@pytest.mark.ci
 def test_the_next_run_saves_the_roles_that_a_killed_one_has_not(replicas: int) -> None:
     def kill() -> None:
         raise KilledError
@@ -110,6 +112,7 @@ def test_the_next_run_saves_the_roles_that_a_killed_one_has_not(replicas: int) -
 
 
 @pytest.mark.parametrize("moment", ["follow", "settle"])
+@pytest.mark.ci
 def test_an_old_master_that_restarts_as_a_master_is_demoted_by_the_run(moment: str) -> None:
     with Deployment("redis-7.0") as deployment:
         old = deployment.master()
@@ -131,6 +134,7 @@ def test_an_old_master_that_restarts_as_a_master_is_demoted_by_the_run(moment: s
         assert_roles_are_saved(deployment)
 
 
+@pytest.mark.ci
 def test_an_old_master_with_the_last_copy_is_not_demoted() -> None:
     with Deployment("redis-7.0", replicas=1) as deployment:
         old, (new,) = deployment.master(), deployment.replicas()
@@ -176,6 +180,7 @@ def test_the_write_pause_lasts_until_the_new_master_has_the_replicas_that_it_dem
         assert new.command("SET", "key", "1")
 
 
+@pytest.mark.ci
 def test_a_new_master_that_never_takes_writes_is_the_first_thing_said() -> None:
     with Deployment("redis-7.0", replicas=1, node_config=["min-replicas-to-write 1"]) as deployment:
         (new,) = deployment.replicas()

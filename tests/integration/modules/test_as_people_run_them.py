@@ -40,7 +40,7 @@ int RedisModule_OnLoad(void **context) {
 
 
 def servers(*usual: str, since: str = "") -> list[Any]:
-    """Every server, or those from Redis `since` on. Only the usual ones run in `.ci/run`."""
+    """Every server, or those from Redis `since` on. All but the usual ones are exhaustive."""
     specs = [it for it in specs_to_test(*known_specs()) if not it.startswith("redis") or it >= f"redis-{since}"]
     return [it if it in usual else pytest.param(it, marks=pytest.mark.exhaustive) for it in specs]
 

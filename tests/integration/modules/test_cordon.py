@@ -48,6 +48,7 @@ def priorities(deployment: Deployment) -> dict[str, int]:
     return {node.address: priority(node) for name in deployment.master_names for node in deployment.nodes(name)}
 
 
+@pytest.mark.ci
 def test_every_node_of_a_host_is_cordoned_shown_and_restored_exactly(deployment: Deployment) -> None:
     host = deployment.master().host
     master, replica = deployment.master(), next(it for it in deployment.nodes(OTHER) if it.host == host)
@@ -92,6 +93,7 @@ def test_moves_and_checks_respect_it_also_on_the_host_of_the_master(deployment: 
     assert f"{old.address} cannot be promoted: it is cordoned" in refused["msg"]
 
 
+@pytest.mark.ci
 def test_it_lasts_over_a_restart_or_a_note_says_so(deployment: Deployment) -> None:
     saved, unsaved = deployment.replicas()
     assert cordon(deployment, saved)["notes"] == []

@@ -49,6 +49,7 @@ def outcomes(result: dict[str, Any]) -> dict[str, str]:
     return {master["name"]: master["outcome"] for master in result["masters"]}
 
 
+@pytest.mark.ci
 def test_unknown_hosts_are_one_clear_error_and_change_nothing(three_hosts: Deployment) -> None:
     before = hosts_of(three_hosts)
     result = drain(three_hosts, "127.0.0.77")
@@ -57,6 +58,7 @@ def test_unknown_hosts_are_one_clear_error_and_change_nothing(three_hosts: Deplo
     assert hosts_of(three_hosts) == before
 
 
+@pytest.mark.ci
 def test_check_mode_says_who_would_go_where_and_moves_nothing(three_hosts: Deployment) -> None:
     result = drain(three_hosts, A, check_mode=True)
     assert result["counts"] == {"planned": 5}
@@ -65,6 +67,7 @@ def test_check_mode_says_who_would_go_where_and_moves_nothing(three_hosts: Deplo
     assert set(hosts_of(three_hosts).values()) == {A}
 
 
+@pytest.mark.ci
 def test_masters_leave_under_load_and_one_that_cannot_does_not_stop_them(three_hosts: Deployment) -> None:
     """`BLOCKED` has no replica that may be promoted, so only a second run moves it. The run obeys `targets`, and no acknowledged write is lost."""
     for replica in three_hosts.replicas(BLOCKED):

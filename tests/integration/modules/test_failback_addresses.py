@@ -9,6 +9,8 @@ import shlex
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from lab import Deployment
 from lab.runners.modules import run_module
 from lab.runners.remedies import follow_remedy
@@ -31,6 +33,7 @@ def replicas_listed(deployment: Deployment) -> set[int]:
     return {sum(bool(it["runid"]) and it["flags"] == "slave" for it in table) for table in rows}
 
 
+@pytest.mark.ci
 def test_the_remedy_for_a_second_listing_keeps_the_address_that_the_failback_names() -> None:
     # The master is monitored at 127.0.0.2, and its connections come from 127.0.0.1.
     two_addresses = ["bind 127.0.0.2 127.0.0.1", 'bind-source-addr ""']
@@ -55,6 +58,7 @@ def test_the_remedy_for_a_second_listing_keeps_the_address_that_the_failback_nam
         assert deployment.master() is old
 
 
+@pytest.mark.ci
 def test_a_failback_to_a_node_that_announces_its_name_has_no_warning(tmp_path: Path) -> None:
     # As between real hosts, no setting shows the source address of a connection to ::1.
     hosts = tmp_path / "hosts"

@@ -102,6 +102,7 @@ def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
     assert copying.master().command("GET", "late") == "acknowledged"
 
 
+@pytest.mark.ci
 def test_a_write_that_the_copy_has_overwritten_is_told(copying: Deployment) -> None:
     """Somebody ends the pause, which no clock shows. Then this host stands still until the copy has come."""
     master, replicas = copying.master(), copying.replicas()
@@ -116,6 +117,7 @@ def test_a_write_that_the_copy_has_overwritten_is_told(copying: Deployment) -> N
     assert copying.master() is master
 
 
+@pytest.mark.ci
 def test_the_next_run_does_not_take_the_copy_for_a_proof(copying: Deployment) -> None:
     master, replicas = copying.master(), copying.replicas()
     copying.wait_for(lambda: master.client().info()["uptime_in_seconds"] > 2, 30, "the master not to seem restarted")
@@ -128,6 +130,7 @@ def test_the_next_run_does_not_take_the_copy_for_a_proof(copying: Deployment) ->
     assert any("it has copied" in note for note in result["notes"]), str(result)
 
 
+@pytest.mark.ci
 def test_a_roll_back_gives_way_to_a_failover(copying: Deployment) -> None:
     """This host stands still before its roll-back. An operator does not wait for it."""
     master, replicas = copying.master(), copying.replicas()
@@ -184,6 +187,7 @@ def test_a_new_master_that_another_failover_has_made_a_replica_is_restored_at_on
     assert copying.master().port == result["new_master"]["port"]
 
 
+@pytest.mark.ci
 def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
     """The module runs on the machine of the master, and that machine is frozen."""
     # After a tied vote the Sentinels wait for twice failover-timeout.
@@ -224,6 +228,7 @@ def test_a_new_master_that_comes_back_empty_does_not_overwrite_the_old_master() 
         assert old.command("SAVE"), "its data can be saved"
 
 
+@pytest.mark.ci
 def test_a_run_that_finishes_a_move_notices_that_the_new_master_has_loaded_an_old_dump_file() -> None:
     """A replica keeps the file of its first copy, even if it saves nothing. With that file it seems to go on with the history of the old master."""
     with Deployment(replicas=1, down_after_ms=20_000) as deployment:
@@ -243,6 +248,7 @@ def test_a_run_that_finishes_a_move_notices_that_the_new_master_has_loaded_an_ol
 
 
 @pytest.mark.parametrize("is_written_to", [False, True], ids=["idle", "written to"])
+@pytest.mark.ci
 def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_master(
     copying: Deployment, is_written_to: bool
 ) -> None:

@@ -76,12 +76,14 @@ def refused(deployment: Deployment, **options: Any) -> dict[str, Any]:
         ({"address_map": {"a b": "c:d"}}, "address_map='a b': it names 2 servers"),
     ],
 )
+@pytest.mark.ci
 def test_a_value_that_cannot_be_used_is_named(deployment: Deployment, options: dict[str, Any], text: str) -> None:
     result = refused(deployment, **options)
     assert result["error"] == "option_invalid"
     assert text in result["msg"]
 
 
+@pytest.mark.ci
 def test_unknown_master_name(deployment: Deployment) -> None:
     result = refused(deployment, master_name="nobody")
     assert result["error"] == "master_unknown"
@@ -89,6 +91,7 @@ def test_unknown_master_name(deployment: Deployment) -> None:
     assert "'mymaster'" in result["remedy"]
 
 
+@pytest.mark.ci
 def test_no_sentinel_reachable(deployment: Deployment) -> None:
     result = refused(deployment, sentinels=[NOBODY])
     assert result["error"] == "sentinel_unreachable"
@@ -113,10 +116,12 @@ def test_a_node_wants_no_password(deployment: Deployment) -> None:
     assert "redis_password" in result["remedy"]
 
 
+@pytest.mark.ci
 def test_target_is_no_replica_of_this_master(deployment: Deployment) -> None:
     assert refused(deployment, target=NOBODY)["error"] == "target_unknown"
 
 
+@pytest.mark.ci
 def test_target_is_the_master_already(deployment: Deployment) -> None:
     before = settings(deployment)
     result = run_module(
@@ -130,12 +135,14 @@ def test_target_is_the_master_already(deployment: Deployment) -> None:
     assert settings(deployment) == before
 
 
+@pytest.mark.ci
 def test_another_master_than_expected(deployment: Deployment) -> None:
     result = refused(deployment, expected_master=NOBODY)
     assert result["error"] == "expected_master_mismatch"
     assert f"the master is {deployment.master().address}, not {NOBODY} as expected" in result["msg"]
 
 
+@pytest.mark.ci
 def test_avoid_leaves_nobody(deployment: Deployment) -> None:
     result = refused(deployment, avoid=["localhost"])
     assert result["error"] == "avoid_leaves_nobody"
@@ -149,6 +156,7 @@ def test_hosts_to_leave_that_carry_nothing_are_refused_with_those_that_do(deploy
     assert deployment.master().host in result["msg"]
 
 
+@pytest.mark.ci
 def test_a_target_that_would_refuse_writes(deployment: Deployment) -> None:
     """A replica whose BGSAVE has failed takes writes from its master. As a master it refuses them with MISCONF."""
     target = deployment.replicas()[0]
@@ -246,6 +254,7 @@ def test_a_password_for_replication_that_was_never_tried() -> None:
         assert result["outcome"] == "switched"
 
 
+@pytest.mark.ci
 def test_another_run_is_at_work(deployment: Deployment) -> None:
     lock = deployment.master().client()
     lock.client_setname("redis_ha.sentinel:failover")

@@ -154,6 +154,7 @@ def test_commands_that_are_renamed_on_the_master() -> None:
     assert "refuses REPLICAOF" in result["msg"]
 
 
+@pytest.mark.ci
 def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_caller_names_it() -> None:
     """That this host cannot reach it is no reason to lose writes. That no Sentinel has reached it for three seconds is one."""
     with Deployment(replicas=2, sentinels=3, down_after_ms=60_000) as patient:
@@ -177,6 +178,7 @@ def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_c
         assert patient.master() is not old_master
 
 
+@pytest.mark.ci
 def test_a_master_that_is_down_and_that_sentinel_does_not_move_is_moved_plainly() -> None:
     """After a failover that came to nothing, Sentinel begins none for two minutes (twice failover-timeout)."""
     with Deployment(replicas=2, sentinels=1, down_after_ms=2000, node_config=["replica-priority 0"]) as stuck:
@@ -191,6 +193,7 @@ def test_a_master_that_is_down_and_that_sentinel_does_not_move_is_moved_plainly(
         assert stuck.master() is not old_master
 
 
+@pytest.mark.ci
 def test_a_master_that_comes_back_empty_as_a_replica_does_not_overwrite_the_others() -> None:
     """Its configuration file still reports the old master, as a file that is made from a template does."""
     with Deployment(replicas=2, sentinels=3, down_after_ms=5000) as deployment:
@@ -241,6 +244,7 @@ def test_a_replica_that_dies_while_sentinel_promotes_it_and_comes_back_empty_ove
         assert (old.command("DBSIZE"), replica.command("DBSIZE")) == (100, 100)
 
 
+@pytest.mark.ci
 def test_a_replica_that_cannot_run_a_command_of_its_master_lacks_writes_and_the_result_says_so() -> None:
     """It skips the command and counts its bytes, so that its offset is that of the master."""
     disabled = 'rename-command HINCRBY ""'
@@ -258,6 +262,7 @@ def test_a_replica_that_cannot_run_a_command_of_its_master_lacks_writes_and_the_
         assert deployment.master().command("EXISTS", "hash") == 0
 
 
+@pytest.mark.ci
 def test_strategy_plain_says_that_writes_may_be_lost(deployment: Deployment) -> None:
     old_master = deployment.master().address
     refused = fail_over(deployment, strategy="plain")
@@ -269,6 +274,7 @@ def test_strategy_plain_says_that_writes_may_be_lost(deployment: Deployment) -> 
     assert deployment.master().address != old_master, "and it waits until the old master follows"
 
 
+@pytest.mark.ci
 def test_strategy_coordinated_restores_the_failover_timeout() -> None:
     with Deployment("valkey-9.1", replicas=2, sentinels=3) as valkey:
         result = fail_over(valkey, strategy="coordinated")

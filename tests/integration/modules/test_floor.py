@@ -32,6 +32,7 @@ def floor_python() -> str:
 
 
 @pytest.mark.timeout(600)
+@pytest.mark.ci
 def test_switched_without_loss(floor_python: str) -> None:
     with Deployment(replicas=2, sentinels=3) as deployment:
         old = deployment.master()
@@ -52,6 +53,7 @@ def test_switched_without_loss(floor_python: str) -> None:
         deployment.wait_ready()
 
 
+@pytest.mark.ci
 def test_it_is_the_library_that_was_asked_for(floor_python: str) -> None:
     code = "import sys, redis; print('%d.%d' % sys.version_info[:2], redis.__version__)"
     outcome = subprocess.run([floor_python, "-c", code], capture_output=True, text=True, check=True)

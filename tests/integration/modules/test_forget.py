@@ -113,6 +113,7 @@ def quick():
         yield deployment
 
 
+@pytest.mark.ci
 def test_what_would_do_harm_is_refused_and_nothing_is_reset(quick):
     away, dead = kill_replica(quick), kill_replica(quick)
     both = [away.address, dead.address]
@@ -164,6 +165,7 @@ def test_a_killed_run_is_finished_by_the_next_and_no_sentinel_is_reset_twice(qui
     assert not any(dead.address in listed_by_sentinel(it) for it in quick.sentinels)
 
 
+@pytest.mark.ci
 def test_the_stale_one_of_two_addresses_is_forgotten():
     with Deployment("redis-7.0", replicas=1, node_config=["bind 127.0.0.1 127.0.0.9"], **PATIENT) as deployment:
         deployment.ask_every_second()

@@ -102,6 +102,7 @@ SHAPES: dict[str, tuple[str, dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize("spec", specs_to_test(*known_specs()))
+@pytest.mark.ci
 def test_nothing_is_wrong_with_a_healthy_deployment(spec: str) -> None:
     """Nothing is wrong before a move, right after it, and before the next one. Then the servers get a pause, and a file that cannot be written."""
     with Deployment(spec, node_config=prefer_node_1) as deployment:

@@ -47,6 +47,7 @@ def remedy_of_all_modules(deployment: Deployment, node: Process, status: str) ->
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0", "redis-8.2", "valkey-9.1"])
+@pytest.mark.ci
 def test_only_recover_ends_a_hold(server: str) -> None:
     with deployment_with_passive_sentinels(server) as deployment:
         deployment.ask_every_second()

@@ -274,6 +274,7 @@ def test_the_remedy_for_an_old_master_that_is_listed_twice(
         switch(deployment, a, **MAP)
 
 
+@pytest.mark.playbook
 def test_status_prints_the_warning_about_the_announced_name_once(tmp_path: Path) -> None:
     with monitored_by_name(tmp_path, "redis-7.0") as deployment, Workspace() as workspace:
         shown = workspace.run("redis_ha.sentinel.status", {"sentinels": deployment.sentinel_addresses, **MAP}).stdout

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.inventory_names import (
     INVENTORY_VARIABLE,
     InventoryNames,
@@ -14,6 +15,7 @@ from lab.releases.deployments import HOSTS, SECOND_ADDRESS, sentinel_on_a_second
 from lab.runners.modules import run_module
 
 
+@pytest.mark.ci
 def test_a_drain_by_inventory_name_moves_the_master() -> None:
     names = InventoryNames({"redis1": [SECOND_ADDRESS, HOSTS[0]]}, announced={"redis1": [SECOND_ADDRESS]})
     with sentinel_on_a_second_address() as deployment:

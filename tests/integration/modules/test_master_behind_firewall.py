@@ -79,6 +79,7 @@ def look(answer, drops_links):
     [(None, "it may only be stalled or cut off"), ("icmp-port-unreachable", "a firewall rejects connections")],
     ids=["name does not resolve", "port unreachable"],
 )
+@pytest.mark.ci
 def test_without_a_quorum_a_master_that_is_cut_off_is_not_replaced(answer, cause):
     row, refused = look(answer, drops_links=True)
     assert row["state"]["detail"].startswith("No server reaches the master")
@@ -91,6 +92,7 @@ def test_without_a_quorum_a_master_that_is_cut_off_is_not_replaced(answer, cause
     assert not (answer and "is dead" in str(row["findings"]))
 
 
+@pytest.mark.ci
 def test_a_master_whose_links_survive_the_firewall_gets_a_prompt_refusal():
     """With the timeout of this run, waiting for Sentinel would outlast the lab's limit for a module."""
     row, refused = look("icmp-admin-prohibited", drops_links=False)

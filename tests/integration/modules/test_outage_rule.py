@@ -67,6 +67,7 @@ def start_as_advised(node: Process, advice: str) -> None:
 
 
 @on_every_version
+@pytest.mark.ci
 def test_a_master_with_writes_that_no_replica_has_is_started_and_not_replaced(spec: str) -> None:
     with deployment_with_default_timers(spec, quorum=3, node_config=APPEND_ONLY) as deployment:
         a, b, _c = deployment.nodes()
@@ -87,6 +88,7 @@ def test_a_master_with_writes_that_no_replica_has_is_started_and_not_replaced(sp
 
 @on_every_version
 @pytest.mark.parametrize("newest", ["replicas", pytest.param("snapshot", marks=exhaustive)])
+@pytest.mark.ci
 def test_a_master_with_only_a_snapshot_is_started_so_that_the_newer_data_win(spec: str, newest: str) -> None:
     with deployment_with_default_timers(spec, quorum=3) as deployment:
         a, b, c = deployment.nodes()
@@ -134,6 +136,7 @@ def test_a_stale_replica_is_left_to_sentinel_and_the_run_says_so() -> None:
         assert_fully_recovered(deployment, a, keys)
 
 
+@pytest.mark.ci
 def test_the_printed_start_is_safe_if_only_the_replicas_have_an_append_only_file() -> None:
     with deployment_with_default_timers(
         node_config=lambda place: APPEND_ONLY if place.index else [], down_after_ms=300_000
@@ -150,6 +153,7 @@ def test_the_printed_start_is_safe_if_only_the_replicas_have_an_append_only_file
         assert_fully_recovered(deployment, deployment.master(), replicated)
 
 
+@pytest.mark.ci
 def test_the_first_command_names_the_replica_that_has_every_write() -> None:
     with deployment_with_default_timers(down_after_ms=300_000) as deployment:
         a, b, c = deployment.nodes()
@@ -167,6 +171,7 @@ def test_the_first_command_names_the_replica_that_has_every_write() -> None:
         assert_fully_recovered(deployment, b, keys)
 
 
+@pytest.mark.ci
 def test_a_replaced_master_is_started_as_a_replica() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
@@ -184,6 +189,7 @@ def test_a_replaced_master_is_started_as_a_replica() -> None:
         assert_fully_recovered(deployment, new, keys)
 
 
+@pytest.mark.ci
 def test_a_dead_host_behind_a_forwarded_tls_port_is_replaced_with_consent(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     files = certificates.client_options()
@@ -207,6 +213,7 @@ def test_a_dead_host_behind_a_forwarded_tls_port_is_replaced_with_consent(tmp_pa
         assert_fully_recovered(deployment, b, keys)
 
 
+@pytest.mark.ci
 def test_without_a_quorum_the_wait_for_a_dead_master_fits_into_the_timeout() -> None:
     with deployment_with_default_timers(quorum=3) as deployment:
         a, b, c = deployment.nodes()
@@ -219,6 +226,7 @@ def test_without_a_quorum_the_wait_for_a_dead_master_fits_into_the_timeout() -> 
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
+@pytest.mark.ci
 def test_the_result_says_that_a_replica_was_assumed_to_be_current() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
@@ -231,6 +239,7 @@ def test_the_result_says_that_a_replica_was_assumed_to_be_current() -> None:
         assert (planned["outcome"], "only assumed" in planned["lossless_reason"]) == ("planned", True), planned
 
 
+@pytest.mark.ci
 def test_a_function_library_is_data() -> None:
     with deployment_with_default_timers("redis-7.0") as deployment:
         a, b, c = deployment.nodes()

@@ -44,6 +44,7 @@ def are_roles_saved(deployment: Deployment) -> bool:
 
 
 @pytest.mark.parametrize("server", SERVERS)
+@pytest.mark.ci
 def test_a_run_that_reports_no_change_leaves_the_files_alone(server: str) -> None:
     with Deployment(server, host=HOSTS) as deployment:
         old = deployment.master()

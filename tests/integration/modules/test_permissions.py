@@ -120,6 +120,7 @@ def test_the_lines_to_paste_include_the_minimal_ones() -> None:
 
 
 @pytest.mark.timed
+@pytest.mark.ci
 def test_they_are_enough(deployment: Deployment) -> None:
     allow(deployment.nodes(), NODE_USER)
     allow(deployment.sentinels, SENTINEL_USER)

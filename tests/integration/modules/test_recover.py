@@ -185,6 +185,7 @@ def refuses_to_replace_a_master_that_others_hear(deployment: Deployment) -> None
     assert orders(deployment) == before
 
 
+@pytest.mark.ci
 def test_a_working_deployment_and_its_neighbour_are_left_alone() -> None:
     with deployment_with_passive_sentinels(masters=(NAME, "other"), replicas=1) as deployment:
         ours, theirs = deployment.nodes(), deployment.nodes("other")
@@ -250,6 +251,7 @@ def test_a_run_that_is_killed_at_any_order_is_finished_by_the_next(name: str, sp
     assert number > 4
 
 
+@pytest.mark.ci
 def test_a_run_that_is_killed_after_the_promotion_is_finished_by_the_next() -> None:
     assert killed_and_finished("power_cut_with_snapshots", None, "PUBLISH")
 
@@ -284,6 +286,7 @@ def killed_and_finished(name: str, spec: str | None, at: int | str) -> bool:
         return wire.struck
 
 
+@pytest.mark.ci
 def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
     page = (CHECKOUT / "docs/reference/permissions.md").read_text()
     on_nodes, on_sentinels = (it.split() for it in re.findall(r"^user (failover .+)$", page, re.MULTILINE)[-2:])

@@ -216,6 +216,7 @@ def restart_master_empty(deployment: Deployment, *settings: str, noticed_after_s
 
 
 @pytest.mark.parametrize("noticed_after_s", [pytest.param(0, marks=exhaustive), pytest.param(1, marks=exhaustive), 5])
+@pytest.mark.ci
 def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_replicas(noticed_after_s: int) -> None:
     with deployment_with_default_timers() as deployment:
         a, keys = restart_master_empty(deployment, "appendonly yes", noticed_after_s=noticed_after_s)

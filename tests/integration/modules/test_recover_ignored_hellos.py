@@ -131,6 +131,7 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
 
 @pytest.mark.timeout(300)
 @on_every_version
+@pytest.mark.ci
 def test_the_printed_steps_finish_the_recovery_and_keep_login_and_timers(spec: str) -> None:
     with with_password(spec) as deployment:
         assert ("SENTINEL MONITOR" in assert_remedy_finishes(deployment)) is (spec != "redis-6.2")

@@ -47,6 +47,7 @@ from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 
 @on_every_version
+@pytest.mark.ci
 def test_a_master_promoted_by_hand_is_held_before_the_refusal(spec: str) -> None:
     with deployment_with_default_timers(spec, sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, c = deployment.nodes()
@@ -490,6 +491,7 @@ def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_ho
     assert 2 < number < 49
 
 
+@pytest.mark.ci
 def test_the_marks_of_a_killed_run_of_an_earlier_release_are_read() -> None:
     """That run had judged and marked the first node, and promoted the second one, which then forgot their common history."""
     with deployment_with_default_timers() as deployment:

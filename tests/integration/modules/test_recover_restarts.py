@@ -118,6 +118,7 @@ def test_two_nodes_are_whole_after_the_master_has_restarted_cleanly_and_loaded_s
 
 
 @on_every_version
+@pytest.mark.ci
 def test_the_only_replica_does_not_replace_a_master_whose_snapshot_may_be_newer(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
         a, b = deployment.nodes()

@@ -54,6 +54,7 @@ def move(deployment: Deployment, actions: dict[str, Any] | None = None, **option
 
 
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1"))
+@pytest.mark.ci
 def test_a_blocked_worker_is_closed_and_never_told_unblocked(server: str) -> None:
     with Deployment(server) as deployment, ExitStack() as stack:
         old = deployment.master()
@@ -86,6 +87,7 @@ def test_late_leaves_a_blocked_worker_to_the_server() -> None:
     assert [(it["blocked"], it["effect"]) for it in result["clients"]] == [(1, "blocking reads fail with UNBLOCKED")]
 
 
+@pytest.mark.ci
 def test_a_write_that_waits_is_refused_or_closed_by_its_library_and_never_runs() -> None:
     libraries = {"ioredis": b"", "Lettuce": b"", "redis-py": b"-READONLY", "<b>{{1+1}}": b"-READONLY"}
     with Deployment("valkey-9.1", down_after_ms=20_000) as deployment, ExitStack() as stack:

@@ -116,6 +116,7 @@ def test_a_server_that_lacks_a_database_in_use_is_refused_before_it_follows():
         assert new.command("INFO", "keyspace")["db20"]["keys"] == 1
 
 
+@pytest.mark.ci
 def test_a_server_that_has_something_to_lose_or_could_not_follow_is_refused():
     with (
         Deployment("redis-7.0", masters=("mymaster", "other"), replicas=1, **PATIENT) as deployment,

@@ -71,6 +71,7 @@ def test_writers_of_other_kinds_write_again(deployment: Deployment, commands: li
         wait_for_success(deployment, writer)
 
 
+@pytest.mark.ci
 def test_a_writer_that_was_not_refused_before_its_connection_closed_writes_again(deployment: Deployment) -> None:
     with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port, every_s=0.3) as writer:
         wait_for_success(deployment, writer)

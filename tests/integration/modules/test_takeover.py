@@ -124,6 +124,7 @@ def test_two_versions_get_no_warning_but_the_one_about_versions(old: str, new: s
         assert (warning["name"], "it runs" in warning["detail"]) == ("replica", True)
 
 
+@pytest.mark.ci
 def test_a_user_that_only_the_master_has() -> None:
     rules = ("on", ">a-secret-of-the-app", "~*", "+@all")
     with Deployment() as deployment:
@@ -198,6 +199,7 @@ def test_a_fallback_to_coordinated_leaves_out_a_replica_that_is_too_small() -> N
         assert small.client().config_get("replica-priority") == {"replica-priority": "1"}
 
 
+@pytest.mark.ci
 def test_secrets_are_compared_and_never_shown() -> None:
     secrets = [f"{what}-of-node-{index}" for what in ("password", "phrase", "login") for index in (0, 1)]
 
@@ -272,6 +274,7 @@ def test_an_ordinary_full_cache_moves_there_and_back_without_a_warning() -> None
             deployment.wait_ready()
 
 
+@pytest.mark.ci
 def test_a_database_that_the_replica_lacks() -> None:
     with Deployment(replicas=1, sentinels=1, node_config=by_node(["databases 32"], [])) as deployment:
         master, replica = deployment.nodes()
@@ -375,6 +378,7 @@ def _vector(numbers: random.Random) -> bytes:
 
 
 @pytest.mark.parametrize("server", specs_to_test("redis-8.2"))
+@pytest.mark.ci
 def test_a_master_that_adds_vectors_is_not_paused(server: str) -> None:
     with Deployment(server, replicas=1, sentinels=1) as deployment:
         if not (deployment.server.family == "redis" and deployment.server.version >= (8, 0, 0)):

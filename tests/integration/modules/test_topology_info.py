@@ -70,6 +70,7 @@ def by_address(rows: list[dict[str, Any]]) -> dict[str, dict[str, Any]]:
     return {row["address"]: row for row in rows}
 
 
+@pytest.mark.ci
 def test_all_masters_as_everybody_sees_them(shared: Deployment) -> None:
     found = masters(shared)
     assert found.keys() == {"alpha", "beta"}
@@ -103,6 +104,7 @@ def test_one_master_and_the_same_in_check_mode(shared: Deployment) -> None:
     assert masters(shared, master_name="").keys() == {"alpha", "beta"}
 
 
+@pytest.mark.ci
 def test_it_only_asks(shared: Deployment) -> None:
     """The nodes count the commands that they get. The module tries none in MULTI, changes no setting and pauses no client."""
     nodes = [*shared.nodes("alpha"), *shared.nodes("beta")]

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bench.light_writers import LightWriters
 from lab import Deployment, find_server
 from lab.runners.modules import run_module
@@ -13,6 +15,7 @@ A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 NAMES = ("cart", "shop")
 
 
+@pytest.mark.ci
 def test_the_hosts_of_the_replicas_come_first_and_nothing_is_lost() -> None:
     newer = find_server("valkey-9.1")
     with Deployment("redis-7.0", masters=NAMES, host=(A, B, C), down_after_ms=30_000) as deployment:

@@ -13,5 +13,6 @@ from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.parametrize("release", releases_with_distinct_file("redis.conf.applied"))
+@pytest.mark.ci
 def test_the_same_settings_give_the_same_file(release: str, workspace: Workspace) -> None:
     assert render_applied_config(CHECKOUT, workspace) == read_recorded_file(release, "redis.conf.applied")

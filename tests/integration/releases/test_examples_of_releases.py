@@ -38,6 +38,7 @@ def ran(deployment: Deployment, workspace: Workspace) -> PlaybookRun:
 
 
 @pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.ci
 def test_the_examples_of_modules_and_roles_run_and_return_what_they_did(release: str, ran: PlaybookRun) -> None:
     assert ran.succeeded, ran.stdout[-4000:]
     assert sorted(read_names(release, "results.txt") - result_keys(ran)) == []

@@ -43,6 +43,7 @@ def servers():
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=[] if name in SHORT_FORM else pytest.mark.exhaustive) for name in FURTHER]
 )
+@pytest.mark.ci
 def test_a_play_ends_as_on_the_releases(servers, name):
     if name.startswith("a key beside") and tuple(map(int, __version__.split(".")[:2])) < (2, 19):
         pytest.skip("this ansible-core takes the whole dictionary for undefined")
@@ -51,6 +52,7 @@ def test_a_play_ends_as_on_the_releases(servers, name):
     assert (ended.status, bool(ended.went_on)) == ((2, False) if name in REFUSED else (0, True))
 
 
+@pytest.mark.ci
 def test_every_play_is_recorded_of_the_last_release_and_of_those_before():
     """If this fails, run `tests/tools/record.py RELEASE --plays NAME`."""
     assert LAST_RELEASE in releases_with_file("plays.json")
@@ -59,6 +61,7 @@ def test_every_play_is_recorded_of_the_last_release_and_of_those_before():
         assert list(recorded_outcomes(release)) == recorded_play_names(release), release
 
 
+@pytest.mark.ci
 def test_every_listed_difference_has_its_upgrade_step():
     assert [step.words for step in STEPS if step.words not in upgrade_steps(step.release)] == []
     assert [fix.words for fix in FIXES if fix.words not in bug_fixes(fix.release)] == []

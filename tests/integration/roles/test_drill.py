@@ -63,6 +63,7 @@ def drill_as_typed(workspace: Workspace, deployment: Deployment, master: Process
     return workspace.run_typed(command, inventory=inventory(workspace) + variables, environment=path)
 
 
+@pytest.mark.ci
 def test_it_times_every_part_and_gives_everything_back(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:

@@ -62,6 +62,7 @@ def run(workspace: Workspace, inventory: str, **given: object) -> PlaybookRun:
     return workspace.run("fleet.yml", {**UNCHECKED, **given}, project=PLAYBOOKS, inventory=inventory)
 
 
+@pytest.mark.ci
 def test_one_run_moves_all_and_one_that_is_refused_stops_no_other(fleet: Fleet, workspace: Workspace) -> None:
     old = {name: fleet[name].master().address for name in NAMES}
     asked = inventory(fleet, wiki="failover_expected_master=127.0.0.1:1")

@@ -79,6 +79,7 @@ def handed_on(shown: str) -> dict[str, Any]:
 
 
 @pytest.mark.timeout(1200)
+@pytest.mark.ci
 def test_the_playbook_of_the_archive_moves_a_master_without_loss(programs: Path, tmp_path: Path) -> None:
     run(["ansible-galaxy", "collection", "build", CHECKOUT], programs, tmp_path)
     (archive,) = tmp_path.glob("*.tar.gz")
@@ -97,6 +98,7 @@ def test_the_playbook_of_the_archive_moves_a_master_without_loss(programs: Path,
 
 
 @pytest.mark.timeout(1200)
+@pytest.mark.ci
 def test_every_result_is_undefined_until_its_role_has_run(programs: Path, tmp_path: Path) -> None:
     """An import gives the play a role's variables at once. The oldest ansible-core evaluates them differently."""
     namespace = tmp_path / "installed/ansible_collections/redis_ha"
@@ -109,6 +111,7 @@ def test_every_result_is_undefined_until_its_role_has_run(programs: Path, tmp_pa
     assert [name for name in RESULTS if f" {name}=undefined" not in shown] == [], shown
 
 
+@pytest.mark.ci
 def test_it_is_what_was_asked_for_and_nothing_else(programs: Path) -> None:
     """The environment also holds the packages that ansible-core itself needs."""
     code = (

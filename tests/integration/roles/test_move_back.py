@@ -16,6 +16,7 @@ from lab.releases.records import HOSTS
 pytestmark = pytest.mark.timeout(900)
 
 
+@pytest.mark.ci
 def test_a_master_goes_back_to_another_node_of_its_host(deployment, workspace):
     old, target = deployment.master(), deployment.replicas()[-1]
     history = workspace.folder / "history.jsonl"

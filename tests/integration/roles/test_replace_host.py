@@ -86,6 +86,7 @@ def killed_afterwards(workspace, variables):
 
 @pytest.mark.timeout(1200)
 @pytest.mark.parametrize("kills", [False, pytest.param(True, marks=pytest.mark.exhaustive)], ids=["at once", "killed"])
+@pytest.mark.ci
 def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace, tmp_path):
     old, (old_sentinel, *staying) = {name: deployment.master(name) for name in NAMES}, deployment.sentinels
     new = {name: spares.node(NEW) for name in NAMES}

@@ -67,6 +67,7 @@ def restarted(node: Process) -> tuple[float, int | None]:
     return info["maxmemory"] / MEGABYTE, info.get("master_port")
 
 
+@pytest.mark.ci
 def test_both_nodes_of_a_move_keep_edit_owner_and_mode_and_get_their_new_roles(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     owner = 12345 if os.geteuid() == 0 else os.geteuid()
@@ -200,6 +201,7 @@ def test_the_same_edit_after_a_killed_run_needs_no_merge(pair: tuple[Process, Pr
 
 
 @pytest.mark.parametrize("is_put_back", [False, True])
+@pytest.mark.ci
 def test_the_copies_of_release_1_1_0_are_opened(pair: tuple[Process, Process], is_put_back: bool) -> None:
     """That release has made a plain copy, and may have been killed while it wrote the file that was to replace the node's."""
     master, replica = pair

@@ -123,6 +123,7 @@ def test_checks_that_passed_are_named_only_with_v(deployment: Deployment, worksp
     assert re.search(r"ok +\d+ checks: ", verbose), verbose
 
 
+@pytest.mark.ci
 def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, workspace: Workspace) -> None:
     deployment.wait_ready()
     with unwritable_files(deployment, deployment.sentinels):
@@ -135,6 +136,7 @@ def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, wo
     assert screen.count("SENTINEL FLUSHCONFIG") == screen.count(pointer) == 1, run.stdout
 
 
+@pytest.mark.ci
 def test_protected_mode_is_named_once_without_advice_on_variables(workspace: Workspace) -> None:
     protected = Deployment("redis-7.0", replicas=0, sentinels=1, sentinel_config=["protected-mode yes"])
     with protected, RemoteClientProxy(protected.sentinels[0]) as elsewhere:
@@ -143,6 +145,7 @@ def test_protected_mode_is_named_once_without_advice_on_variables(workspace: Wor
     assert ("requirepass" in message, "group_vars" in message) == (True, False), message
 
 
+@pytest.mark.ci
 def test_the_first_refusal_of_tls_servers_names_all_that_is_needed(workspace: Workspace, tmp_path: Path) -> None:
     made = make_certificates(tmp_path)
     needed = {

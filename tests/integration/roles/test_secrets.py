@@ -29,6 +29,7 @@ def programs(request, tmp_path):
     return environment_of_tests(request.param, tmp_path / "log") / "bin"
 
 
+@pytest.mark.ci
 def test_secrets_and_escapes(programs):
     node_config = [f"rename-command REPLICAOF {RENAMED}"]
     with (

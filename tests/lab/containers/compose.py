@@ -20,6 +20,7 @@ import time
 from collections.abc import Iterator, Sequence
 
 from lab.checkout import CHECKOUT
+from lab.containers.docker_cli import BUILD_TIMEOUT_S
 from lab.containers.engine import missing_docker_requirement, private_engine
 from lab.containers.images import REPOSITORY
 from lab.errors import LabError, NotAvailableError
@@ -117,6 +118,6 @@ def compose_host(workspace: Workspace) -> Iterator[ComposeHost]:
             [*inside, sys.executable, "-m", "lab.containers.images", "redis-8.0"], env=environment, check=True
         )
         build = ["docker", "build", "--quiet", "--force-rm", "--network", "none", "--tag", _IMAGE, "-"]
-        subprocess.run(build, input=_DOCKERFILE, text=True, env=environment, check=True)
+        subprocess.run(build, input=_DOCKERFILE, text=True, env=environment, check=True, timeout=BUILD_TIMEOUT_S)
     with private_engine(isolated=True) as (docker_host, inside):
         yield ComposeHost(workspace, docker_host, inside)

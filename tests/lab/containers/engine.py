@@ -21,6 +21,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from lab.checkout import CHECKOUT
+from lab.containers.docker_cli import DockerCommandError, docker
 from lab.containers.leftovers import folder_of_this_run, processes_matching, restore_engine_paths
 from lab.signals import interruptible
 
@@ -36,13 +37,9 @@ class EngineUnusableError(Exception):
 
 def engine_is_running(docker_host: str) -> bool:
     """Whether a Docker engine listens at an address."""
-    with contextlib.suppress(FileNotFoundError, PermissionError):
-        return (
-            subprocess.run(
-                ["docker", "version"], env={**os.environ, "DOCKER_HOST": docker_host}, capture_output=True, check=False
-            ).returncode
-            == 0
-        )
+    with contextlib.suppress(FileNotFoundError, PermissionError, DockerCommandError):
+        docker(docker_host, "version")
+        return True
     return False
 
 

@@ -23,6 +23,7 @@ from pathlib import Path
 import yaml
 
 from lab.checkout import CHECKOUT
+from lab.containers.docker_cli import BUILD_TIMEOUT_S, COMMAND_TIMEOUT_S
 from lab.errors import LabError
 from lab.servers.binaries import ARCHIVE, debian_mirrors, find_mirror_for_suite, find_server
 
@@ -107,6 +108,7 @@ def _build(image: Image) -> None:
             *("--label", f"{MADE_FROM}={_made_from(image)}"),
             *(word for name, value in arguments.items() for word in ("--build-arg", f"{name}={value}")),
             str(context),
+            timeout_s=BUILD_TIMEOUT_S,
         )
 
 
@@ -147,19 +149,19 @@ def _bootstrap(suite: str, archive: Path, mirror: str) -> None:
     _run(["mmdebstrap", "--quiet", "--variant=minbase", *settings, *slim, *hooks, suite, str(archive), mirror])
 
 
-def _docker(*words: str, check: bool = True, timeout_s: float | None = None) -> subprocess.CompletedProcess[str]:
+def _docker(*words: str, check: bool = True, timeout_s: float = COMMAND_TIMEOUT_S) -> subprocess.CompletedProcess[str]:
     return _run(["docker", *words], check=check, timeout_s=timeout_s)
 
 
 def _run(
-    command: Sequence[str], check: bool = True, timeout_s: float | None = None
+    command: Sequence[str], check: bool = True, timeout_s: float = BUILD_TIMEOUT_S
 ) -> subprocess.CompletedProcess[str]:
     try:
         done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=timeout_s)
     except FileNotFoundError as error:
         raise LabError(f"{command[0]} is missing: {error}") from error
     except subprocess.TimeoutExpired:
-        return subprocess.CompletedProcess(command, returncode=124, stdout="", stderr=f"no end after {timeout_s} s")
+        done = subprocess.CompletedProcess(command, returncode=124, stdout="", stderr=f"no end after {timeout_s} s")
     if check and done.returncode != 0:
         raise LabError(f"`{' '.join(command)}` failed:\n{(done.stdout + done.stderr).strip()[-3000:]}")
     return done

@@ -17,6 +17,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from lab.checkout import CHECKOUT
+from lab.containers.docker_cli import DockerCommandError, docker
 
 RUN_LABEL = "redis-ha-sentinel.run"
 FOLDER_PREFIXES = ("redis-ha-scenarios-", "redis-ha-docker-")
@@ -36,26 +37,12 @@ _NETWORKS = Path("/run/netns")
 _SWEEP_S = 30
 
 
-class DockerCommandError(Exception):
-    """The Docker engine refused a command."""
-
-
 @dataclass
 class CleanupResult:
     """What was found and removed, and what is still there."""
 
     removed: list[str] = field(default_factory=list)
     remaining: list[str] = field(default_factory=list)
-
-
-def docker(docker_host: str, *words: str) -> str:
-    """Run a command of Docker's client, and return what it prints."""
-    done = subprocess.run(
-        ["docker", *words], env={**os.environ, "DOCKER_HOST": docker_host}, capture_output=True, text=True, check=False
-    )
-    if done.returncode != 0:
-        raise DockerCommandError(f"`docker {' '.join(words)}` failed: {done.stderr.strip()}")
-    return done.stdout
 
 
 def clean_up_run(docker_host: str, run: str, *, isolated: bool = False) -> CleanupResult:

@@ -33,7 +33,7 @@ from lab.errors import LabError, NotAvailableError
 
 CACHE_VARIABLE = "REDIS_HA_LAB_CACHE"
 MAIN_SPECS = ("redis-6.0", "redis-7.0", "valkey-9.1")
-"""The servers that `.ci/run` uses: the oldest Redis, that of Debian 12, and the newest Valkey."""
+"""The servers of the main tests: the oldest Redis, that of Debian 12, and the newest Valkey."""
 SERVERS_VARIABLE = "REDIS_HA_LAB_SERVERS"
 _KEYRINGS = ("debian-archive-keyring.gpg", "debian-archive-keyring.pgp")
 MIRROR_VARIABLE = "REDIS_HA_LAB_DEBIAN_MIRROR"

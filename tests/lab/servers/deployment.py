@@ -13,6 +13,7 @@ import secrets
 import shutil
 import tempfile
 import time
+import warnings
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -22,7 +23,7 @@ from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 import redis
 
-from lab.errors import LabError
+from lab.errors import LabError, NotAvailableError
 from lab.machine_load import slowdown_factor
 from lab.servers.binaries import Server, find_server
 from lab.servers.ports import PortReservation
@@ -135,9 +136,23 @@ class Deployment:
         self.stop()
 
     def start(self, timeout_s: float = 30.0) -> None:
-        """Start everything and wait until it is ready."""
+        """Start everything and wait until it is ready.
+
+        A failed start says nothing about the collection, so it is repeated once, with a warning. That needs a fresh
+        folder and fresh ports, so it is not done if the caller has chosen either.
+        """
         if self._nodes:
             raise LabError("the deployment was started already")
+        try:
+            self._start_or_stop(timeout_s)
+        except LabError as error:
+            if isinstance(error, NotAvailableError) or not self._own_folder or self._base_port is not None:
+                raise
+            warnings.warn(f"the lab failed to start, and is started once more: {error}", RuntimeWarning, stacklevel=1)
+            self._nodes, self.sentinels, self._folder = {}, [], None
+            self._start_or_stop(timeout_s)
+
+    def _start_or_stop(self, timeout_s: float) -> None:
         atexit.register(self.stop)
         try:
             self._start(timeout_s)

@@ -21,6 +21,7 @@ import redis
 from lab.background import BackgroundThread
 from lab.checkout import CHECKOUT
 from lab.clients.recorder import Access, Recorder
+from lab.containers.docker_cli import COMMAND_TIMEOUT_S
 from lab.errors import LabError
 from lab.runners.playbooks import Workspace
 from lab.servers.certificates import Certificates, make_certificates
@@ -187,7 +188,9 @@ class ExampleSite:
     def on(self, host: str, script: str, text: str = "") -> str:
         """Run a script on a host, as root, with a text on its standard input."""
         command = ["docker", "exec", "--interactive", f"{os.environ['LAB_RUN']}-{host}", "sh", "-ec", script]
-        return subprocess.run(command, input=text, stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+        return subprocess.run(
+            command, input=text, stdout=subprocess.PIPE, text=True, check=True, timeout=COMMAND_TIMEOUT_S
+        ).stdout.strip()
 
     def play(self, words: str, status: int = 0) -> str:
         """Run a play, which must end with this status and show no secret. Return its output."""

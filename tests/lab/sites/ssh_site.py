@@ -14,6 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from lab.containers.docker_cli import COMMAND_TIMEOUT_S
 from lab.errors import LabError
 from lab.runners.playbooks import Workspace
 
@@ -110,7 +111,9 @@ class Site:
         """Run a script on a host, as root. redis-cli has the password."""
         password = f"REDISCLI_AUTH={SECRET}{host.partition('-')[0]}"
         command = ["docker", "exec", "--env", password, f"{os.environ['LAB_RUN']}-{host}", "sh", "-ec", script]
-        return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+        return subprocess.run(
+            command, stdout=subprocess.PIPE, text=True, check=True, timeout=COMMAND_TIMEOUT_S
+        ).stdout.strip()
 
     def master(self, hosts: tuple[str, ...] = STAGING) -> str:
         """The one of these hosts whose node is a master."""
