@@ -461,7 +461,7 @@ clients:
     reached_new_master:
       description:
         - True if these clients have made a new connection to the new master, and have left the old one. False if the
-          old master still refuses them.
+          old master still gets their writes or published messages.
         - Null if neither was seen when the run ended. Many clients reconnect later than that.
       type: bool
   sample: []

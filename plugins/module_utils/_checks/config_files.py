@@ -8,24 +8,26 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-import re
-
 from .._model.address import Address
 from .._model.finding import CRITICAL, WARNING, Check, finding, not_known, ok
 from .._model.identity import own_nodes
 from .._model.notes import no_config_file
-from .._model.snapshot import NodeView, Snapshot
+from .._model.snapshot import Snapshot
 from .._model.wording import counted, joined
 from .._state.markers import fenced_nodes, overridden_nodes
-from .._state.saving import lacks_config_file
+from .._state.saving import (
+    how_to_load_from_file,
+    how_to_rewrite,
+    lacks_config_file,
+    modules_from_arguments,
+    with_loadmodule_step,
+)
 from .context import AFTER, CheckContext
 from .spec import CheckSpec
 
 FIRST_WITH_SAVE_ERRORS = (7, 0, 0)
 """Older Sentinels answer ``SENTINEL FLUSHCONFIG`` with OK even if they could not save."""
 FIRST_TO_FAIL_ON_INCLUDED_LINES = (7, 0, 0)
-_PATH_OF_THE_IMAGE = re.compile(r"/modules//[^/]+\.so$")
-"""The entry point of the official Redis 8 image passes its modules to ``--loadmodule`` with this double slash."""
 
 
 @CheckSpec(
@@ -75,8 +77,10 @@ def check_included_users(context: CheckContext) -> list[Check]:
             WARNING,
             f"{node.address} has {directive} lines in the included file {joined(files)}: every move or failover "
             f"repeats them in {node.info.get('config_file')}, and then the node cannot start",
-            f"On every node, delete the {directive} lines from the included files and send CONFIG REWRITE, which "
-            "writes them to the main file." + " Or keep them in an aclfile." * (directive == "user"),
+            f"On every node, delete the {directive} lines from the included files and send "
+            f"{how_to_rewrite(*context.nodes)}, which writes them to the main file."
+            + " Or keep them in an aclfile."
+            * (directive == "user"),
         ).about(node.address)
         for node in context.nodes
         if node.compatible_version >= FIRST_TO_FAIL_ON_INCLUDED_LINES
@@ -101,7 +105,7 @@ def check_module_arguments(context: CheckContext) -> list[Check]:
     """
     nodes_by_paths: dict[tuple[str, ...], list[Address]] = {}
     for node in context.nodes:
-        if node.info.get("config_file") and (paths := _modules_from_arguments(node)):
+        if node.info.get("config_file") and (paths := modules_from_arguments(node)):
             nodes_by_paths.setdefault(paths, []).append(node.address)
     return [
         finding(
@@ -109,22 +113,10 @@ def check_module_arguments(context: CheckContext) -> list[Check]:
             f"modules are loaded with --loadmodule on {joined(nodes)}. Every switchover, failover or CONFIG REWRITE"
             " also writes them to the configuration file, and then the node cannot start again",
             "Load them only from the file. On one replica at a time, and on the master after a switchover: stop the"
-            " node, and replace any lines for these modules in its file with "
-            + ", ".join(f"'loadmodule {path.replace('//', '/')}'" for path in paths)
-            + ", keeping their arguments. Then start it without --loadmodule. In the official Redis image, set the"
-            " entrypoint to redis-server and the user to redis.",
+            f" node, and {how_to_load_from_file(paths)}",
         ).about(*nodes)
         for paths, nodes in nodes_by_paths.items()
     ] or [ok("no node with a configuration file is known to get modules on its command line")]
-
-
-def _modules_from_arguments(node: NodeView) -> tuple[str, ...]:
-    """Return the paths of the modules that a node got on its command line, which no Redis command shows."""
-    paths = tuple(path for path in node.module_paths if path not in (node.modules_in_file or ()))
-    # Only the command line is left if neither the file nor MODULE LOAD can have loaded a module.
-    if node.modules_in_file is not None and node.setting("enable-module-command") == "no":
-        return paths
-    return tuple(filter(_PATH_OF_THE_IMAGE.search, paths))
 
 
 @CheckSpec(
@@ -141,6 +133,7 @@ def check_config_files(context: CheckContext) -> list[Check]:
         "Start each node from a file that it can write to. Otherwise it returns to its original role at each restart,"
         " and Sentinel needs about 20 s to correct that."
     )
+    remedy = with_loadmodule_step(remedy, *map(context.snapshot.node, without))
     return [finding(WARNING, no_config_file(without), remedy).about(*without)]
 
 
@@ -171,9 +164,11 @@ def check_node_config_writable(context: CheckContext) -> list[Check]:
         finding(
             CRITICAL,
             f"{address} cannot save its configuration: {text}",
-            "Check that its disk is not full, and that it may write its configuration file and directory. "
-            "Until it can save, "
-            "a restart gives it back the role that it had before the move.",
+            with_loadmodule_step(
+                "Check that its disk is not full, and that it may write its configuration file and directory. "
+                "Until it can save, a restart gives it the role that is in that file.",
+                context.snapshot.node(address),
+            ),
         ).about(address)
         for address, text in failed.items()
     ]

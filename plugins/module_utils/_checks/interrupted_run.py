@@ -12,7 +12,7 @@ from .._model.address import Address
 from .._model.finding import CRITICAL, WARNING, Check, Status, finding, not_known, ok
 from .._model.wording import joined, with_verb
 from .._state.markers import fenced_nodes, overridden_nodes
-from .._state.saving import lacks_config_file
+from .._state.saving import how_to_rewrite, lacks_config_file
 from .context import BEFORE, CheckContext
 from .spec import CheckSpec
 
@@ -26,7 +26,8 @@ def _status(context: CheckContext) -> Status:
 
 
 def _then_rewrite(context: CheckContext, address: Address) -> str:
-    return "" if lacks_config_file(context.snapshot.node(address)) else ", then CONFIG REWRITE"
+    node = context.snapshot.node(address)
+    return "" if lacks_config_file(node) else f", then {how_to_rewrite(node)}"
 
 
 def _who_restores(context: CheckContext, action: str) -> str:

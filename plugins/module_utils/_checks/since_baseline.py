@@ -15,7 +15,7 @@ from .._model.snapshot import NodeView
 from .._model.wording import joined
 from .._state.access import node_check
 from .._state.markers import plain_priority
-from .._state.saving import lacks_config_file
+from .._state.saving import how_to_rewrite, how_to_save, lacks_config_file, with_loadmodule_step
 from .context import CheckContext
 from .spec import CheckSpec
 
@@ -142,7 +142,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
                 CRITICAL,
                 f"the old master {node.address} still reports the role master",
                 "Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master"
-                f"{'' if lacks_config_file(node) else ' and CONFIG REWRITE'} on it."
+                f"{'' if lacks_config_file(node) else ' and ' + how_to_rewrite(node)} on it."
                 " What is written to it meanwhile is lost.",
             )
         ]
@@ -152,8 +152,11 @@ def check_old_master(context: CheckContext) -> list[Check]:
             finding(
                 CRITICAL,
                 f"the old master {node.address} cannot save its role: {saved}",
-                "Check that its disk is not full, and that it may write its configuration file and directory. Until "
-                "then, a restart makes it a master.",
+                with_loadmodule_step(
+                    "Check that its disk is not full, and that it may write its configuration file and directory. "
+                    "Until then, a restart may make it a master.",
+                    node,
+                ),
             )
         ]
     if saved == "":
@@ -165,8 +168,11 @@ def check_old_master(context: CheckContext) -> list[Check]:
                 WARNING,
                 f"the old master {node.address} is a replica, but was started without a configuration file: after a "
                 "restart it is a master again",
-                "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each restart "
-                "to make it a replica again.",
+                with_loadmodule_step(
+                    "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each "
+                    "restart to make it a replica again.",
+                    node,
+                ),
                 caused_by="config_file",
             )
         ]
@@ -233,8 +239,8 @@ def check_priorities_restored(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"{address} has replica-priority {now}, in the baseline it had {then}",
-            f"If that was not intended: CONFIG SET replica-priority {then}"
-            f"{'' if lacks_config_file(context.snapshot.node(address)) else ', then CONFIG REWRITE'} on it.",
+            f"If that was not intended, send it CONFIG SET replica-priority {then},"
+            f" and {how_to_save(context.snapshot.node(address))}.",
         ).about(address)
         for address, then, now in changed
     ]

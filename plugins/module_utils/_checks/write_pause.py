@@ -9,6 +9,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from .._model.finding import WARNING, Check, finding, not_known, ok
+from .._model.profile import SEARCH_MODULES
 from .._model.snapshot import NodeView
 from .._model.wording import joined
 from .context import CheckContext
@@ -26,12 +27,6 @@ HARMLESS_MODULES = frozenset(
 """The lower-case names of modules that do not write during a write pause.
 
 ``vectorset`` does after ``VADD``, but a switchover then rejects writes instead of pausing them.
-"""
-
-SEARCH_MODULES = frozenset({"search", "searchlight"})
-"""RediSearch drops an index that is ``TEMPORARY`` from a timer (``IndexSpec_TimedOutProc``).
-
-Valkey's module of the same name has no such index.
 """
 
 
@@ -58,14 +53,17 @@ def check_modules(context: CheckContext) -> list[Check]:
                 "module writes from a timer or a thread while writes are paused.",
             )
         ]
-    if context.master is not None and context.master.pause_may_crash:
-        return [ok("the master has run VADD, so a move refuses writes and does not pause them")]
+    master = context.master
+    if master is not None and master.unpausable_commands and not master.may_be_paused:
+        commands = joined(master.unpausable_commands)
+        return [ok(f"the master has run {commands}, so a switchover refuses writes and does not pause them")]
     if unknown:
         return [not_known(f"MODULE LIST is not permitted on {joined(unknown)}")]
     return [ok("no loaded module writes in the background")]
 
 
 def _writes_by_itself(context: CheckContext, node: NodeView, module: str) -> bool:
+    # RediSearch drops a TEMPORARY index from a timer. Valkey's module of the same name has no such index.
     if module.lower() in SEARCH_MODULES and node.product == "redis":
         profile = context.master.profile if context.master else None
         return profile is not None and any(command.startswith("ft.") for command in profile.commands)

@@ -13,8 +13,9 @@ import os
 from collections.abc import Sequence
 from typing import Any
 
-from .._model.profile import Profile, parse_clients, parse_commands, parse_users
+from .._model.profile import Profile, parse_clients, parse_commands, parse_search_writes, parse_users
 from .._model.settings_table import HIDDEN, canonical_name, may_be_secret
+from .connection import Client
 
 _SALT = os.urandom(32)
 """Makes the hash of a secret useless outside this process, even if it is ever printed."""
@@ -37,6 +38,23 @@ def profile_of(replies: Sequence[Any], modules: Any) -> Profile:
         clients=parse_clients(clients, own_id) if isinstance(clients, str) else None,
         commands=parse_commands(commands) if isinstance(commands, str) else frozenset(),
     )
+
+
+def unflagged_writes(client: Client, statistics: object) -> dict[str, int]:
+    """Return the calls of the commands in a reply to ``INFO commandstats`` that write without the flag ``write``.
+
+    The node is asked for the flags only if it has run a suspect command. If it does not tell, they count as missing.
+
+    Raises:
+        LinkError: The node cannot be asked.
+    """
+    calls = parse_search_writes(statistics) if isinstance(statistics, str) else {}
+    if not calls:
+        return {}
+    (reply,) = client.query_many([("COMMAND", "INFO", *calls)], keep_errors=True)
+    rows = reply if isinstance(reply, list) else []
+    flagged = {name for name, row in zip(calls, rows) if row and "write" in row[2]}
+    return {name: count for name, count in calls.items() if name not in flagged}
 
 
 def _fingerprint(secret: str) -> str:

@@ -33,7 +33,7 @@ from .._state.node_state import is_loading
 from .bounded_reads import MAX_ELEMENTS
 from .connection import Client
 from .included_files import included_directives, modules_in_file
-from .profile import profile_of, profile_questions
+from .profile import profile_of, profile_questions, unflagged_writes
 from .votes import VOTE_QUESTIONS, refused_voter, sentinel_user
 
 QUESTIONS = ("MASTER", "GET-MASTER-ADDR-BY-NAME", "REPLICAS", "SENTINELS", "CKQUORUM")
@@ -305,6 +305,9 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
     replies = client.query_many(questions + (profile_questions(view.is_master) if probe else []), keep_errors=True)
     client_help, modules, subscribers, master_auth, own_password, *settings = replies[: len(questions)]
     module_paths = () if isinstance(modules, ReplyError) else _module_paths(modules)
+    profile = profile_of(replies[len(questions) :], modules) if probe else None
+    if profile is not None and view.is_master:
+        profile = replace(profile, unflagged_writes=unflagged_writes(client, statistics=replies[-1]))
     return replace(
         view,
         config={
@@ -318,7 +321,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         refused=_refused(client, probe) if probe else {},
         write_pause=_has_write_pause(client_help, view.compatible_version),
         watchers=None if isinstance(subscribers, ReplyError) else parse_watchers(subscribers),
-        profile=profile_of(replies[len(questions) :], modules) if probe else None,
+        profile=profile,
         included=included_directives(view.info) if probe and client.is_local else {},
         module_paths=module_paths,
         modules_in_file=modules_in_file(view.info) if module_paths and probe and client.is_local else None,

@@ -22,6 +22,7 @@ from .._client.snapshots import ask_sentinels, take_snapshots, watched_masters, 
 from .._info.output import require_master
 from .._model.address import Address
 from .._model.errors import LinkError, ServerError
+from .._model.notes import IF_LOADMODULE
 from .._model.replies import parse_role
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import joined, with_verb
@@ -153,6 +154,7 @@ def _mark_as_unsaved(client: Client, change: NodeChange, barrier: int | None, re
         if barrier is not None and not is_file_right_again:
             client.query("CONFIG", "SET", UNSAVED_SETTING, barrier % UNSAVED + UNSAVED)
             remedy = "Let the node write to that file and its folder, and run this again"
+        remedy += f". {IF_LOADMODULE}"
     return replace(change, not_saved=f"CONFIG REWRITE failed ({refusal.message}). {remedy}", is_saved_late=False)
 
 

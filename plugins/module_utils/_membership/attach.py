@@ -28,6 +28,7 @@ from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import with_verb
 from .._state.markers import OVERRIDE_PRIORITY, without_override
 from .._state.node_state import node_state
+from .._state.saving import how_to_save
 from .._wait.deadline import Verdict
 from .._wait.replicas import Progress, ReplicasWait, gave_up, replication_progress
 from .admission import is_member, reasons_not_to_overwrite, require_compatible, risks
@@ -89,7 +90,7 @@ def _note_priority_0(job: Job, node: NodeView) -> None:
         f"{node.address} has replica-priority 0{since}, so it is never promoted. To change that, run on it: CONFIG"
         " SET replica-priority 100"
     )
-    text += ", and CONFIG REWRITE" if job.rewrite_config else ""
+    text += f", and {how_to_save(node)}" if job.rewrite_config else ""
     job.note(warning(text) if was_removed else text)
 
 

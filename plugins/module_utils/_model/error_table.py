@@ -677,7 +677,8 @@ SECTIONS = (
             "config_not_writable": Row(
                 "A node cannot write its configuration file. Its role is unchanged.",
                 "Let it write the file and its directory. If the file is read-only on purpose, set `rewrite_config: "
-                "false`.",
+                "false`. If the node is started with `--loadmodule`, first move those modules into the file, or it "
+                "cannot start again.",
             ),
             "reset_stopped": Row(
                 "While the Sentinels were being reset, a node failed or a failover began.",

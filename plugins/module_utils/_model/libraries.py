@@ -69,7 +69,7 @@ class Library:
     remembers_role: bool = False
 
 
-PROXY_DELAY = "a proxy adds its own delay: errors go on until its health check finds the new master"
+PROXY_DELAY = "if clients connect through a proxy, errors go on until it finds the new master"
 _ERRORS_UNTIL_DISCONNECT_MESSAGE = "errors until its connections are closed"
 _ONE_ERROR_PER_CONNECTION_MESSAGE = "about one error for each connection in use"
 _FEW_ERRORS_PER_CONNECTION_MESSAGE = "a few errors for each connection in use"

@@ -28,10 +28,16 @@ That part has the commands that bring those nodes back into the deployment.
 ROLE_SAVED = "its role was saved with CONFIG REWRITE"
 """Ends an entry of ``repaired`` for a rewrite that was a precaution. The file may have been right already."""
 
+LOADMODULE_PAGE = "docs/guides/containers.md#modules-on-the-command-line"
+IF_LOADMODULE = (
+    f"If a node is started with --loadmodule, as in the official Redis 8 image, first follow {LOADMODULE_PAGE}"
+)
+"""Goes with the advice to make a file writable, where the node's modules are not known."""
+
 UNWRITABLE_REMEDY = (
     "Let the server's user write to the configuration file and to its folder (in a container, mount the folder instead"
     " of the single file), then send CONFIG REWRITE to each affected node. If the files are read-only on purpose, put"
-    " the new roles into them yourself, and use rewrite_config=false from now on."
+    f" the new roles into them yourself, and use rewrite_config=false from now on. {IF_LOADMODULE}."
 )
 
 

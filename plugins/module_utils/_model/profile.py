@@ -22,6 +22,11 @@ Fingerprint = Callable[[str], str]
 _WORD = re.compile(r"\(.*?\)(?= |$)|\S+")
 """One rule of ``ACL LIST``. A selector has blanks within its brackets."""
 _NO_RULES = frozenset({"on", "off", "nopass", "resetchannels", "sanitize-payload", "skip-sanitize-payload", "alldbs"})
+_SEARCH_WRITES = re.compile(
+    r"^cmdstat_(_?ft\._?(?:dict|alias)(?:add|del|update)\w*):calls=([1-9]\d{0,19})", re.I | re.M
+)
+"""The commands that RediSearch 2 flags as read-only although they write, and the forms in which it replicates them."""
+SEARCH_MODULES = frozenset({"search", "searchlight"})
 
 
 class User(NamedTuple):
@@ -75,6 +80,8 @@ class Profile:
         clients: The connections of applications. Only a master is asked.
         commands: The commands that it has run since its statistics were reset, in lower case. Only a master is asked.
         write_count: How many common write commands it has run since then. Only ``recover`` asks.
+        unflagged_writes: How often it has run each command that writes, but is not known to be flagged as a write.
+            Only a master is asked.
     """
 
     settings: Mapping[str, str] | None = field(default=None, repr=False)
@@ -84,6 +91,7 @@ class Profile:
     commands: frozenset[str] = frozenset()
     write_count: int = 0
     roles: Mapping[str, User] = field(default_factory=dict, repr=False)
+    unflagged_writes: Mapping[str, int] = field(default_factory=dict)
 
 
 def parse_users(lines: Iterable[object], fingerprint: Fingerprint, kind: str = "user") -> dict[str, User]:
@@ -133,6 +141,11 @@ def parse_commands(text: str) -> frozenset[str]:
     A command that was only ever rejected is listed there with zero calls, and is left out.
     """
     return frozenset(name.lower() for name in re.findall(r"^cmdstat_([^:\s]+):calls=[1-9]", text, re.M))
+
+
+def parse_search_writes(text: str) -> dict[str, int]:
+    """Return how often each command that changes a search dictionary or alias has run, from ``INFO commandstats``."""
+    return {name.lower(): int(calls) for name, calls in _SEARCH_WRITES.findall(text)}
 
 
 def keys_by_database(info: Mapping[str, str]) -> dict[int, int]:

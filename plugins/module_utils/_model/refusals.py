@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds the clients that are still trying to write to a replica.
+"""Finds the clients that are still trying to write or publish to a replica.
 
 A server counts the commands that it refuses, and lists the last command of each connection. It does not say whom it has
 refused. Pure. This module is private to the collection redis_ha.sentinel.
@@ -27,6 +27,8 @@ _WRITES = re.compile(
 """The common commands that write. The server's counts show the others, from Redis 6.2 on."""
 MAY_WRITE = frozenset({"exec", "eval", "evalsha", "fcall"})
 """Commands that fail if a command inside them is refused."""
+PUBLISHING = frozenset({"publish", "spublish"})
+"""A replica accepts these commands, but the subscribers of its master never get the message."""
 
 
 @dataclass(frozen=True)
@@ -89,6 +91,19 @@ def may_write(row: ClientRow) -> bool:
 def writers(rows: Iterable[ClientRow], refused: Collection[str] = ()) -> list[ClientRow]:
     """Return the application connections whose last command was a write, or one of the commands in ``refused``."""
     return [row for row in rows if may_write(row) and (row.command in refused or _WRITES.fullmatch(row.command))]
+
+
+def senders(rows: Collection[ClientRow], commands: Collection[str]) -> list[ClientRow]:
+    """Return the application connections in a whole ``CLIENT LIST`` whose last command was one of ``commands``.
+
+    Sentinels publish their hellos on every node. If they may not name their connections, each one shows only as an
+    anonymous connection beside a subscriber with the same host and user. Such connections are then left out.
+    """
+    found = [row for row in rows if row.command in commands and row.is_application]
+    if not found or any(row.is_sentinel for row in rows):
+        return found
+    subscribers = {(row.host, row.user) for row in rows if row.is_subscriber}
+    return [row for row in found if row.name or row.library or (row.host, row.user) not in subscribers]
 
 
 def clients_in_words(rows: Collection[ClientRow]) -> str:

@@ -145,17 +145,28 @@ class NodeView:
         return self.role is not None and self.role.is_master
 
     @property
-    def pause_may_crash(self) -> bool:
-        """Return whether ``CLIENT PAUSE`` could crash the node, because the node has run the vector command ``VADD``.
+    def unflagged_writes(self) -> Mapping[str, int]:
+        """Return how often a master has run each command that writes, but that no fence and no demotion stops."""
+        return self.profile.unflagged_writes if self.profile else {}
 
-        ``VADD ... CAS`` writes only after a background thread ends. Redis 8 aborts if writes are paused by then.
+    @property
+    def unpausable_commands(self) -> list[str]:
+        """Return the commands that a master has run, and that can crash it by writing during ``CLIENT PAUSE``.
+
+        ``VADD ... CAS`` is one, because it writes only after a background thread ends.
         """
-        return self.profile is not None and "vadd" in self.profile.commands
+        vectors = ["vadd"] if self.profile is not None and "vadd" in self.profile.commands else []
+        return sorted(name.upper() for name in (*self.unflagged_writes, *vectors))
 
     @property
     def may_be_paused(self) -> bool:
-        """Return whether ``CLIENT PAUSE WRITE`` is supported and safe for stopping writes on this node."""
-        return self.write_pause and not self.pause_may_crash
+        """Return whether writes on this node are to be stopped with ``CLIENT PAUSE WRITE``.
+
+        A search alias may have been set once, months ago. That does not rule out the only fence that is permitted.
+        """
+        has_other_fence = self.refused.keys().isdisjoint(("CONFIG GET", "CONFIG SET"))
+        commands = self.unpausable_commands
+        return self.write_pause and "VADD" not in commands and not (commands and has_other_fence)
 
     def setting(self, name: str) -> str:
         """Return a value from the node's ``CONFIG GET *``, or an empty string if it was not read."""

@@ -22,6 +22,7 @@ from .._model.strategy import Strategy
 from .._plan.plan import Action, Plan
 from .._state.node_state import is_loading
 from .context import Run
+from .queries.lossless import notice_unflagged_writes
 from .queries.outage import notice_stuck_leader
 from .result import failed_result, result_of
 from .steps.lock import lock
@@ -88,14 +89,17 @@ def move(run: Run, plan: Plan) -> None:
     Raises:
         FailoverError: The switchover failed; the error describes the outcome.
     """
-    if plan.action == Action.FINISH:
-        finish(run, plan)
-    elif plan.strategy == Strategy.FENCED:
-        fenced(run, plan)
-    elif plan.strategy == Strategy.COORDINATED:
-        coordinated(run, plan)
-    else:
-        plain(run, plan)
+    try:
+        if plan.action == Action.FINISH:
+            finish(run, plan)
+        elif plan.strategy == Strategy.FENCED:
+            fenced(run, plan)
+        elif plan.strategy == Strategy.COORDINATED:
+            coordinated(run, plan)
+        else:
+            plain(run, plan)
+    finally:
+        notice_unflagged_writes(run, plan.old_master)
 
 
 def _outcome(run: Run) -> dict[str, Any]:

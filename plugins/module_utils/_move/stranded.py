@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Disconnects "stranded" clients, which reconnect to a demoted master and stay although it rejects their writes.
+"""Disconnects "stranded" clients, which reconnect to a demoted master and keep writing or publishing there.
 
 A proxy or a virtual address leads to the old master until its health check has noticed the move. A client that
 reconnects meanwhile is stranded if it connects anew only when its connection closes. This module is private to the
@@ -10,7 +10,7 @@ collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import Callable
 
 from .._client.clients import kill_commands, other_connections
@@ -20,6 +20,7 @@ from .._client.polling import polling_loop
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.libraries import ACTIVE_S
+from .._model.notes import warning
 from .._model.refusals import (
     MAY_WRITE,
     REFUSAL_QUESTIONS,
@@ -27,9 +28,11 @@ from .._model.refusals import (
     clients_in_words,
     may_write,
     parse_refusals,
+    senders,
     writers,
 )
 from .._model.replies import ClientRow, parse_info
+from .._model.wording import joined
 from .._plan.clients import group_key
 
 LONGEST_S = 15.0
@@ -96,12 +99,22 @@ class Stranded:
         refusals: That node's counters of rejected commands when all its connections were closed.
         wait_s: How long to wait for the first client to come back.
         longest_s: When to give up, counted from now.
+        accepted: Commands that belong on the master although a replica accepts them, such as ``PUBLISH``. No counter
+            tells them from replicated ones, so each poll lists the connections if any are given.
 
     Attributes:
         closed: How many connections it has closed.
     """
 
-    def __init__(self, address: Address, clock: Clock, refusals: Refusals, wait_s: float, longest_s: float) -> None:
+    def __init__(
+        self,
+        address: Address,
+        clock: Clock,
+        refusals: Refusals,
+        wait_s: float,
+        longest_s: float,
+        accepted: Collection[str] = (),
+    ) -> None:
         self.address = address
         self._clock = clock
         self._refusals = refusals
@@ -112,7 +125,8 @@ class Stranded:
         self.closed = self._unexplained = 0
         self._last: Sequence[ClientRow] = ()
         self._last_of_group: dict[tuple[str, str, str], tuple[float, ClientRow]] = {}
-        self._quits_at_start = refusals.quits
+        self._accepted = accepted
+        self._accepted_at_s: dict[str, float] = {}
         self._is_refusing = self._is_master = self._is_over = False
 
     @property
@@ -122,12 +136,12 @@ class Stranded:
 
     @property
     def still_refused(self) -> tuple[ClientRow, ...]:
-        """Return the clients whose writes were rejected recently, as one connection per host, user and library."""
+        """Return the clients that had to be disconnected recently, as one connection per host, user and library."""
         recent = (row for at_s, row in self._last_of_group.values() if self._polled_at_s < at_s + QUIET_S)
         return tuple(recent) if self._is_refusing else ()
 
     def poll_if_due(self, client: Client) -> None:
-        """Disconnect clients whose writes were rejected since the last poll, if the next poll is due.
+        """Disconnect clients that wrote or published since the last poll, if the next poll is due.
 
         It never waits, and raises no error.
         """
@@ -167,7 +181,10 @@ class Stranded:
             return
         if new.writes == 0:
             self._unexplained = 0
-        rows = [] if new.writes == 0 else self._refused(client, new)
+        listed = other_connections(client, ANSWER_S)[1] if new.writes != 0 or self._accepted else []
+        unrefused = senders(listed, self._accepted)
+        self._accepted_at_s.update({row.command.upper(): self._polled_at_s for row in unrefused})
+        rows = list(dict.fromkeys([*(self._refused(listed, new) if new.writes != 0 else ()), *unrefused]))
         if rows:
             client.query_many(kill_commands(rows), ANSWER_S, keep_errors=True)
             self.closed += len(rows)
@@ -178,8 +195,7 @@ class Stranded:
             self._quiet_at_s = self._refused_at_s + QUIET_S
         self._is_refusing = bool(self.closed) and self._polled_at_s < self._quiet_at_s
 
-    def _refused(self, client: Client, new: Refusals) -> list[ClientRow]:
-        _own, rows = other_connections(client, ANSWER_S)
+    def _refused(self, rows: Sequence[ClientRow], new: Refusals) -> list[ClientRow]:
         found = writers(rows, new.commands)
         # A client that connects for each request is refused once for each connection, and needs no help.
         is_unexplained = not found and (new.writes or 0) > new.connections
@@ -196,17 +212,27 @@ class Stranded:
             return ""
         took_s = self._refused_at_s - self._began_s
         if self._is_refusing:
-            return (
-                f"{self.address} still refused writes after {took_s:.1f} s, of {clients_in_words(self._last)}:"
-                " closing their connections did not help; point these clients to the new master"
+            return self._note_of_those_who_stay(took_s)
+        effect, missed = "could not write", ""
+        if self._accepted_at_s:
+            effect = "stayed"
+            missed = (
+                f" What they sent with {joined(sorted(self._accepted_at_s))} meanwhile did not reach the new master."
             )
-        advice = (
-            "A proxy that checks more often shortens this"
-            if self._refusals.quits > self._quits_at_start
-            else "They reconnect without asking Sentinel, as Lettuce does with MasterReplica or read-from"
-        )
         return (
-            f"clients came back to {self.address} and could not write for {took_s:.1f} s"
-            f" ({clients_in_words(self._last)}); their"
-            f" connections were closed again. {advice} (docs/reference/clients.md)"
+            f"clients came back to {self.address} and {effect} for {took_s:.1f} s ({clients_in_words(self._last)});"
+            f" their connections were closed again.{missed} Possible causes: a proxy or virtual address that had not"
+            " switched yet, or a library that reconnects without asking Sentinel (docs/reference/clients.md)"
+        )
+
+    def _note_of_those_who_stay(self, took_s: float) -> str:
+        advice = "closing their connections did not help; point these clients to the new master"
+        commands = sorted(name for name, at_s in self._accepted_at_s.items() if self._polled_at_s < at_s + QUIET_S)
+        who = clients_in_words(self._last)
+        if not commands:
+            return f"{self.address} still refused writes after {took_s:.1f} s, of {who}: {advice}"
+        # These clients get no error, so nobody else will tell the operator.
+        return warning(
+            f"clients still sent {joined(commands)} to {self.address} after {took_s:.1f} s ({who}), which a replica"
+            f" accepts but does not pass on to its master: {advice}"
         )

@@ -345,9 +345,19 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
 
 
 def _fence_notes(master: NodeView) -> list[str]:
-    if not (master.write_pause and master.pause_may_crash):
+    commands = ", ".join(master.unpausable_commands)
+    if not (master.write_pause and commands):
         return []
-    return [f"writes on {master.address} are refused, not paused: it has run VADD, with which a pause can crash it"]
+    risk = f"it has run {commands}, with which a pause can crash it"
+    if not master.may_be_paused:
+        return [f"writes on {master.address} are refused, not paused: {risk}"]
+    return [
+        warning(
+            f"writes on {master.address} are paused, although {risk}.",
+            "Send no such command during the switchover, or permit the collection's user CONFIG GET and CONFIG SET,"
+            " so that it can refuse writes instead.",
+        )
+    ]
 
 
 # ---- by Sentinel itself ----------------------------------------------------------------------------------------------

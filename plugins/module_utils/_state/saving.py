@@ -8,13 +8,59 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterable
+
+from .._model.notes import LOADMODULE_PAGE
 from .._model.snapshot import NodeView
 from .._model.wording import joined
+
+_PATH_OF_THE_IMAGE = re.compile(r"/modules//[^/]+\.so$")
+"""The entry point of the official Redis 8 image passes its modules to ``--loadmodule`` with this double slash."""
 
 
 def lacks_config_file(node: NodeView | None) -> bool:
     """Return whether a node reports that it was started without a configuration file."""
     return node is not None and node.info.get("config_file") == ""
+
+
+def modules_from_arguments(node: NodeView) -> tuple[str, ...]:
+    """Return the paths of the modules that a node got on its command line, which no Redis command shows."""
+    if lacks_config_file(node):
+        return node.module_paths
+    paths = tuple(path for path in node.module_paths if path not in (node.modules_in_file or ()))
+    # Only the command line is left if neither the file nor MODULE LOAD can have loaded a module.
+    if node.modules_in_file is not None and node.setting("enable-module-command") == "no":
+        return paths
+    return tuple(filter(_PATH_OF_THE_IMAGE.search, paths))
+
+
+def how_to_load_from_file(paths: Iterable[str]) -> str:
+    """Return the steps that move these modules from a stopped node's command line to its configuration file."""
+    lines = ", ".join(f"'loadmodule {path.replace('//', '/')}'" for path in paths)
+    return (
+        f"give its file exactly one line for each module, with any arguments: {lines}. Then start it without"
+        " --loadmodule. In the official Redis image, set the entrypoint to redis-server and the user to redis."
+    )
+
+
+def with_loadmodule_step(remedy: str, *nodes: NodeView | None) -> str:
+    """Complete a remedy after which these nodes rewrite their files, if that would keep one from starting again."""
+    paths = sorted({path for node in nodes if node is not None for path in modules_from_arguments(node)})
+    if not paths:
+        return remedy
+    return (
+        f"{remedy} A node with --loadmodule on its command line cannot start once its file has been rewritten."
+        f" So before its next start, {how_to_load_from_file(paths)}"
+    )
+
+
+def how_to_rewrite(*nodes: NodeView | None) -> str:
+    """Return ``CONFIG REWRITE`` for use within a sentence, with a caution if it would keep a node from starting."""
+    at_risk = [it.address for it in nodes if it and not lacks_config_file(it) and modules_from_arguments(it)]
+    if not at_risk:
+        return "CONFIG REWRITE"
+    return f"CONFIG REWRITE (after that, {joined(at_risk)} can start only without --loadmodule: see {LOADMODULE_PAGE})"
 
 
 def how_to_save(*nodes: NodeView | None) -> str:
@@ -26,7 +72,7 @@ def how_to_save(*nodes: NodeView | None) -> str:
     known = [node for node in nodes if node is not None and node.reachable]
     without = [node.address for node in known if lacks_config_file(node)]
     if not without:
-        return "CONFIG REWRITE"
+        return how_to_rewrite(*known)
     if len(without) == len(known):
         return "make the same change in the server's start-up arguments"
-    return f"CONFIG REWRITE (on {joined(without)}, change the start-up arguments instead)"
+    return f"{how_to_rewrite(*known)} (on {joined(without)}, change the start-up arguments instead)"

@@ -6,37 +6,24 @@
 from __future__ import annotations
 
 import re
-import shutil
-import subprocess
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from lab import Deployment, LabError, Process, find_server
-from lab.errors import NotAvailableError
 from lab.faults.node_faults import fill_with_keys
 from lab.runners.modules import run_module
 from lab.servers.binaries import MAIN_SPECS, known_specs, specs_to_test
 from lab.servers.deployment import ProcessSlot
+from lab.servers.files import edit_config_file
+from lab.servers.loadable_modules import build_module
 from lab.servers.spares import SpareServers
 
 A, B, C = HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 SAVING = ["save 3600 1"]
 QUICK = {"down_after_ms": 2000, "failover_timeout_ms": 5000}
-MODULE = """
-int RedisModule_OnLoad(void **context) {
-    int (*find)(const char *, void *) = context[0];
-    int (*is_busy)(const char *);
-    void (*declare)(void *, const char *, int, int);
-    find("RedisModule_IsModuleNameBusy", &is_busy);
-    find("RedisModule_SetModuleAttribs", &declare);
-    if (is_busy("idle")) return 1;
-    declare(context, "idle", 1, 1);
-    return 0;
-}
-"""
-"""A module that does what every module does when it is loaded, and nothing else."""
 
 
 def servers(*usual: str, since: str = "") -> list[Any]:
@@ -64,19 +51,6 @@ def send(remedy: str, commands: list[str], processes: list[Process], **values: s
         assert command in remedy
         for process in processes:
             process.command(*(values.get(word, word) for word in command.split()))
-
-
-def build_module(folder: Path, name: str = "idle") -> None:
-    """Compile `MODULE` to idle.so in the folder. `name` is what it calls itself."""
-    if not shutil.which("cc"):
-        raise NotAvailableError("a module needs a C compiler: sudo apt-get install gcc libc6-dev")
-    folder.mkdir(exist_ok=True)
-    subprocess.run(
-        ["cc", "-shared", "-fPIC", "-o", folder / "idle.so", "-xc", "-"],
-        input=MODULE.replace("idle", name),
-        text=True,
-        check=True,
-    )
 
 
 def assert_fails_over(deployment: Deployment, also_killed: list[Process]) -> None:
@@ -243,6 +217,28 @@ def test_modules_on_the_command_line_get_a_warning_whose_remedy_survives_a_failo
             node.restart()
             assert "ReJSON" in str(node.command("MODULE", "LIST"))
         assert "module_arguments" not in findings(deployment, patience=0)
+
+
+@pytest.mark.parametrize("server", servers("redis-8.2", since="7.0"))
+def test_node_with_inline_modules_restarts_after_the_remedy_of_config_file(server: str, tmp_path: Path) -> None:
+    build_module(tmp_path / "modules", "ReJSON")
+    with Deployment(server, sentinels=1, replicas=1) as deployment:
+        (node,) = deployment.replicas()
+        node.arguments = ["--loadmodule", f"{tmp_path}/modules//idle.so"]
+        # With --include it has the settings of its file, but no file to rewrite.
+        node.restart(replace(node.server, argv=(*node.server.argv, "--include")))
+        deployment.wait_ready()
+        remedy = findings(deployment, patience=0)["config_file"]["remedy"]
+
+        edit_config_file(node, add=re.findall("'(loadmodule .*?)'", remedy))
+        if "without --loadmodule" in remedy:
+            node.arguments = []
+        node.restart(deployment.server)
+        deployment.wait_ready()
+        deployment.wait_for(lambda: not ask(deployment, "health_check").get("failed"), 30, "a passing pre-check")
+        assert ask(deployment, "failover")["outcome"] == "switched"
+        node.restart()
+        assert "ReJSON" in str(node.command("MODULE", "LIST"))
 
 
 @pytest.mark.parametrize("server", servers("redis-7.0"))

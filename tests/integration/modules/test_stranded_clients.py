@@ -157,7 +157,7 @@ def test_the_forecast_names_the_delay_of_a_proxy_and_the_summary_its_clients() -
             with PersistentClient(proxy.host, proxy.port) as writer:
                 wait_for_success(deployment, writer)
                 (group,) = ask(deployment, check_mode=True)["clients"]
-            assert "a proxy adds its own delay" in group["effect"]
+            assert "if clients connect through a proxy" in group["effect"]
             # This client has not connected again when the run ends.
             with socket.create_connection((proxy.host, proxy.port)) as connection:
                 connection.sendall(b"GET key\r\n")
@@ -165,3 +165,76 @@ def test_the_forecast_names_the_delay_of_a_proxy_and_the_summary_its_clients() -
                 result = ask(deployment)
     (line,) = (line for line in result_lines(result, "failover", "mymaster") if line.startswith("clients"))
     assert line.endswith("not seen there yet: 127.0.0.1")
+
+
+def wait_until_heard_on_the_master(deployment: Deployment, channel: str) -> None:
+    with deployment.master().client() as client, client.pubsub(ignore_subscribe_messages=True) as subscriber:
+        subscriber.subscribe(channel)
+        deployment.wait_for(subscriber.get_message, 10, f"a message on {channel}")
+
+
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1"))
+def test_publisher_behind_haproxy_reaches_the_subscribers_of_the_new_master(server: str) -> None:
+    with (
+        Deployment(server) as deployment,
+        Haproxy(deployment) as proxy,
+        PersistentClient(proxy.host, proxy.port, ["PUBLISH news text"]),
+    ):
+        wait_until_heard_on_the_master(deployment, "news")
+        result = ask(deployment)
+        assert result["outcome"] == "switched", result
+        wait_until_heard_on_the_master(deployment, "news")
+
+
+@pytest.mark.ci
+def test_publisher_that_stays_is_named_and_a_repeated_run_leaves_it_alone(deployment: Deployment) -> None:
+    old = deployment.master()
+    with PersistentClient(old.host, old.port, ["CLIENT SETNAME chat", "PUBLISH news text"]) as publisher:
+        wait_for_success(deployment, publisher)
+        result = ask(deployment, timeout=8)
+        wait_for_success(deployment, publisher)
+        checks = ask(deployment, "health_check", phase="after")["checks"]
+        connections = publisher.connections
+        again = ask(deployment, target=deployment.master().address, rewrite_config=False)
+        assert (again["changed"], publisher.connections) == (False, connections), again
+    assert result["outcome"] == "switched", result
+    assert {group["reached_new_master"] for group in result["clients"]} == {False}
+    (note,) = (note for note in result["notes"] if note.startswith("warning: clients still sent PUBLISH"))
+    (check,) = (check for check in checks if check["name"] == "refused_clients")
+    for text in (note, check["detail"]):
+        assert "1 connection from 127.0.0.1 (chat)" in text
+
+
+def test_rerun_with_save_roles_closes_the_publishers_of_a_killed_run(deployment: Deployment) -> None:
+    def kill(_run: object) -> None:
+        raise SystemExit
+
+    with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port, ["PUBLISH news text"]):
+        wait_until_heard_on_the_master(deployment, "news")
+        with pytest.raises(SystemExit):
+            run_failover_with_hooks(
+                {"disconnect": kill}, {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+            )
+        deployment.wait_ready()
+        assert ask(deployment, target=deployment.master().address, save_roles=True)["outcome"] == "unchanged"
+        wait_until_heard_on_the_master(deployment, "news")
+
+
+@pytest.mark.parametrize("rule", ["", "-client|setname"], ids=["named", "unnamed"])
+def test_sentinels_are_not_taken_for_publishers(rule: str) -> None:
+    user = [f"user sentinel on >secret &* +@all {rule}"]
+    login = ["sentinel auth-user {name} sentinel", "sentinel auth-pass {name} secret"]
+    with Deployment("redis-7.0", node_config=user, sentinel_master_config=login) as deployment:
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "DEBUG", "publish-period", "100")
+        old = deployment.master()
+        # This publisher makes the run look for others, and does not come back.
+        with old.client() as client:
+            hooks = {"recheck": lambda _run: client.publish("news", "text")}
+            result = run_failover_with_hooks(
+                hooks, {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
+            )
+        checks = ask(deployment, "health_check", phase="after")["checks"]
+    assert result["outcome"] == "switched", result
+    assert not [note for note in result["notes"] if "PUBLISH" in note]
+    assert [check["status"] for check in checks if check["name"] == "refused_clients"] == ["ok"]

@@ -21,7 +21,7 @@ from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import ServerError
 from ..._model.libraries import ACTIVE_S, library_of, with_libraries
-from ..._model.refusals import may_write, parse_refusals, writers
+from ..._model.refusals import PUBLISHING, may_write, parse_refusals, senders, writers
 from ..._model.release import may_split_transaction
 from ..._model.replies import ClientRow, parse_client_list
 from ..._plan.clients import with_arrivals
@@ -29,7 +29,7 @@ from ..._plan.plan import Plan
 from ..._state.commands import CLOSING_COMMANDS, may
 from ..context import Run, Wait
 from ..queries.nodes import FAST_ANSWER_S
-from ..stranded import ANSWER_S, COMES_BACK_S, Stranded, read_refusals, time_to_wait_s
+from ..stranded import ANSWER_S, COMES_BACK_S, QUIET_S, Stranded, read_refusals, time_to_wait_s
 from ..values import EarlyRelease
 from .fence import Fence
 
@@ -147,7 +147,7 @@ def close_connections(run: Run, client: Client) -> None:
         _watch_for_reconnects(run, client, rows)
 
 
-def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow]) -> None:
+def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow], with_publishers: bool = True) -> None:
     """Start watching for clients that reconnect to the old master.
 
     ``rows`` are its connections before they were closed.
@@ -163,10 +163,17 @@ def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow]) -
     before = with_libraries(run.clients, run.request.client_libraries)
     if any(library_of(row).stays_if and may_write(row) and row.idle_s <= ACTIVE_S for row in before):
         wait_s = max(wait_s, COMES_BACK_S)
-    run.stranded = Stranded(client.address, run.clock, refusals, wait_s, run.request.timeout_s)
+    accepted = {*(PUBLISHING if with_publishers else ()), *(known.unflagged_writes if known else ())}
+    sending = [*senders(rows, accepted), *senders(run.clients, accepted)]
+    # They get no error that would make them leave, so nothing shows beforehand whether they ask Sentinel.
+    if any(row.idle_s <= ACTIVE_S for row in sending):
+        wait_s = QUIET_S
+    run.stranded = Stranded(
+        client.address, run.clock, refusals, wait_s, run.request.timeout_s, accepted if sending else ()
+    )
 
 
-def watch_old_master(run: Run, old_master: Address) -> None:
+def watch_old_master(run: Run, old_master: Address, with_publishers: bool = True) -> None:
     """Start watching for clients that reconnect to the old master after Sentinel has disconnected them.
 
     Does nothing without the permission to list and kill clients.
@@ -175,7 +182,7 @@ def watch_old_master(run: Run, old_master: Address) -> None:
         client = run.pool.node(old_master)
         # The run reports a node that does not answer.
         with contextlib.suppress(ServerError):
-            _watch_for_reconnects(run, client, other_connections(client, ANSWER_S)[1])
+            _watch_for_reconnects(run, client, other_connections(client, ANSWER_S)[1], with_publishers)
 
 
 def disconnect_stranded_if_due(run: Run) -> None:
@@ -216,7 +223,7 @@ def record_client_arrivals(run: Run, old_master: Address, master: Address) -> No
         return
     # The ids of connections grow, and the run's own is as old as the run at most.
     arrived = [row for row in rows if row.id > own_id]
-    refused = [*run.refused_clients, *writers(stayed)]
+    refused = [*run.refused_clients, *writers(stayed), *senders(stayed, PUBLISHING)]
     named = (with_libraries(found, run.request.client_libraries) for found in (arrived, stayed, refused))
     run.record.clients_seen(with_arrivals(run.record.clients, *named))
 

@@ -8,7 +8,10 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from ..._client.profile import unflagged_writes
 from ..._model.address import Address
+from ..._model.errors import ServerError
+from ..._model.profile import SEARCH_MODULES
 from ..._model.replies import Replication
 from ..._model.snapshot import runs_older_version
 from ..._model.strategy import PromotedBy
@@ -45,6 +48,30 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
             else str(promotion.master)
         )
         record.deny_lossless(f"{chosen} was not seen to have everything that the old master acknowledged")
+
+
+def notice_unflagged_writes(run: Run, old_master: Address) -> None:
+    """Set ``lossless`` to false unless the old master's counts show that no write has bypassed fence and demotion.
+
+    A replica acknowledges a write that is flagged read-only, and no offset shows that. The counts include replicated
+    calls, so only unchanged ones prove anything. A run that finishes another's switchover has none to compare with.
+    """
+    node = run.snapshot.node(old_master)
+    if not run.record.lossless or node is None:
+        return
+    before = node.unflagged_writes
+    if not before and node.modules is not None and SEARCH_MODULES.isdisjoint(node.modules):
+        return
+    client = run.pool.node(old_master)
+    try:
+        now = unflagged_writes(client, client.query("INFO", "commandstats"))
+    except ServerError:
+        now = {}
+    if names := sorted(name.upper() for name in {*before, *now} if before.get(name) != now.get(name)):
+        run.record.deny_lossless(
+            f"clients may have sent {', '.join(names)} to {old_master} after its demotion. RediSearch 2 accepts that"
+            " on a replica, so check the dictionaries and aliases on the new master"
+        )
 
 
 def _restarted_source(run: Run, master: Address, demotion: Demotion) -> Address | None:

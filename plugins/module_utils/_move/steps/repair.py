@@ -91,19 +91,24 @@ def _roles_in_doubt(run: Run, changes: Mapping[Address, RoleChanges]) -> list[Ad
     """
     if not run.request.rewrite_config:
         return []
-    was_interrupted = run.request.save_roles or bool(run.record.repaired)
+    was_interrupted = _may_have_been_interrupted(run)
     return [address for address, node in changes.items() if (node.has_changed if was_interrupted else node.is_unsaved)]
 
 
+def _may_have_been_interrupted(run: Run) -> bool:
+    return run.request.save_roles or bool(run.record.repaired)
+
+
 def _send_stranded_away(run: Run, replica: Address) -> None:
-    watch_old_master(run, replica)
+    # A client may publish to a replica's own subscribers on purpose. A run with nothing to do must not disturb it.
+    watch_old_master(run, replica, with_publishers=_may_have_been_interrupted(run))
     stranded, run.stranded = run.stranded, None
     if stranded is None:
         return
     if note := stranded.wait(run.pool.node(replica), run.stop_requested, lambda: None):
         run.note(note)
     if stranded.closed:
-        run.record.add_repair(f"{replica}: the connections of clients whose writes it refused were closed")
+        run.record.add_repair(f"{replica}: the connections of clients that still used it as the master were closed")
 
 
 def _repair_sentinel(run: Run, repair: Repair) -> None:

@@ -40,7 +40,18 @@ CASES = [
         name="refused_clients",
         context=after(clients={OM: (client("get"),)}, refusals={OM: Refusals(3)}),
         status="warning",
-        details=("the replica 10.0.0.1:6379 refuses writes (3 during this check) from clients that CLIENT LIST omits",),
+        details=(
+            "the replica 10.0.0.1:6379 refuses writes (3 during this check), but CLIENT LIST does not show whose",
+        ),
+    ),
+    case_after(
+        id="publishers",
+        name="refused_clients",
+        context=after(clients={OM: (client("publish"), client("publish", idle_s=60))}),
+        status="warning",
+        details=(
+            "the replica 10.0.0.1:6379 gets messages that the master's subscribers miss, published by 1 connection from 10.0.0.7 (shop)",
+        ),
     ),
 ]
 

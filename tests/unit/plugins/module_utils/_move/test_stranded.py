@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.clock import Clock
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.refusals import Refusals
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.refusals import PUBLISHING, Refusals, senders
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import ClientRow
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.stranded import (
     COMES_BACK_S,
@@ -47,7 +47,7 @@ class OldMaster(Clock):
         return [self.answer(command) for command in commands]
 
     def answer(self, command: Sequence[object]) -> Any:
-        refused = int(100 * min(self.at_s, self.leaves_at_s))
+        refused = 0 if self.last_command == "publish" else int(100 * min(self.at_s, self.leaves_at_s))
         if command[0] == "INFO":
             return (
                 f"role:{'master' if self.is_master else 'slave'}\ntotal_error_replies:{refused}\nerrorstat_READONLY:count={refused}\n"
@@ -63,8 +63,8 @@ class OldMaster(Clock):
         listing = "\n".join(f"id={it} addr=10.0.0.7:1 name={name} idle=0 flags=N cmd={last}" for it, name, last in rows)
         return OWN if command[1] == "ID" else listing
 
-    def send_away(self, stop: bool = False) -> str:
-        stranded = Stranded(OM, self, Refusals(0, quits=3), COMES_BACK_S, 120)
+    def send_away(self, stop: bool = False, accepted: Sequence[str] = ()) -> str:
+        stranded = Stranded(OM, self, Refusals(0, quits=3), COMES_BACK_S, 120, accepted)
         return stranded.wait(self, lambda: stop, lambda: None)
 
 
@@ -76,8 +76,27 @@ def test_only_the_writer_is_closed_until_it_stays_away() -> None:
 
 
 @pytest.mark.parametrize("checks_a_second", [0, 1])
-def test_a_proxy_is_named_only_if_its_checks_were_seen(checks_a_second: int) -> None:
-    assert ("proxy" in OldMaster(2, checks_a_second=checks_a_second).send_away()) == bool(checks_a_second)
+def test_proxy_and_library_are_only_possible_causes_with_or_without_quit(checks_a_second: int) -> None:
+    seen, causes = OldMaster(2, checks_a_second=checks_a_second).send_away().split("Possible causes:")
+    assert [(word in seen, word in causes) for word in ("proxy", "library")] == [(False, True)] * 2
+
+
+@pytest.mark.parametrize(
+    ("leaves_at_s", "text"),
+    [(2, "What they sent with PUBLISH meanwhile did not reach"), (999, "warning: clients still sent PUBLISH")],
+)
+def test_publisher_is_closed_and_named_but_sentinel_is_spared(leaves_at_s: float, text: str) -> None:
+    node = OldMaster(leaves_at_s, last_command="publish")
+    assert text in node.send_away(accepted=["publish"])
+    assert set(node.closed) == {WRITER}
+
+
+def test_anonymous_publisher_beside_a_subscriber_counts_only_if_sentinels_have_names() -> None:
+    publisher = ClientRow(7, "", "10.0.0.7:1", flags="N", command="spublish")
+    subscriber = ClientRow(8, "", "10.0.0.7:2", flags="P", command="subscribe")
+    sentinel = ClientRow(9, "sentinel-0123abcd-cmd", "10.0.0.7:3", flags="N", command="publish")
+    assert senders([publisher], PUBLISHING) == senders([publisher, subscriber, sentinel], PUBLISHING) == [publisher]
+    assert senders([publisher, subscriber], PUBLISHING) == []
 
 
 def test_a_writer_that_never_leaves_is_given_up() -> None:
