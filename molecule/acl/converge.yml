@@ -210,7 +210,7 @@
             expected: >-
               mymaster is not ready for a switchover: 1 of N checks failed. FAILED sentinel_user: {{ of_sentinel }}
               What to do: ACL SETUSER sentinel +slaveof on every node, and save it.
-              Sentinel itself does not show what it was refused.
+              Sentinel does not report such errors itself.
             at: "{{ dict(groups['acl'] | zip(groups['acl'] | map('extract', hostvars, 'address'))) }}"
             of_sentinel: *of_sentinel
 

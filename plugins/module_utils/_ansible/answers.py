@@ -69,7 +69,7 @@ def _describe_switchover(result: Result, params: Result) -> str:
     loss = {True: "; no write was lost", False: f"; writes may be lost: {result['lossless_reason']}", None: ""}
     if result["outcome"] == "switched":
         return f"{name} was moved from {old} to {new}{_pause(result)}{loss[result['lossless']]}"
-    repaired = "; what an earlier run had left was repaired" if result["repaired"] else ""
+    repaired = "; only repairs were made" if result["repaired"] else ""
     if has_only_saved_roles(result["repaired"]):
         repaired = "; the roles were saved with CONFIG REWRITE"
     first = "".join(f"{text.partition('. ')[0]}. " for text in warnings_of(result)[:1])

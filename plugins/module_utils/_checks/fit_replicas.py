@@ -32,9 +32,7 @@ RECONNECT_S = 2.0
 
 _HEALTH_REMEDIES = {
     "target_silent": "Check the network between it and the master, and the master's load.",
-    "target_paused": (
-        "CLIENT UNPAUSE on it, or wait until the pause ends by itself: as long as it lasts the replica applies nothing."
-    ),
+    "target_paused": "Send it CLIENT UNPAUSE, or wait until the pause ends. A paused replica applies no writes.",
     "less_memory": "Set its maxmemory to the master's.",
     "no_eviction": "Give it the maxmemory-policy of the master.",
     "older_version": "Upgrade it first, or promote another one: replicas are upgraded before their master.",
@@ -43,8 +41,8 @@ _HEALTH_REMEDIES = {
         "synchronization of a newer version."
     ),
     "incomplete": (
-        "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. "
-        "Then force a full sync: stop it, remove its data files, start it as a replica."
+        "Its log has the errors. Fix the cause, such as a module or command that only the master has, or an older"
+        " version. Then force a full sync: stop it, remove its data files, start it as a replica."
     ),
     "writable": "CONFIG SET replica-read-only yes on it, and check that no client wrote to it.",
     "unannounced": "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
@@ -273,8 +271,8 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
         reservations.append(
             (
                 "full_resync",
-                f"its backlog begins at offset {replication.backlog_first_offset}, too late for {joined(too_old)}: "
-                "that would need a full synchronization",
+                f"its backlog begins at offset {replication.backlog_first_offset}, so {joined(too_old)} would need a"
+                " full synchronization to follow it",
             )
         )
     rate = context.probes.write_rate_bytes_s

@@ -33,7 +33,7 @@ def _then_rewrite(context: CheckContext, address: Address) -> str:
 def _who_restores(context: CheckContext, action: str) -> str:
     if context.phase == BEFORE:
         return "The next run of redis_ha.sentinel.failover restores this."
-    return f"Run redis_ha.sentinel.failover again: the run {action}."
+    return f"Run redis_ha.sentinel.failover with the current master as target: the run {action}."
 
 
 @CheckSpec(
@@ -53,7 +53,8 @@ def check_no_fence(context: CheckContext) -> list[Check]:
     return [
         finding(
             _status(context),
-            f"{address} refuses writes, because an interrupted run left min-replicas-to-write raised",
+            f"{address} refuses writes, because a run has raised min-replicas-to-write, and was interrupted or is"
+            " still going",
             f"{_who_restores(context, 'restores min-replicas-to-write')} By hand: CONFIG SET min-replicas-max-lag "
             f"{lag} and CONFIG SET min-replicas-to-write {count}{_then_rewrite(context, address)}.",
         ).about(address)
@@ -75,7 +76,7 @@ def check_no_steering(context: CheckContext) -> list[Check]:
     return [
         finding(
             _status(context),
-            f"{address} has the raised replica-priority of an interrupted run",
+            f"{address} has a temporary replica-priority from a run that was interrupted or is still going",
             f"{_who_restores(context, 'restores the priority')} By hand: CONFIG SET replica-priority {priority}"
             f"{_then_rewrite(context, address)}.",
         ).about(address)
@@ -98,8 +99,8 @@ def check_no_pause(context: CheckContext) -> list[Check]:
             finding(
                 _status(context),
                 f"writes are paused on {address}: {text}",
-                "Another run may be in progress: wait two seconds and check again. If the pause is still there, "
-                "CLIENT UNPAUSE on this node.",
+                "Another run may be in progress: wait two seconds and check again. If the pause is still there, send"
+                " CLIENT UNPAUSE to this node.",
             )
             for address, text in paused.items()
         ]

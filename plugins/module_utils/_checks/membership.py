@@ -84,9 +84,9 @@ def _finish_first(snapshot: Snapshot) -> str:
     if not behind:
         return ""
     return (
-        f"A failover has left {joined(behind)} behind. First run redis_ha.sentinel.failover at once with "
-        f"{joined(f'master_name={name}' for name in behind)}: it tells the Sentinels of that name of the new master, "
-        "and moves nothing. "
+        f"For {joined(behind)}, Sentinel reports a replica as the master. First run redis_ha.sentinel.failover at"
+        f" once with {joined(f'master_name={name}' for name in behind)}: it tells the Sentinels of that name of the"
+        " new master, and moves nothing. "
     )
 
 
@@ -141,10 +141,10 @@ def _report_foreign(snapshot: Snapshot, foreign: Sequence[NodeView]) -> list[Che
             "foreign_node",
             f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that "
             f"seem to belong to another deployment: {'; '.join(map(_describe_foreign, foreign))}",
-            "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties "
-            "it: a master 10 to 20 s after it was listed, a replica after failover-timeout. Run "
-            f"{_how_to_forget(snapshot)} If the node belongs to this deployment and was away too long to be "
-            "recognised, save what only it has, empty it, and start it as a replica.",
+            "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties"
+            " it. That takes 10 to 20 s if the node is a master, and failover-timeout if it is a replica. Run"
+            f" {_how_to_forget(snapshot)} If the node belongs to this deployment and was away too long to be"
+            " recognised, save what only it has, empty it, and start it as a replica.",
         )
     ]
 
@@ -159,9 +159,9 @@ def _describe_foreign(node: NodeView) -> str:
 
 def _how_to_forget(snapshot: Snapshot) -> str:
     return (
-        f"redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. It resets one "
-        "Sentinel at a time, which is too slow for a master: then, while no failover is going on and every replica "
-        f"of ours is up and attached, send SENTINEL RESET {snapshot.master_name} to every Sentinel at once."
+        f"redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. If the node is a"
+        " master, that is too slow. In that case check that no failover is going on and that all your replicas are"
+        f" attached, and send SENTINEL RESET {snapshot.master_name} to every Sentinel at once."
     )
 
 

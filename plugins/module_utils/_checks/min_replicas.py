@@ -129,8 +129,7 @@ def would_refuse_writes(snapshot: Snapshot, short: Iterable[str]) -> Check:
     """
     return refusal(
         "min_replicas",
-        "once promoted, it would refuse writes, because its min-replicas-to-write could not be met: "
-        f"{'; '.join(short)}",
+        f"the new master would refuse writes, because its min-replicas-to-write could not be met: {'; '.join(short)}",
         "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node,"
         f" and {how_to_save(*snapshot.nodes)}.",
     )

@@ -38,7 +38,7 @@ def check_move_possible(context: CheckContext) -> list[Check]:
         return []
     texts = dict.fromkeys(f"{reason['name']}: {reason['detail']}" for reason in new)
     remedies = dict.fromkeys(reason["remedy"] for reason in new if reason["remedy"])
-    return [finding(CRITICAL, f"the module would refuse to move it: {'; '.join(texts)}", Remedy(*remedies))]
+    return [finding(CRITICAL, f"a switchover would be refused: {'; '.join(texts)}", Remedy(*remedies))]
 
 
 def _is_reported(reason: Mapping[str, Any], context: CheckContext) -> bool:

@@ -142,5 +142,5 @@ def sentinel_user_check(address: Address, user: str, refused: Sequence[str], whe
     return refusal(
         "sentinel_user",
         f"on {address} the user {user} of the Sentinels may not send {', '.join(refused)}{when}",
-        f"ACL SETUSER {user} {rules} on every node, and save it. Sentinel itself does not show what it was refused.",
+        f"ACL SETUSER {user} {rules} on every node, and save it. Sentinel does not report such errors itself.",
     )

@@ -58,7 +58,7 @@ def _check_redundancy(snapshot: Snapshot) -> list[Check]:
 
 def _quorum_facts(snapshot: Snapshot, view: SentinelView) -> str:
     if _sees_master_down_alone(snapshot, view):
-        return " (it sees the master down, but others reach it)"
+        return " (it sees the master down, but others do not)"
     if view.master is not None and view.master.quorum > len(snapshot.sentinels):
         return f" (the quorum is {view.master.quorum}, and there are {len(snapshot.sentinels)} Sentinels)"
     return ""
@@ -73,9 +73,9 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
     count = len(snapshot.sentinels)
     if _sees_master_down_alone(snapshot, view):
         return (
-            f"Only Sentinel {view.address} cannot log in to the master, or cannot reach it. So it cannot discover the "
-            f"other Sentinels. Check its auth-user and auth-pass (SENTINEL SET {snapshot.master_name} auth-pass), "
-            "then its network."
+            f"Sentinel {view.address} may be unable to reach the master or log in to it, which it must do to discover"
+            f" the other Sentinels. Check its auth-user and auth-pass (SENTINEL SET {snapshot.master_name}"
+            " auth-pass), then its network."
         )
     if view.master is not None and view.master.quorum > count:
         return (

@@ -77,13 +77,13 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
                 finding(
                     WARNING,
                     f"{with_verb(missing, 'does', 'do', 'Sentinel')} not know replica {shown}, others do",
-                    "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, "
-                    "that replica is not attached to the master.",
+                    "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help,"
+                    " check that the replica is attached to the master, and that this Sentinel reaches the master.",
                 )
             )
         state = node_state(snapshot, shown)
         if state.condition == Condition.DEAD and all(entry.down for entry in rows.values()):
-            detail = f"replica {shown} is dead, and the Sentinels still list it"
+            detail = f"replica {shown} is down, and the Sentinels still list it"
             checks.append(finding(WARNING, detail, node_remedy(snapshot, state)))
     checks += _unlisted(context, entries)
     count = sum(not snapshot.same(identity, snapshot.master_address) for identity in entries)
@@ -109,8 +109,8 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
         finding(
             WARNING,
             f"{attached.address} is attached to the master, and no Sentinel lists it",
-            "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but "
-            "does not list it.",
+            "If it is new, wait ten seconds. Otherwise check it for replica-announced no, with which Sentinel does"
+            " not list it but could still promote it.",
         )
         for attached in master.replication.attached
         # A program that only reads the stream of changes attaches with port 0.

@@ -50,8 +50,8 @@ def check_host_of_master(snapshot: Snapshot, master: Address) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"with the master on {master.host}, the loss of that host stops failover: {left} of {len(sentinels)} "
-            f"Sentinels would be left, and it takes {needed}",
+            f"with the master on {master.host}, the loss of that host stops failover: {left} of {len(sentinels)}"
+            f" Sentinels would be left, and a failover needs {needed}",
             "Run at least three Sentinels, each on a host of its own (docs/guides/replace-host.md). To accept the "
             f"risk, add {PLACEMENT} to waivers.",
         )

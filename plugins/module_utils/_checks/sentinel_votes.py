@@ -42,9 +42,9 @@ def _remedy(snapshot: Snapshot) -> str:
     # A Sentinel whose login fails goes on as the user default.
     if meant := {view.sentinel_user for view in refusing if view.refused_voter == "default"} - {"", "default"}:
         return (
-            f"They should be the user {joined(sorted(meant))} to each other, so most likely their sentinel-pass is "
-            "outdated. Send SENTINEL CONFIG SET sentinel-pass PASSWORD to every Sentinel, with that user's password. "
-            "Then restart them one at a time."
+            f"They should log in to each other as {joined(sorted(meant))}, but count as the user default, so most"
+            " likely their sentinel-pass is outdated. Send SENTINEL CONFIG SET sentinel-pass PASSWORD to every"
+            " Sentinel, with that user's password. Then restart them one at a time."
         )
     rules = joined(f"ACL SETUSER {user} +sentinel|is-master-down-by-addr" for user in refused_users(snapshot))
     return f"Send {rules} to these Sentinels, and save it with SENTINEL FLUSHCONFIG or ACL SAVE."

@@ -18,7 +18,7 @@ from .._model.identity import equal_ids, is_name
 from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import counted, joined, with_verb
-from .._state.access import DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
+from .._state.access import ANNOUNCE_SENTINEL, DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
 from .._state.node_state import CALLED_DOWN, is_heard_since
 from .context import CheckContext
 from .spec import CheckSpec, Required
@@ -90,9 +90,19 @@ def _check_enough_reachable(snapshot: Snapshot, min_sentinels: int | None) -> li
             "sentinels_missing",
             f"{answering} of the {known} known Sentinels answer, {wanted} are required; "
             + "; ".join(reason.detail for reason in reasons),
-            _remedy_for_missing(missing),
+            _remedy_for_missing(missing) + f" {ANNOUNCE_SENTINEL}" * _is_any_only_heard(snapshot, missing),
         )
     ]
+
+
+def _is_any_only_heard(snapshot: Snapshot, missing: list[SentinelView]) -> bool:
+    """Return whether one of these Sentinels still sends hellos, although another cannot reach it at that address."""
+    rows = (row for view in snapshot.monitoring_sentinels for row in view.peers if row.down)
+    return any(
+        snapshot.same(row.address, it.address) and is_heard_since(snapshot, row.address, row.last_ok_ping_ms)
+        for row in rows
+        for it in missing
+    )
 
 
 def _remedy_for_missing(missing: list[SentinelView]) -> str:
@@ -157,9 +167,9 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
             "sentinels_disagree",
             f"{with_verb(not_monitoring, 'knows', 'know', 'Sentinel')}"
             f" no master named {snapshot.master_name!r}, the others do",
-            "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. A run then does "
-            "not see the masters of the other Sentinels: before a host is taken down, drain it with those, too "
-            "(docs/guides/deployments.md#several-masters).",
+            "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. If separate"
+            " sets of Sentinels monitor the masters of one host, drain that host once with each set"
+            " (docs/guides/deployments.md#several-masters).",
         )
     ]
 
@@ -192,9 +202,9 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
 def unresolved(host: str) -> str:
     """Return the explanation and remedy for a Sentinel that cannot resolve the new master's host name."""
     return (
-        f"its host cannot resolve {host}, or the host name of the Sentinel that told it. The Sentinel does not "
-        "correct this by itself, even once the name resolves. Make the name resolve there, then SENTINEL REMOVE and "
-        "SENTINEL MONITOR on this Sentinel, at the address of the others"
+        f"its host probably cannot resolve {host}, or the host name of the Sentinel that told it. The Sentinel does"
+        " not correct this by itself, even once the name resolves. Make the name resolve there, then SENTINEL REMOVE"
+        " and SENTINEL MONITOR on this Sentinel, at the address of the others"
     )
 
 
@@ -229,14 +239,14 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
         if (master := _unresolved_master(snapshot)) is not None:
             return f"{master} is the master. If a Sentinel reports another one, {unresolved(master.host)}."
         return (
-            "Sentinels that disagree within one epoch never converge: they were set up with different masters, or "
-            "two failovers began at once. Find out, with topology_info, which of these nodes is the master. On each "
-            "Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them: SENTINEL MONITOR with "
-            "the address of the master."
+            "Sentinels that disagree within one epoch never converge: perhaps they were set up with different"
+            " masters, or two failovers began at once. Find out, with topology_info, which of these nodes is the"
+            " master. On each Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them:"
+            " SENTINEL MONITOR with the address of the master."
         )
     return (
-        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If "
-        "they still disagree, one Sentinel is cut off from the others: fix its network first."
+        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If"
+        " they still disagree, one Sentinel may be cut off from the others: check its network first."
     )
 
 
@@ -254,7 +264,7 @@ def check_master_seen(snapshot: Snapshot) -> list[Check]:
     views = snapshot.monitoring_sentinels
     seeing_sdown = [view for view in views if view.master and view.master.flags & CALLED_DOWN]
     if not seeing_sdown:
-        return [ok("every Sentinel reaches the master")]
+        return [ok("no Sentinel sees the master down")]
     text = "; ".join(
         f"Sentinel {view.address} sees the master {view.master.address} as "
         f"{joined(sorted(view.master.flags & DOWN_FLAGS))}"
@@ -265,8 +275,8 @@ def check_master_seen(snapshot: Snapshot) -> list[Check]:
         remedy = f"If the master runs, fix the network between it and the Sentinels. {DEAD_MASTER}"
     else:
         remedy = (
-            "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass "
-            "(SENTINEL SET)."
+            "The others do not see it down. If that persists, check this Sentinel's network, and its auth-user and"
+            " auth-pass (SENTINEL SET)."
         )
     return [refusal("master_seen", text, remedy)]
 
@@ -294,7 +304,8 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             "the Sentinels are configured differently: " + "; ".join(differing),
-            f"SENTINEL SET {context.snapshot.master_name} on those that differ. Sentinels do not share their settings.",
+            f"Send SENTINEL SET {context.snapshot.master_name} OPTION VALUE to those that differ. Sentinels do not"
+            " share their settings.",
         )
     ]
 
@@ -341,21 +352,27 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         "sentinels_apart",
                         f"Sentinel {view.address} does not reach Sentinel {other.address} "
                         f"({joined(sorted(entry.flags & DOWN_FLAGS))}), which answers here",
-                        "Fix the network between the two, or their passwords (sentinel-user, sentinel-pass).",
+                        _how_to_reach_peer(snapshot, entry, other),
                     )
                 )
             elif entry.last_hello_ms > HELLO_MAX_AGE_MS:
                 checks.append(
                     refusal(
                         "sentinels_apart",
-                        f"Sentinel {view.address} has heard no hello of Sentinel {other.address} for "
-                        f"{entry.last_hello_ms} ms",
-                        f"If Sentinel {other.address} was started just now, wait some seconds. Otherwise it can send "
-                        "neither to the nodes nor to the other Sentinels: fix its network, or what it logs in with "
-                        "(auth-user, auth-pass, sentinel-user, sentinel-pass).",
+                        f"Sentinel {view.address} has had no hello message from Sentinel {other.address} for"
+                        f" {entry.last_hello_ms} ms",
+                        f"If Sentinel {other.address} was started just now, wait some seconds. Otherwise check the"
+                        " network and the logins of both (auth-user, auth-pass, sentinel-user, sentinel-pass).",
                     )
                 )
     return checks or [ok("each Sentinel knows and reaches the others")]
+
+
+def _how_to_reach_peer(snapshot: Snapshot, entry: PeerEntry, peer: SentinelView) -> str:
+    remedy = "Check the network between the two, and their passwords (sentinel-user, sentinel-pass)."
+    if snapshot.same(entry.address, peer.address):
+        return remedy
+    return f"{peer.address} is listed as {entry.address}. {ANNOUNCE_SENTINEL} {remedy}"
 
 
 def _entry_of(snapshot: Snapshot, view: SentinelView, other: SentinelView) -> PeerEntry | None:
@@ -396,8 +413,8 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"Sentinel {text} is dead and still counts: the majority is {known // 2 + 1} of {known}",
-            f"Start it. If it is gone for good, let the others forget it: {FORGET}.",
+            f"Sentinel {text} does not answer, and still counts: the majority is {known // 2 + 1} of {known}",
+            f"Start it, or make it reachable. If it is gone for good, let the others forget it: {FORGET}.",
         )
     ]
 
@@ -426,7 +443,8 @@ def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
                 f"Sentinel {joined(addresses)} have the same run id ({run_id[:8]}...)"
                 for run_id, addresses in found.items()
             ),
-            "A sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line `sentinel myid` "
-            "from its file, and start it. It then generates a new id, and the others discover it within seconds.",
+            "Most likely a sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line"
+            " `sentinel myid` from its file, and start it. It then generates a new id, and the others discover it"
+            " within seconds.",
         )
     ]

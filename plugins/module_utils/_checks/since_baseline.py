@@ -15,6 +15,7 @@ from .._model.snapshot import NodeView
 from .._model.wording import joined
 from .._state.access import node_check
 from .._state.markers import plain_priority
+from .._state.node_remedies import full_resync_advice
 from .._state.saving import how_to_rewrite, how_to_save, lacks_config_file, with_loadmodule_step
 from .context import CheckContext
 from .spec import CheckSpec
@@ -37,8 +38,8 @@ def check_baseline_read(context: CheckContext) -> list[Check]:
             WARNING,
             "Ansible has masked text in the baseline that looks like a password, so "
             f"{joined(context.baseline.unread)} cannot be identified",
-            "What depends on it is not compared. This happens if a password is a part of a host's name: choose a "
-            "longer password.",
+            "These servers are not compared with the baseline. This happens if a password is a part of a host's"
+            " name: choose a longer password.",
         )
     ]
 
@@ -74,10 +75,10 @@ def check_master_moved(context: CheckContext) -> list[Check]:
     return [
         finding(
             CRITICAL,
-            f"from {before} to {now}, but the configuration epoch is {epoch} as before "
-            f"({context.baseline.config_epoch}): Sentinel did not move it",
-            "The Sentinels were reconfigured by hand, or one was restored from an old file. Check them with "
-            "topology_info.",
+            f"the master has changed from {before} to {now}, but the configuration epoch has not risen as in a"
+            f" failover (it was {context.baseline.config_epoch}, and is {epoch})",
+            "Perhaps the Sentinels were reconfigured by hand, or one was restored from an old file. Check them with"
+            " topology_info.",
         )
     ]
 
@@ -114,8 +115,8 @@ def check_history_kept(context: CheckContext) -> list[Check]:
     return [
         finding(
             CRITICAL,
-            f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline "
-            "already: the writes between are lost",
+            f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline"
+            " already: any writes in between are lost",
             "If the old master does not follow the new one yet, stop it before it is overwritten, and recover what "
             "it holds.",
         )
@@ -166,8 +167,8 @@ def check_old_master(context: CheckContext) -> list[Check]:
             Check(
                 "",
                 WARNING,
-                f"the old master {node.address} is a replica, but was started without a configuration file: after a "
-                "restart it is a master again",
+                f"the old master {node.address} is a replica, but was started without a configuration file: a restart"
+                " may make it a master again",
                 with_loadmodule_step(
                     "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each "
                     "restart to make it a replica again.",
@@ -208,8 +209,7 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             text,
-            "Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that "
-            "a partial one is enough next time.",
+            f"{full_resync_advice(master.replication)}.",
         )
     ]
 

@@ -49,8 +49,8 @@ def check_modules(context: CheckContext) -> list[Check]:
             finding(
                 WARNING,
                 f"loaded modules that may write in the background: {text}",
-                "Make sure that it writes only when a client asks it to. Most versions of the server abort if a "
-                "module writes from a timer or a thread while writes are paused.",
+                "Make sure that each writes only when a client asks it to. Most versions of the server abort if a"
+                " module writes from a timer or a thread while writes are paused.",
             )
         ]
     master = context.master
@@ -72,8 +72,8 @@ def _writes_by_itself(context: CheckContext, node: NodeView, module: str) -> boo
 
 @CheckSpec(
     "pause_budget",
-    "`down-after-milliseconds` is at least 2000. A lower value leaves little time for the write pause. "
-    "At 1000 or less, Sentinel may also replace a new master before it has connected to it.",
+    "`down-after-milliseconds` is at least 2000. A lower value leaves the replicas little time to catch up. At 1000"
+    " or less, Sentinel may also replace a new master before it has connected to it.",
     before=360,
     statuses=(WARNING,),
 )
@@ -85,14 +85,15 @@ def check_pause_budget(context: CheckContext) -> list[Check]:
     if down_after_ms >= MIN_DOWN_AFTER_MS:
         return [
             ok(
-                f"the write pause may last {budget_ms} ms before Sentinel could see the master down",
+                f"down-after-milliseconds leaves the replicas up to {budget_ms} ms to catch up in a switchover",
             )
         ]
     return [
         finding(
             WARNING,
-            f"down-after-milliseconds is {down_after_ms}: the write pause may last {budget_ms} ms at most",
-            f"Raise it to {MIN_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): a replica needs that time "
-            "to catch up under load.",
+            f"down-after-milliseconds is {down_after_ms}: a switchover is aborted if the replicas need more than"
+            f" {budget_ms} ms to catch up",
+            f"Raise it to {MIN_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): under load, a replica may"
+            " need longer.",
         )
     ]

@@ -112,7 +112,7 @@ def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
         return f"its master {master} cannot be locked ({error.message})"
     if holder is not None:
         return f"another run, from {holder.address}, is changing {snapshot.master_name}"
-    return "" if is_master else f"{snapshot.master_name} has just been moved"
+    return "" if is_master else f"{master} is no longer the master of {snapshot.master_name}"
 
 
 def _change_node(client: Client, planned: NodeChange, request: CordonRequest) -> NodeChange:

@@ -207,7 +207,10 @@ def _move_in_progress(snapshot: Snapshot) -> str:
         return f"a failover of {name} is in progress, or the Sentinels do not agree on its master"
     master = snapshot.node(snapshot.master_address)
     if fenced_nodes(snapshot) or (master is not None and master.reachable and not master.is_master):
-        return f"a move of {name} is in progress, or was interrupted (the module failover finishes it)"
+        return (
+            f"the master of {name} is a replica, or a node has its writes blocked: a switchover may be in progress,"
+            " or was interrupted (the module failover finishes it)"
+        )
     return ""
 
 

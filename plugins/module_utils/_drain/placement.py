@@ -258,8 +258,7 @@ def _require_known_targets(snapshots: Mapping[str, Snapshot], request: DrainRequ
                 refusal(
                     "targets_unknown",
                     f"targets names {', '.join(strangers)}, which is not among the masters of this drain",
-                    "Name masters as Sentinel does (topology_info lists them), and among master_names if that is"
-                    " given.",
+                    "Use the names that topology_info lists. If you set master_names, include them there too.",
                 )
             ]
         )

@@ -96,7 +96,7 @@ def reasons_not_to_overwrite(snapshot: Snapshot, master: NodeView, node: NodeVie
     if replication.master is not None and not has_only_our_data:
         found.append(f"it follows {replication.master}")
     if node.watchers and not snapshot.rows(node.address):
-        found.append("Sentinels monitor it for another master")
+        found.append("Sentinels are connected to it, but do not list it for this master")
     return found
 
 

@@ -180,7 +180,7 @@ def _wait_until_in_sync(job: Job, request: AttachRequest) -> None:
         if verdict != Verdict.WAIT:
             ended = gave_up(verdict, result, waited_s)
             left = "; ".join(row["detail"] for row in result["unsettled"])
-            raise failure(ended["error"], f"timed out after {waited_s:.0f} s: {left}", remedy=ended["remedy"])
+            raise failure(ended["error"], f"gave up after {waited_s:.0f} s: {left}", remedy=ended["remedy"])
 
 
 def _progress(job: Job, request: AttachRequest) -> Progress:

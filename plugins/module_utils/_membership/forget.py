@@ -94,9 +94,9 @@ def _recently_down(snapshots: Iterable[Snapshot], selection: Selection) -> str:
         return ""
     servers = joined(f"{address} (for {age // 1000} s)" for address, age in sorted(silent_ms.items()))
     return (
-        f"down for less than dead_for={selection.dead_for_s:g}: {servers}. Sentinel restarts this count after a"
-        " failover or"
-        f" its own restart. To forget them now, set servers={','.join(map(str, sorted(silent_ms)))}"
+        f"these servers have been down for less than dead_for={selection.dead_for_s:g}: {servers}. Sentinel restarts"
+        " this count after a failover or its own restart. To forget them now, set"
+        f" servers={','.join(map(str, sorted(silent_ms)))}"
     )
 
 

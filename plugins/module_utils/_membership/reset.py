@@ -148,7 +148,7 @@ def _reset(job: Job, sentinel: Address, plan: ResetPlan) -> bool:
     if any(plan.snapshot.same(one, other) for one in shown for other in plan.leaving):
         return False
     if not replication.is_master or len(shown) < len(plan.living_replicas):
-        raise _reset_stopped_error(job, name, f"{plan.master} no longer has all its replicas")
+        raise _reset_stopped_error(job, name, f"{plan.master} no longer has all its replicas, or is no longer a master")
     _record(job, sentinel, plan)
     job.pool.sentinel(sentinel).execute_once("SENTINEL", "RESET", as_pattern(name))
     return True

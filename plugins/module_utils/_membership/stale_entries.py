@@ -295,7 +295,8 @@ def _refuse_to_forget_more(plan: ResetPlan) -> None:
     if away:
         raise failure(
             "server_away",
-            f"{joined(sorted(away))} of {snapshot.master_name} is down, and a reset would make Sentinel forget it too",
+            f"{joined(sorted(away))} of {snapshot.master_name} is down or detached, and a reset would make Sentinel"
+            " forget it too",
         )
     for row in peers:
         view = _view_of(snapshot, row)

@@ -50,7 +50,7 @@ class EntryKind(TextEnum):
 
 ENTRY_KINDS: dict[str, str] = {
     EntryKind.STEP_BEGINS: "a step of the run begins",
-    EntryKind.REPAIRED: "the settings left on the subject by an interrupted run were restored",
+    EntryKind.REPAIRED: "temporary settings on the subject were restored, or it was pointed to the master",
     EntryKind.PRIORITY_RAISED: "the replica-priority of the subject was raised, so that Sentinel does not choose it",
     EntryKind.PRIORITY_RESTORED: "the replica-priority of the subject was restored",
     EntryKind.SLOW_DISK: "the Sentinels were slow to save their files, so the write pause will be longer than planned",

@@ -193,12 +193,28 @@ def _plan_to_stay(
     on_nodes = [repair for repair in repairs if not repair.on_sentinel]
     if on_nodes and unasked and not fenced_master:
         note = (
-            "an interrupted run left its settings, and may have moved the master already."
-            " This run only restores the settings: the master stays "
-            f"{old_master}. To move it, run again, or set expected_master."
+            f"{_explain_repairs(snapshot, on_nodes)}: the master stays {old_master}. To move it, run again, or set"
+            " expected_master."
         )
         return Plan(Action.REPAIR, old_master, repairs=repairs, notes=(*notes, note))
     return None
+
+
+def _explain_repairs(snapshot: Snapshot, repairs: list[Repair]) -> str:
+    """Say why a run only repairs. Our temporary settings prove an interruption, but a chain of replicas does not."""
+    if any(repair.settings for repair in repairs):
+        return (
+            "an interrupted run left its settings, and may have moved the master already. This run only restores the"
+            " settings"
+        )
+    nodes = (snapshot.node(repair.address) for repair in repairs)
+    chains = "; ".join(
+        f"{it.address} follows the replica {it.replication.master}" for it in nodes if it and it.replication
+    )
+    return (
+        f"{chains}. Possible causes: an outdated replicaof from a file or configuration management, or an interrupted"
+        " switchover. This run only repoints replicas"
+    )
 
 
 def _explain_not_avoided(request: Request, master: Address) -> str:

@@ -107,6 +107,15 @@ _ONE_LOGIN = (
     "master_names)."
 )
 _REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
+_IF_WRONG_SOURCE = (
+    "If no node listens at this address, a replica connects to the master from it, as Redis 7.0 and later may on a host"
+    " with several addresses. Set replica-announce-ip or bind-source-addr on that replica, and send it CLIENT KILL TYPE"
+    " master. Then run redis_ha.sentinel.forget with the wrong address in servers."
+)
+ANNOUNCE_SENTINEL = (
+    "If a Sentinel is listed at an address where it does not listen, set sentinel announce-ip or bind-source-addr in"
+    " its file, and restart it."
+)
 _OR_FORGET_IT = f"If it is gone for good, let the Sentinels forget it: {FORGET}."
 _MAY_BE_NEWER = (
     "Do not start it yet: it may have newer data than the master, which has restarted. "
@@ -167,7 +176,11 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
         )
     if node.error_kind in (ErrorKind.OTHER_SERVICE, ErrorKind.NO_REPLY):
         return check
-    return replace(check, remedy=_REACH_IT if heard_by(snapshot, node.address) else _how_to_start(snapshot, node))
+    if not heard_by(snapshot, node.address):
+        return replace(check, remedy=_how_to_start(snapshot, node))
+    # A master lists a replica by the source of its connection, whether or not anything listens there.
+    has_answered = any(row.run_id for _view, row in snapshot.rows(node.address))
+    return replace(check, remedy=_REACH_IT if has_answered else f"{_REACH_IT} {_IF_WRONG_SOURCE}")
 
 
 def _how_to_start(snapshot: Snapshot, node: NodeView) -> str:

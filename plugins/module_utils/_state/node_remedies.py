@@ -16,6 +16,7 @@ from .._model.condition import Condition
 from .._model.errors import ErrorKind
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, is_unresolved, may_follow_our_node, written_apart
+from .._model.replies import Replication
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
 from .access import node_check
@@ -154,6 +155,14 @@ def has_own_writes(snapshot: Snapshot, second: NodeView) -> bool:
         return True
     apart = written_apart(master.replication if master else None, second.replication)
     return bool(second.replication.attached or holds_data(second)) if apart is None else apart > 0
+
+
+def full_resync_advice(master: Replication | None) -> str:
+    """Name the possible causes of a full resync from a new master, with its backlog only if that has overflowed."""
+    causes = "Possible causes: the old master ended ahead of the new one, or a replica restarted or was far behind"
+    if master is not None and master.backlog_active and master.backlog_first_offset <= master.second_offset:
+        return f"{causes}. The backlog still has everything since the promotion"
+    return f"{causes}. Otherwise raise repl-backlog-size on every node: it should hold some seconds of writes"
 
 
 def when_repointed(snapshot: Snapshot) -> str:

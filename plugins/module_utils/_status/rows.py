@@ -71,7 +71,7 @@ def with_outage(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
         return list(checks)
     name = "master_writable" if situation == Situation.REFUSING_WRITES else "one_master"
     finish = Remedy(
-        "To finish an interrupted switchover, run:", failover_command(snapshot, Request(snapshot.master_name))
+        "If a switchover was interrupted, finish it with:", failover_command(snapshot, Request(snapshot.master_name))
     )
     return [
         Check(name, CRITICAL, found.headline, found.remedy or finish),
@@ -120,7 +120,7 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
     result = {"changed": False, "status": str(status), "masters": masters, "msg": f"{headline}."}
     if status not in FAILS[fail_on] or _has_only_advice(examined):
         return result
-    remedy = "Name the Sentinels that watch your masters, or let these watch them."
+    remedy = "Check the addresses in sentinels. If they are right, add your masters with SENTINEL MONITOR."
     if unwell:
         remedy = masters[unwell[0]]["state"]["remedy"] or worst.remedy
     return {**result, "failed": True, "error": "not_well", "remedy": remedy}

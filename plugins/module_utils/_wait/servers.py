@@ -32,7 +32,7 @@ ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT:
 MAX_SHOWN = 3
 """The maximum number of unmet conditions shown in one progress line."""
 
-SILENT = "Start it, or make it reachable. Check first what the maintenance tasks did to it."
+SILENT = "Start it, or make it reachable. If maintenance tasks have run on its host, check those first."
 WAIT_REMEDY = "Wait. If that does not help, read its log and the master's."
 AGREEMENT_REMEDY = "The Sentinels normally agree within 30 s. If they do not, check with topology_info."
 
@@ -135,7 +135,7 @@ def _sentinel_problem(snapshot: Snapshot, expected: Expected, address: Address) 
     if not view.reachable:
         return f"is a Sentinel that does not answer ({view.error})", _silent_sentinel_remedy(view.error_kind)
     if view.master is None:
-        return "is a Sentinel that does not know this master", WAIT_REMEDY
+        return "is a Sentinel that does not know this master", "Configure it there (SENTINEL MONITOR)."
     if view.master.failover_in_progress:
         return "is a Sentinel that leads a failover", AGREEMENT_REMEDY
     if refusing := [node.address for node in snapshot.nodes if view.address in locked_out(snapshot, node.address)]:

@@ -122,7 +122,7 @@ def _unchanged(run: ParsedRun) -> tuple[str, str]:
     if run.repaired:
         return (
             NEUTRAL,
-            f"{_subject(run)} was not moved{_stays_on(run)}. The settings left by an interrupted run were restored.",
+            f"{_subject(run)} was not moved{_stays_on(run)}. Only repairs were made.",
         )
     if any(WOULD_SAVE in note for note in run.notes):
         return NEUTRAL, f"Dry run, nothing was changed. A run would only save the roles of {_subject(run)}."
@@ -144,7 +144,7 @@ def _planned(run: ParsedRun) -> tuple[str, str]:
     if plan.action in ("nothing", "repair"):
         return (
             NEUTRAL,
-            f"{said} A run would restore the settings left by an interrupted run, and not move {_subject(run)}.",
+            f"{said} A run would only make repairs, and not move {_subject(run)}.",
         )
     move = f"{said} A run would move {_subject(run)}{_from_to(run)}"
     if plan.action == "finish":
@@ -160,7 +160,7 @@ def _refused(run: ParsedRun) -> tuple[str, str]:
     if run.repaired:
         return (
             ATTENTION,
-            f"{_subject(run)} was not moved. Only the settings left by an interrupted run were restored.",
+            f"{_subject(run)} was not moved. Only repairs were made.",
         )
     said = f"{_subject(run)} was not moved; nothing was tried"
     if len(run.seen.reasons) > 1:

@@ -342,7 +342,7 @@ def test_a_replica_is_stopped(sick: Deployment) -> None:
         assert f"replica {replica.address} is not eligible: " in told(result, "replica")
         assert "it does not answer (Connection refused)" in told(result, "replica")
         assert "Start it" in told(result, "replica")
-        assert f"replica {replica.address} is dead, and the Sentinels still list it" in told(result, "known_replicas")
+        assert f"replica {replica.address} is down, and the Sentinels still list it" in told(result, "known_replicas")
         result = look_at(sick, "after")
         assert wrong(result)["nodes_reachable"] == "critical"
         assert f"node {replica.address}: Connection refused -> Start it" in told(result, "nodes_reachable")
@@ -439,7 +439,7 @@ def test_a_sentinel_is_down_and_then_the_quorum_is_lost(sick: Deployment) -> Non
         assert said in told(result, "sentinels_reachable")
         assert "set min_sentinels to accept that fewer answer" in told(result, "sentinels_reachable")
         assert f"Sentinel {third.address} (silent for " in told(result, "known_sentinels")
-        assert "is dead and still counts" in told(result, "known_sentinels")
+        assert "does not answer, and still counts" in told(result, "known_sentinels")
         assert "redis_ha.sentinel.forget" in told(result, "known_sentinels")
         second.stop()
         sick.wait_for(lambda: flags_of_peers(first).count("s_down") == 2, 10, "the quorum to be lost")
@@ -487,7 +487,7 @@ def test_a_sentinel_is_not_reached_by_the_others(sick: Deployment) -> None:
             for other in others:
                 said = f"Sentinel {other.address} does not reach Sentinel {sentinel.address} ("
                 assert said in told(result, "known_sentinels")
-            assert "Fix the network between the two, or their passwords" in told(result, "known_sentinels")
+            assert "Check the network between the two, and their passwords" in told(result, "known_sentinels")
         finally:
             client.acl_setuser("default", enabled=True, nopass=True)
 
@@ -581,12 +581,12 @@ def test_an_interrupted_run_left_its_fence_and_its_steering(sick: Deployment) ->
             differs = {"takeover_settings": "warning"} if phase == "before" else {}
             assert wrong(result) == {"no_fence": status, "no_steering": status, **differs}
             assert (
-                f"{master.address} refuses writes, because an interrupted run left min-replicas-to-write raised"
+                f"{master.address} refuses writes, because a run has raised min-replicas-to-write, and was interrupted or is still going"
                 in told(result, "no_fence")
             )
             assert "redis_ha.sentinel.failover" in told(result, "no_fence")
             assert "CONFIG SET min-replicas-to-write 1" in told(result, "no_fence")
-            assert f"{replica.address} has the raised replica-priority" in told(result, "no_steering")
+            assert f"{replica.address} has a temporary replica-priority" in told(result, "no_steering")
             assert "CONFIG SET replica-priority 90" in told(result, "no_steering")
 
 

@@ -83,7 +83,7 @@ def test_a_master_with_sentinels_of_its_own(workspace: Workspace, tmp_path: Path
         first = other.master()
         given = {"rolling_hosts": "redis-1", "rolling_maintenance_tasks": str(RESTART), "restarter": restarter.url}
         both = roll(workspace, tmp_path, sentinels=ours.sentinel_addresses + other.sentinel_addresses, **given)
-        assert f"drain it with those, too ({PAGE}#several-masters)" in both.message
+        assert f"drain that host once with each set ({PAGE}#several-masters)" in both.message
 
         run = roll(
             workspace,

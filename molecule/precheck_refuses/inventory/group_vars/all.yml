@@ -28,10 +28,10 @@ remedies:
   target_down: Fix the network between it and Sentinel, or start it.
   dead: "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers."
   heard: Make it reachable; behind NAT or a container network set address_map.
-  master_seen: "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass (SENTINEL SET)."
+  master_seen: "The others do not see it down. If that persists, check this Sentinel's network, and its auth-user and auth-pass (SENTINEL SET)."
   no_quorum: >-
     Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels cannot fail over.
-  known_sentinels: Fix the network between the two, or their passwords (sentinel-user, sentinel-pass).
+  known_sentinels: Check the network between the two, and their passwords (sentinel-user, sentinel-pass).
 no_quorum: >-
   Sentinel %s: 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master. Not enough available Sentinels to
   reach the majority and authorize a failover

@@ -17,7 +17,7 @@ states:
       Then send it SENTINEL FLUSHCONFIG. Until it can save, it forgets at a restart which node is the master.
       FAILED node_config_writable: {{ nodes[1] }} cannot save its configuration: ERR Rewriting config file: No space left on device
       What to do: Check that its disk is not full, and that it may write its configuration file and directory.
-      Until it can save, a restart gives it back the role that it had before the move.
+      Until it can save, a restart gives it the role that is in that file.
   - name: a Sentinel is behind a firewall that lets no other Sentinel through
     broken:
       disk-3: >-

@@ -29,8 +29,9 @@ states:
       mymaster is not ready for a switchover: 7 of N checks failed.
       FAILED master_seen: Sentinel {{ sentinels[2] }} sees the master {{ nodes[0] }} as s_down
       What to do: {{ remedies.master_seen }}
-      FAILED quorum: {{ no_quorum | format(sentinels[2]) }} (it sees the master down, but others reach it)
-      What to do: Only Sentinel {{ sentinels[2] }} cannot log in to the master, or cannot reach it. So it cannot discover the other Sentinels.
+      FAILED quorum: {{ no_quorum | format(sentinels[2]) }} (it sees the master down, but others do not)
+      What to do: Sentinel {{ sentinels[2] }} may be unable to reach the master or log in to it,
+      which it must do to discover the other Sentinels.
       Check its auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.
       FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
       What to do: {{ remedies.known_sentinels }}

@@ -103,7 +103,7 @@ def _find_missing_keys(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weig
         return Weight.LOSS, text, "replica-ignore-maxmemory"
     skipped = skipped_writes(pair.replica)
     if missing > apart_bytes // MIN_BYTES_PER_KEY and (skipped or not apart_bytes):
-        return Weight.LOSS, f"{skipped or 'it has the offset of the master'}, and what it lacks would be lost", ""
+        return Weight.LOSS, f"{skipped or 'it has fewer keys at the same offset'}, and what it lacks would be lost", ""
     return None
 
 
@@ -111,7 +111,7 @@ def _find_extra_keys(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight
     """Return (severity, consequence, setting at fault) if the replica provably has extra keys, otherwise ``None``."""
     writable = pair.values("replica-read-only")[1] == "no"
     if surplus > apart_bytes // MIN_BYTES_PER_KEY and (writable or not apart_bytes):
-        text = "it has keys of its own, which applications would see and no other node has"
+        text = "it has keys that the master lacks, which applications would see after a switchover"
         return Weight.CRITICAL, text, "replica-read-only" if writable else ""
     return None
 

@@ -18,7 +18,7 @@ from ..._model.identity import is_name
 from ..._model.replies import MasterEntry, Replication, parse_info
 from ..._model.snapshot import NodeView
 from ..._model.versions import can_copy
-from ..._state.node_remedies import when_repointed
+from ..._state.node_remedies import full_resync_advice, when_repointed
 from ..._state.node_state import DEAD_AFTER_MS, is_loading, node_state
 from ..context import Run
 from ..record import why_two_masters
@@ -54,6 +54,7 @@ class NodeStates:
         left_to_sentinel: Unasked nodes that nobody has told to follow. They are not waited for.
         locked_out_since_s: Since when the new master refuses writes and has no replica, although one tries to connect,
             in monotonic seconds. ``None`` if that is not so.
+        of_master: The last answer of the new master, if there was one.
     """
 
     wanted: tuple[Address, ...]
@@ -70,6 +71,7 @@ class NodeStates:
     masters: set[Address] = field(default_factory=set)
     left_to_sentinel: tuple[Address, ...] = ()
     locked_out_since_s: float | None = None
+    of_master: Replication | None = None
 
     @property
     def excused(self) -> tuple[Address, ...]:
@@ -89,7 +91,7 @@ def poll_nodes(run: Run, master: Address, waiting: NodeStates) -> None:
     waiting.masters = {address for address, it in answers.items() if isinstance(it, Replication) and it.is_master}
     new = answers.pop(master, None)
     _notice_new_master(run, master, waiting, new)
-    of_master = new if isinstance(new, Replication) else None
+    of_master = waiting.of_master = new if isinstance(new, Replication) else None
     waiting.dead.clear()
     waiting.behind.clear()
     _ask_sentinels_about_nodes(run, master, waiting)
@@ -236,7 +238,7 @@ def _full_resync_advice(run: Run, master: Address, waiting: NodeStates) -> str:
     new_master, replicas = run.snapshot.node(master), filter(None, map(run.snapshot.node, waiting.wanted))
     if too_old := [str(it.address) for it in replicas if new_master and can_copy(it, new_master) is False]:
         return f"Upgrade {', '.join(too_old)}: an older version cannot read the new master's data"
-    return "If that recurs, raise repl-backlog-size: it should hold some seconds of writes"
+    return full_resync_advice(waiting.of_master)
 
 
 def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:

@@ -35,7 +35,7 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         (
             answers.OF_FAILOVER,
             {**STAYS, "repaired": ["x"]},
-            "m stays on [::1]:1; what an earlier run had left was repaired.",
+            "m stays on [::1]:1; only repairs were made.",
         ),
         (
             answers.OF_FAILOVER,

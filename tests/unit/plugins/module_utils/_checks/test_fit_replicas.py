@@ -138,7 +138,7 @@ CASES = [
     ineligible(
         "paused",
         "writes are paused on it: PUBLISH of sentinel-1-cmd waits",
-        "CLIENT UNPAUSE on it, or wait until the pause ends by itself: as long as it lasts the replica applies nothing.",
+        "Send it CLIENT UNPAUSE, or wait until the pause ends. A paused replica applies no writes.",
         held={R: "PUBLISH of sentinel-1-cmd waits"},
     ),
     ineligible(
@@ -166,7 +166,7 @@ CASES = [
     reserved(
         "incomplete",
         "it could not run commands of its master (3 so far), and skipped them: it may lack writes",
-        "Its log has the errors. Fix the cause: a module or command that only the master has, or an older version. Then force a full sync: stop it, "
+        "Its log has the errors. Fix the cause, such as a module or command that only the master has, or an older version. Then force a full sync: stop it, "
         "remove its data files, start it as a replica.",
         **own_reply(info={"loading": "0", "unexpected_error_replies": "3"}),
     ),
@@ -227,7 +227,8 @@ CASES = [
         ),
         "warning",
         (
-            f"{OF_R} is eligible, but: its backlog begins at offset 996, too late for 10.0.0.3:6379: that would need a full synchronization",
+            f"{OF_R} is eligible, but: its backlog begins at offset 996, so 10.0.0.3:6379 would need a full"
+            " synchronization to follow it",
         ),
     ),
     Case(

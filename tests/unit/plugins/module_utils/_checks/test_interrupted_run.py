@@ -42,7 +42,9 @@ CASES = [
             )
         ),
         "warning",
-        ("10.0.0.1:6379 refuses writes, because an interrupted run left min-replicas-to-write raised",),
+        (
+            "10.0.0.1:6379 refuses writes, because a run has raised min-replicas-to-write, and was interrupted or is still going",
+        ),
         "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET min-replicas-to-write 1, "
         "then CONFIG REWRITE.",
     ),
@@ -65,7 +67,7 @@ CASES = [
             )
         ),
         "warning",
-        ("10.0.0.3:6379 has the raised replica-priority of an interrupted run",),
+        ("10.0.0.3:6379 has a temporary replica-priority from a run that was interrupted or is still going",),
         "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET replica-priority 90, then CONFIG REWRITE.",
     ),
     Case("no pause", "no_pause", before(), "ok", ("writes are not paused on any reachable node",), ""),
@@ -75,7 +77,7 @@ CASES = [
         before(held={OM: "INFO says paused_actions write for 8123 ms more", R: "", S: ""}),
         "warning",
         ("writes are paused on 10.0.0.1:6379: INFO says paused_actions write for 8123 ms more",),
-        "Another run may be in progress: wait two seconds and check again. If the pause is still there, CLIENT UNPAUSE on this node.",
+        "Another run may be in progress: wait two seconds and check again. If the pause is still there, send CLIENT UNPAUSE to this node.",
     ),
     Case(
         "a pause cannot be seen",
@@ -100,9 +102,14 @@ CASES = [
             )
         ),
         status="critical",
-        details=("10.0.0.2:6379 refuses writes, because an interrupted run left min-replicas-to-write raised",),
-        remedy="Run redis_ha.sentinel.failover again: the run restores min-replicas-to-write. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET "
-        "min-replicas-to-write 0, then CONFIG REWRITE.",
+        details=(
+            "10.0.0.2:6379 refuses writes, because a run has raised min-replicas-to-write, and was interrupted or is still going",
+        ),
+        remedy=(
+            "Run redis_ha.sentinel.failover with the current master as target: the run restores"
+            " min-replicas-to-write. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET"
+            " min-replicas-to-write 0, then CONFIG REWRITE."
+        ),
     ),
     case_after(
         id="no steering",
@@ -116,8 +123,11 @@ CASES = [
         name="no_steering",
         context=after(nodes=nodes_after(follower(S, config={}, link={"priority": 1_000_000_100}))),
         status="critical",
-        details=("10.0.0.3:6379 has the raised replica-priority of an interrupted run",),
-        remedy="Run redis_ha.sentinel.failover again: the run restores the priority. By hand: CONFIG SET replica-priority 100, then CONFIG REWRITE.",
+        details=("10.0.0.3:6379 has a temporary replica-priority from a run that was interrupted or is still going",),
+        remedy=(
+            "Run redis_ha.sentinel.failover with the current master as target: the run restores the priority. By"
+            " hand: CONFIG SET replica-priority 100, then CONFIG REWRITE."
+        ),
     ),
     case_after(
         id="no pause",

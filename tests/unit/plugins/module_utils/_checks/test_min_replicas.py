@@ -47,7 +47,7 @@ CASES = [
         before(nodes=nodes(replica_node(R, config=settings(min_replicas_to_write="3")))),
         "warning",
         (
-            "once promoted, it would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 and would have 2",
+            "the new master would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 and would have 2",
         ),
         "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
     ),
@@ -62,7 +62,7 @@ CASES = [
         ),
         "critical",
         (
-            "once promoted, it would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 and would have 2; "
+            "the new master would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 and would have 2; "
             "10.0.0.3:6379 demands 3 and would have 2",
         ),
     ),

@@ -25,7 +25,7 @@ CASES = [
         "move_possible",
         before(nodes=nodes(unreachable(S, "auth", "it refuses the login: WRONGPASS"))),
         "critical",
-        ("the module would refuse to move it: node_auth: node 10.0.0.3:6379: it refuses the login: WRONGPASS",),
+        ("a switchover would be refused: node_auth: node 10.0.0.3:6379: it refuses the login: WRONGPASS",),
     ),
 ]
 

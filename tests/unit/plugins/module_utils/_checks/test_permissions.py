@@ -91,7 +91,7 @@ CASES = [
         before(sentinel_refused={OM: {"watcher": ()}, R: {"watcher": ("SLAVEOF", "CONFIG REWRITE")}}),
         "critical",
         ("on 10.0.0.2:6379 the user watcher of the Sentinels may not send SLAVEOF, CONFIG REWRITE",),
-        "ACL SETUSER watcher +slaveof +config|rewrite on every node, and save it. Sentinel itself does not show what it was refused.",
+        "ACL SETUSER watcher +slaveof +config|rewrite on every node, and save it. Sentinel does not report such errors itself.",
     ),
     Case(
         "nobody tells of Sentinel's user",

@@ -48,9 +48,9 @@ CASES = [
         "quorum",
         before(with_view(1, quorum_ok=False, quorum_detail="NOQUORUM", master=master_entry(flags=DOWN))),
         "critical",
-        ("Sentinel 10.0.0.2:26379: NOQUORUM (it sees the master down, but others reach it)",),
-        "Only Sentinel 10.0.0.2:26379 cannot log in to the master, or cannot reach it. So it cannot discover the other Sentinels. Check its auth-user "
-        "and auth-pass (SENTINEL SET mymaster auth-pass), then its network.",
+        ("Sentinel 10.0.0.2:26379: NOQUORUM (it sees the master down, but others do not)",),
+        "Sentinel 10.0.0.2:26379 may be unable to reach the master or log in to it, which it must do to discover the"
+        " other Sentinels. Check its auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.",
     ),
     Case(
         "a quorum that no number of votes reaches",

@@ -28,7 +28,8 @@ CASES = [
         before(with_view(2, replicas=(replica_entry(R),))),
         "warning",
         ("Sentinel 10.0.0.3:26379 does not know replica 10.0.0.3:6379, others do",),
-        "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, that replica is not attached to the master.",
+        "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, check that the"
+        " replica is attached to the master, and that this Sentinel reaches the master.",
     ),
     Case(
         "a ghost among the replicas",
@@ -40,7 +41,7 @@ CASES = [
             nodes(unreachable(GONE)),
         ),
         "warning",
-        ("replica 10.0.0.9:6379 is dead, and the Sentinels still list it",),
+        ("replica 10.0.0.9:6379 is down, and the Sentinels still list it",),
         "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
     ),
     Case(
@@ -55,7 +56,7 @@ CASES = [
         ),
         "warning",
         ("10.0.0.9:6379 is attached to the master, and no Sentinel lists it",),
-        "If it is new, wait ten seconds. Otherwise it has replica-announced no: Sentinel could promote it, but does not list it.",
+        "If it is new, wait ten seconds. Otherwise check it for replica-announced no, with which Sentinel does not list it but could still promote it.",
     ),
     Case(
         "a program that reads the stream of changes is no replica",

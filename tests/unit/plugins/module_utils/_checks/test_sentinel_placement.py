@@ -35,7 +35,7 @@ def case(name: str, hosts: str, said: str = "", quorum: int = 2, priority: int =
 
 
 def stops(host: int, left: str = "1 of 3", needed: int = 2) -> str:
-    return f"with the master on 10.0.0.{host}, the loss of that host stops failover: {left} Sentinels would be left, and it takes {needed}"
+    return f"with the master on 10.0.0.{host}, the loss of that host stops failover: {left} Sentinels would be left, and a failover needs {needed}"
 
 
 CASES = [

@@ -60,7 +60,7 @@ CUT_OFF = Case(
     before(with_view(1, master=master_entry(flags=frozenset({"master", "s_down", "disconnected"})))),
     "critical",
     ("Sentinel 10.0.0.2:26379 sees the master 10.0.0.1:6379 as disconnected, s_down",),
-    "The others reach it, so this Sentinel is cut off: fix its network, or its auth-user and auth-pass (SENTINEL SET).",
+    "The others do not see it down. If that persists, check this Sentinel's network, and its auth-user and auth-pass (SENTINEL SET).",
 )
 
 
@@ -107,9 +107,10 @@ CASES = [
             "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 1; "
             "10.0.0.3:26379 says 10.0.0.2:6379 of epoch 1",
         ),
-        "Sentinels that disagree within one epoch never converge: they were set up with different masters, or two failovers began at once. Find out, with "
-        "topology_info, which of these nodes is the master. On each Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them: "
-        "SENTINEL MONITOR with the address of the master.",
+        "Sentinels that disagree within one epoch never converge: perhaps they were set up with different masters,"
+        " or two failovers began at once. Find out, with topology_info, which of these nodes is the master. On each"
+        " Sentinel that reports another node: SENTINEL REMOVE. Only then, on each of them: SENTINEL MONITOR with the"
+        " address of the master.",
     ),
     Case(
         "another address of one server",
@@ -133,8 +134,8 @@ CASES = [
             "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 7; "
             "10.0.0.3:26379 says 10.0.0.1:6379 of epoch 1",
         ),
-        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If they still disagree, one Sentinel is cut off "
-        "from the others: fix its network first.",
+        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If"
+        " they still disagree, one Sentinel may be cut off from the others: check its network first.",
     ),
     Case(
         "one does not know the master",
@@ -142,8 +143,9 @@ CASES = [
         before(with_view(1, master=None, current=None)),
         "critical",
         ("Sentinel 10.0.0.2:26379 knows no master named 'mymaster', the others do",),
-        "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. A run then does not see the masters of the"
-        " other Sentinels: before a host is taken down, drain it with those, too (docs/guides/deployments.md#several-masters).",
+        "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. If separate sets of"
+        " Sentinels monitor the masters of one host, drain that host once with each set"
+        " (docs/guides/deployments.md#several-masters).",
     ),
     Case(
         "disagreement while a failover goes on",
@@ -155,7 +157,7 @@ CASES = [
             "10.0.0.3:26379 says 10.0.0.2:6379 of epoch 2 (a failover is in progress)",
         ),
     ),
-    Case("the master is seen", "master_seen", before(), "ok", ("every Sentinel reaches the master",), ""),
+    Case("the master is seen", "master_seen", before(), "ok", ("no Sentinel sees the master down",), ""),
     CUT_OFF,
     Case(
         "the master is down",
@@ -188,7 +190,7 @@ CASES = [
             "the Sentinels are configured differently: quorum is 2 at 10.0.0.1:26379, 2 at 10.0.0.2:26379, 1 at 10.0.0.3:26379; down-after-milliseconds is "
             "5000 at 10.0.0.1:26379, 5000 at 10.0.0.2:26379, 30000 at 10.0.0.3:26379",
         ),
-        "SENTINEL SET mymaster on those that differ. Sentinels do not share their settings.",
+        "Send SENTINEL SET mymaster OPTION VALUE to those that differ. Sentinels do not share their settings.",
     ),
     Case(
         "they know each other",
@@ -227,24 +229,24 @@ CASES = [
         before(with_view(0, peers=(peer_entry(L1), peer_entry(L2, flags=L2_DOWN)))),
         "critical",
         ("Sentinel 10.0.0.1:26379 does not reach Sentinel 10.0.0.3:26379 (s_down), which answers here",),
-        "Fix the network between the two, or their passwords (sentinel-user, sentinel-pass).",
+        "Check the network between the two, and their passwords (sentinel-user, sentinel-pass).",
     ),
     Case(
         "one hears no hello",
         "known_sentinels",
         before(with_view(0, peers=(peer_entry(L1), peer_entry(L2, last_hello_ms=12_345)))),
         "critical",
-        ("Sentinel 10.0.0.1:26379 has heard no hello of Sentinel 10.0.0.3:26379 for 12345 ms",),
-        "If Sentinel 10.0.0.3:26379 was started just now, wait some seconds. Otherwise it can send neither to the nodes nor to the other Sentinels: fix its "
-        "network, or what it logs in with (auth-user, auth-pass, sentinel-user, sentinel-pass).",
+        ("Sentinel 10.0.0.1:26379 has had no hello message from Sentinel 10.0.0.3:26379 for 12345 ms",),
+        "If Sentinel 10.0.0.3:26379 was started just now, wait some seconds. Otherwise check the network and the"
+        " logins of both (auth-user, auth-pass, sentinel-user, sentinel-pass).",
     ),
     Case(
         "a ghost",
         "known_sentinels",
         before(peers_without_l2()),
         "warning",
-        ("Sentinel 10.0.0.3:26379 (silent for 90 s) is dead and still counts: the majority is 2 of 3",),
-        "Start it. If it is gone for good, let the others forget it: run redis_ha.sentinel.forget with its address in servers.",
+        ("Sentinel 10.0.0.3:26379 (silent for 90 s) does not answer, and still counts: the majority is 2 of 3",),
+        "Start it, or make it reachable. If it is gone for good, let the others forget it: run redis_ha.sentinel.forget with its address in servers.",
     ),
     Case(
         "a copied configuration",

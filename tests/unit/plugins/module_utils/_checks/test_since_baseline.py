@@ -8,6 +8,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import parse_replication
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.node_remedies import full_resync_advice
 from unit.builders import OM, R, S, master_entry, master_node
 from unit.situations import (
     BASELINE,
@@ -62,9 +64,10 @@ CASES = [
         context=after(views_after(master=master_entry(address=R, config_epoch=1))),
         status="critical",
         details=(
-            "from 10.0.0.1:6379 to 10.0.0.2:6379, but the configuration epoch is 1 as before (1): Sentinel did not move it",
+            "the master has changed from 10.0.0.1:6379 to 10.0.0.2:6379, but the configuration epoch has not risen"
+            " as in a failover (it was 1, and is 1)",
         ),
-        remedy="The Sentinels were reconfigured by hand, or one was restored from an old file. Check them with topology_info.",
+        remedy="Perhaps the Sentinels were reconfigured by hand, or one was restored from an old file. Check them with topology_info.",
     ),
     case_after(
         id="kept",
@@ -79,7 +82,7 @@ CASES = [
         context=after(nodes=nodes_after(new_master(link={"second_offset": 901}))),
         status="critical",
         details=(
-            "10.0.0.2:6379 took over at offset 900, and 10.0.0.1:6379 had been at 1000 in the baseline already: the writes between are lost",
+            "10.0.0.2:6379 took over at offset 900, and 10.0.0.1:6379 had been at 1000 in the baseline already: any writes in between are lost",
         ),
         remedy="If the old master does not follow the new one yet, stop it before it is overwritten, and recover what it holds.",
     ),
@@ -115,7 +118,10 @@ CASES = [
         context=after(role_saves={OM: "ERR Rewriting config file: Permission denied"}),
         status="critical",
         details=("the old master 10.0.0.1:6379 cannot save its role: ERR Rewriting config file: Permission denied",),
-        remedy="Check that its disk is not full, and that it may write its configuration file and directory. Until then, a restart makes it a master.",
+        remedy=(
+            "Check that its disk is not full, and that it may write its configuration file and directory. Until"
+            " then, a restart may make it a master."
+        ),
     ),
     case_after(
         id="a replica without a file",
@@ -123,7 +129,7 @@ CASES = [
         context=after(nodes=nodes_after(follower(OM, info={"loading": "0", "config_file": ""}))),
         status="warning",
         details=(
-            "the old master 10.0.0.1:6379 is a replica, but was started without a configuration file: after a restart it is a master again",
+            "the old master 10.0.0.1:6379 is a replica, but was started without a configuration file: a restart may make it a master again",
         ),
         remedy="Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each restart to make it a replica again.",
     ),
@@ -163,7 +169,10 @@ CASES = [
         context=after(nodes=nodes_after(new_master(info={"sync_full": "1", "sync_partial_ok": "1"}))),
         status="warning",
         details=("since the baseline 10.0.0.2:6379 served 1 partial and 1 full synchronizations",),
-        remedy="Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that a partial one is enough next time.",
+        remedy=(
+            "Possible causes: the old master ended ahead of the new one, or a replica restarted or was far behind."
+            " The backlog still has everything since the promotion."
+        ),
     ),
     case_after(
         id="restarted",
@@ -185,7 +194,7 @@ CASES = [
         context=after(nodes=nodes_after(follower(S, link={"priority": 1}))),
         status="warning",
         details=("10.0.0.3:6379 has replica-priority 1, in the baseline it had 100",),
-        remedy="If that was not intended: CONFIG SET replica-priority 100, then CONFIG REWRITE on it.",
+        remedy="If that was not intended, send it CONFIG SET replica-priority 100, and CONFIG REWRITE.",
     ),
 ]
 
@@ -200,3 +209,12 @@ def test_finding(case: Case) -> None:
 )
 def test_without_a_baseline_nothing_is_compared(name: str) -> None:
     assert Case("", name, after(baseline=None), "", (), phase="after").found() == []
+
+
+@pytest.mark.parametrize(("first_offset", "is_advised"), [("1000", False), ("1001", True)])
+def test_larger_backlog_is_advised_only_if_it_has_overflowed_since_the_promotion(
+    first_offset: str, is_advised: bool
+) -> None:
+    info = {"role": "master", "repl_backlog_active": "1", "second_repl_offset": "1000"}
+    master = parse_replication({**info, "repl_backlog_first_byte_offset": first_offset})
+    assert ("repl-backlog-size" in full_resync_advice(master)) == is_advised

@@ -24,7 +24,7 @@ CASES = [
         before(nodes=nodes(master_node(modules=("rg", "vectorset")))),
         "warning",
         ("loaded modules that may write in the background: rg on 10.0.0.1:6379",),
-        "Make sure that it writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread while writes "
+        "Make sure that each writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread while writes "
         "are paused.",
     ),
     Case(
@@ -39,7 +39,7 @@ CASES = [
         "pause_budget",
         before(),
         "ok",
-        ("the write pause may last 2500 ms before Sentinel could see the master down",),
+        ("down-after-milliseconds leaves the replicas up to 2500 ms to catch up in a switchover",),
         "",
     ),
     Case(
@@ -47,8 +47,8 @@ CASES = [
         "pause_budget",
         before(views(master=master_entry(down_after_ms=1000))),
         "warning",
-        ("down-after-milliseconds is 1000: the write pause may last 500 ms at most",),
-        "Raise it to 2000 or more (SENTINEL SET on every Sentinel): a replica needs that time to catch up under load.",
+        ("down-after-milliseconds is 1000: a switchover is aborted if the replicas need more than 500 ms to catch up",),
+        "Raise it to 2000 or more (SENTINEL SET on every Sentinel): under load, a replica may need longer.",
     ),
 ]
 

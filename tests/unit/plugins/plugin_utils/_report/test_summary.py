@@ -86,7 +86,7 @@ HEADLINES = {
     "unchanged": ("neutral", f"There was nothing to do: orders was not moved, its master is {OLD}."),
     "repaired": (
         "neutral",
-        f"orders was not moved, its master is {OLD}. The settings left by an interrupted run were restored.",
+        f"orders was not moved, its master is {OLD}. Only repairs were made.",
     ),
     "module_broke": ("bad", "It is not known whether orders was moved. The move may still happen."),
     "not_run": ("neutral", "No failover of orders was run."),
@@ -174,8 +174,8 @@ def test_a_repair_without_a_fence_has_no_figure_for_writes() -> None:
         (plan(strategy="plain", expected_write_stop_ms=11000), "attention", "acknowledged writes may be lost"),
         (plan(action="finish"), "attention", "which finishes what an interrupted run began"),
         (no_plan("join"), "attention", "is in progress already"),
-        (no_plan("repair"), "neutral", "would restore the settings left by an interrupted run"),
-        (no_plan("nothing", repairs=["x"]), "neutral", "would restore the settings left by an interrupted run"),
+        (no_plan("repair"), "neutral", "would only make repairs"),
+        (no_plan("nothing", repairs=["x"]), "neutral", "would only make repairs"),
     ],
 )
 def test_plans(the_plan: dict[str, Any], tone: str, said: str) -> None:
@@ -201,7 +201,7 @@ def test_a_plan_that_only_saves_the_roles_is_not_nothing() -> None:
 
 def test_a_refusal_after_a_repair_is_not_nothing() -> None:
     said = summary({**REFUSED, "repaired": ["put back on x: replica-priority 100"]})
-    assert said.headline == "orders was not moved. Only the settings left by an interrupted run were restored."
+    assert said.headline == "orders was not moved. Only repairs were made."
 
 
 def test_where_nothing_was_run_the_checks_before_say_why() -> None:

@@ -107,7 +107,7 @@ CASES = [
         "no difference was found between the data of the replicas and the master",
         {"info": {"db0": "keys=5"}},
         {"info": {"db0": "keys=3"}},
-        "keys (master: 5, replica: 3): it has the offset of the master, and what it lacks would be lost",
+        "keys (master: 5, replica: 3): it has fewer keys at the same offset, and what it lacks would be lost",
         f"Check the log of {R}. Then force a full sync: stop it, remove its data files, start it as a replica.",
     ),
     *cases(
