@@ -88,7 +88,7 @@ def test_without_a_quorum_a_master_that_is_cut_off_is_not_replaced(answer, cause
         "To give up writes only on" in refused["remedy"],
         "target" in printed_recover_options(refused["remedy"])[0],
     ) == (True, True)
-    assert not (answer and "is dead" in str(row["findings"]))
+    assert not (answer and any(it in str(row["findings"]) for it in ("is dead", "still counts", "still list it")))
 
 
 def test_a_master_whose_links_survive_the_firewall_gets_a_prompt_refusal():

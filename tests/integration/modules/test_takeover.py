@@ -294,7 +294,7 @@ def test_a_database_that_the_replica_lacks() -> None:
 def test_a_replica_with_keys_of_its_own() -> None:
     with Deployment(replicas=1, sentinels=1, node_config=by_node([], ["replica-read-only no"])) as deployment:
         fill(deployment.nodes()[1], 1000)
-        assert "keys of its own" in refused(deployment, "takeover_data")["msg"]
+        assert "keys that the master lacks" in refused(deployment, "takeover_data")["msg"]
         moved(deployment, waivers=["takeover_data"])
 
 
