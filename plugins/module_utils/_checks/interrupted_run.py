@@ -12,7 +12,7 @@ from .._model.address import Address
 from .._model.finding import CRITICAL, WARNING, Check, Status, finding, not_known, ok
 from .._model.wording import joined, with_verb
 from .._state.markers import fenced_nodes, overridden_nodes
-from .._state.saving import lacks_config_file
+from .._state.saving import how_to_rewrite, lacks_config_file
 from .context import BEFORE, CheckContext
 from .spec import CheckSpec
 
@@ -26,13 +26,14 @@ def _status(context: CheckContext) -> Status:
 
 
 def _then_rewrite(context: CheckContext, address: Address) -> str:
-    return "" if lacks_config_file(context.snapshot.node(address)) else ", then CONFIG REWRITE"
+    node = context.snapshot.node(address)
+    return "" if lacks_config_file(node) else f", then {how_to_rewrite(node)}"
 
 
 def _who_restores(context: CheckContext, action: str) -> str:
     if context.phase == BEFORE:
         return "The next run of redis_ha.sentinel.failover restores this."
-    return f"Run redis_ha.sentinel.failover again: the run {action}."
+    return f"Run redis_ha.sentinel.failover with the current master as target: the run {action}."
 
 
 @CheckSpec(
@@ -52,7 +53,8 @@ def check_no_fence(context: CheckContext) -> list[Check]:
     return [
         finding(
             _status(context),
-            f"{address} refuses writes, because an interrupted run left min-replicas-to-write raised",
+            f"{address} refuses writes, because a run has raised min-replicas-to-write, and was interrupted or is"
+            " still going",
             f"{_who_restores(context, 'restores min-replicas-to-write')} By hand: CONFIG SET min-replicas-max-lag "
             f"{lag} and CONFIG SET min-replicas-to-write {count}{_then_rewrite(context, address)}.",
         ).about(address)
@@ -74,7 +76,7 @@ def check_no_steering(context: CheckContext) -> list[Check]:
     return [
         finding(
             _status(context),
-            f"{address} has the raised replica-priority of an interrupted run",
+            f"{address} has a temporary replica-priority from a run that was interrupted or is still going",
             f"{_who_restores(context, 'restores the priority')} By hand: CONFIG SET replica-priority {priority}"
             f"{_then_rewrite(context, address)}.",
         ).about(address)
@@ -97,8 +99,8 @@ def check_no_pause(context: CheckContext) -> list[Check]:
             finding(
                 _status(context),
                 f"writes are paused on {address}: {text}",
-                "Another run may be in progress: wait two seconds and check again. If the pause is still there, "
-                "CLIENT UNPAUSE on this node.",
+                "Another run may be in progress: wait two seconds and check again. If the pause is still there, send"
+                " CLIENT UNPAUSE to this node.",
             )
             for address, text in paused.items()
         ]

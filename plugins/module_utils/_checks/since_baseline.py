@@ -15,7 +15,8 @@ from .._model.snapshot import NodeView
 from .._model.wording import joined
 from .._state.access import node_check
 from .._state.markers import plain_priority
-from .._state.saving import lacks_config_file
+from .._state.node_remedies import full_resync_advice
+from .._state.saving import how_to_rewrite, how_to_save, lacks_config_file, with_loadmodule_step
 from .context import CheckContext
 from .spec import CheckSpec
 
@@ -37,8 +38,8 @@ def check_baseline_read(context: CheckContext) -> list[Check]:
             WARNING,
             "Ansible has masked text in the baseline that looks like a password, so "
             f"{joined(context.baseline.unread)} cannot be identified",
-            "What depends on it is not compared. This happens if a password is a part of a host's name: choose a "
-            "longer password.",
+            "These servers are not compared with the baseline. This happens if a password is a part of a host's"
+            " name: choose a longer password.",
         )
     ]
 
@@ -74,10 +75,10 @@ def check_master_moved(context: CheckContext) -> list[Check]:
     return [
         finding(
             CRITICAL,
-            f"from {before} to {now}, but the configuration epoch is {epoch} as before "
-            f"({context.baseline.config_epoch}): Sentinel did not move it",
-            "The Sentinels were reconfigured by hand, or one was restored from an old file. Check them with "
-            "topology_info.",
+            f"the master has changed from {before} to {now}, but the configuration epoch has not risen as in a"
+            f" failover (it was {context.baseline.config_epoch}, and is {epoch})",
+            "Perhaps the Sentinels were reconfigured by hand, or one was restored from an old file. Check them with"
+            " topology_info.",
         )
     ]
 
@@ -114,8 +115,8 @@ def check_history_kept(context: CheckContext) -> list[Check]:
     return [
         finding(
             CRITICAL,
-            f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline "
-            "already: the writes between are lost",
+            f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline"
+            " already: any writes in between are lost",
             "If the old master does not follow the new one yet, stop it before it is overwritten, and recover what "
             "it holds.",
         )
@@ -142,7 +143,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
                 CRITICAL,
                 f"the old master {node.address} still reports the role master",
                 "Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master"
-                f"{'' if lacks_config_file(node) else ' and CONFIG REWRITE'} on it."
+                f"{'' if lacks_config_file(node) else ' and ' + how_to_rewrite(node)} on it."
                 " What is written to it meanwhile is lost.",
             )
         ]
@@ -152,8 +153,11 @@ def check_old_master(context: CheckContext) -> list[Check]:
             finding(
                 CRITICAL,
                 f"the old master {node.address} cannot save its role: {saved}",
-                "Check that its disk is not full, and that it may write its configuration file and directory. Until "
-                "then, a restart makes it a master.",
+                with_loadmodule_step(
+                    "Check that its disk is not full, and that it may write its configuration file and directory. "
+                    "Until then, a restart may make it a master.",
+                    node,
+                ),
             )
         ]
     if saved == "":
@@ -163,10 +167,13 @@ def check_old_master(context: CheckContext) -> list[Check]:
             Check(
                 "",
                 WARNING,
-                f"the old master {node.address} is a replica, but was started without a configuration file: after a "
-                "restart it is a master again",
-                "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each restart "
-                "to make it a replica again.",
+                f"the old master {node.address} is a replica, but was started without a configuration file: a restart"
+                " may make it a master again",
+                with_loadmodule_step(
+                    "Start it with a file that it can write to. Otherwise Sentinel needs about 20 s after each "
+                    "restart to make it a replica again.",
+                    node,
+                ),
                 caused_by="config_file",
             )
         ]
@@ -202,8 +209,7 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             text,
-            "Nothing is lost. If no replica was restarted meanwhile, raise repl-backlog-size on every node, so that "
-            "a partial one is enough next time.",
+            f"{full_resync_advice(master.replication)}.",
         )
     ]
 
@@ -233,8 +239,8 @@ def check_priorities_restored(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"{address} has replica-priority {now}, in the baseline it had {then}",
-            f"If that was not intended: CONFIG SET replica-priority {then}"
-            f"{'' if lacks_config_file(context.snapshot.node(address)) else ', then CONFIG REWRITE'} on it.",
+            f"If that was not intended, send it CONFIG SET replica-priority {then},"
+            f" and {how_to_save(context.snapshot.node(address))}.",
         ).about(address)
         for address, then, now in changed
     ]

@@ -28,6 +28,7 @@ from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import with_verb
 from .._state.markers import OVERRIDE_PRIORITY, without_override
 from .._state.node_state import node_state
+from .._state.saving import how_to_save
 from .._wait.deadline import Verdict
 from .._wait.replicas import Progress, ReplicasWait, gave_up, replication_progress
 from .admission import is_member, reasons_not_to_overwrite, require_compatible, risks
@@ -89,7 +90,7 @@ def _note_priority_0(job: Job, node: NodeView) -> None:
         f"{node.address} has replica-priority 0{since}, so it is never promoted. To change that, run on it: CONFIG"
         " SET replica-priority 100"
     )
-    text += ", and CONFIG REWRITE" if job.rewrite_config else ""
+    text += f", and {how_to_save(node)}" if job.rewrite_config else ""
     job.note(warning(text) if was_removed else text)
 
 
@@ -179,7 +180,7 @@ def _wait_until_in_sync(job: Job, request: AttachRequest) -> None:
         if verdict != Verdict.WAIT:
             ended = gave_up(verdict, result, waited_s)
             left = "; ".join(row["detail"] for row in result["unsettled"])
-            raise failure(ended["error"], f"timed out after {waited_s:.0f} s: {left}", remedy=ended["remedy"])
+            raise failure(ended["error"], f"gave up after {waited_s:.0f} s: {left}", remedy=ended["remedy"])
 
 
 def _progress(job: Job, request: AttachRequest) -> Progress:
