@@ -46,7 +46,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._guard.hook_variables import set_by_hooks, set_for_some
+from ..plugin_utils._guard.hook_variables import note_changes, set_by_hooks, set_for_some
 from ..plugin_utils._guard.variables import evaluate
 from ..plugin_utils._roles.batch import result_source_host, results
 
@@ -61,6 +61,8 @@ class LookupModule(LookupBase):
         """
         del options
         batch = variables["__window_batch"]
+        if batch["has_hooks"] and "for_some" in terms:
+            note_changes(variables)
         leader = result_source_host(batch, variables["inventory_hostname"])
         if not leader:
             return []

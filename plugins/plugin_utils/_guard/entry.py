@@ -120,7 +120,7 @@ class Entry:
         # A host without a master name is assumed to share the other hosts' deployment, unless its servers differ.
         member |= {"nameless": nameless} if nameless else {}
         if self.joined:
-            remember(self._variables)
+            remember(self._variables, self._task.get_play())
         return {**self._next_tasks("run.yml"), **member, "run_once": admitted.run_once, "is_once": is_once}
 
     def _missing_master_name(self, resolver: Resolver, admitted: Admitted) -> str:

@@ -31,7 +31,7 @@
       register: __window_failure
 
 # This must come first, while only the hooks have changed the variables of the other hosts.
-- name: Give the hooks' facts to the hosts that got no value of their own
+- name: Give the hooks' facts to the hosts that have no value of their own
   ansible.builtin.set_fact:
     "{{ __window_places[__window_index][1] }}": "{{ __window_value }}"
   with_redis_ha.sentinel.handed_on: [values, for_some]

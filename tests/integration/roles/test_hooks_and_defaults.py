@@ -31,6 +31,27 @@ def test_each_host_keeps_the_fact_that_a_hook_has_delegated_to_it(own, run_once)
     assert ended.shown("HAS") == [f"{host} {host} {host} all" for host in ("east1", "east2", "east3")]
 
 
+@pytest.mark.parametrize("run_once", [pytest.param(True, marks=pytest.mark.ci), pytest.param(False, marks=exhaustive)])
+def test_delegated_fact_is_filled_in_only_on_hosts_without_a_value(own, run_once):
+    """On east3 the hook sets false to false, which does not show as a change."""
+    delegated = {"delegate_to": "{{ item }}", "delegate_facts": True}
+    hook = [
+        {"set_fact": {"is_master": "{{ item == 'east1' }}"}, "loop": "{{ ansible_play_batch }}", **delegated},
+        {"set_fact": {"of_play": "{{ item }}", "new": "{{ item }}"}, "loop": ["east1", "east2"], **delegated},
+    ]
+    own.write("hook.yml", hook)
+    ended = own.run(
+        play(
+            {"set_fact": {"is_master": "{{ inventory_hostname == 'east2' }}"}},
+            role_task("failover"),
+            {"debug": {"msg": "HAS {{ inventory_hostname }} {{ is_master }} {{ of_play }} {{ new }}"}},
+            hosts="east",
+            vars={"failover_after_tasks": "hook.yml", "redis_ha_run_once": run_once, "of_play": "default"},
+        )
+    )
+    assert ended.shown("HAS") == ["east1 True east1 east1", "east2 False east2 east2", "east3 False default east1"]
+
+
 @pytest.mark.parametrize(
     ("avoid", "status", "master"),
     [(["east3"], 0, 0), pytest.param(["east2", "127.0.0.31"], 2, 1, marks=exhaustive)],
