@@ -84,7 +84,7 @@ notes:
     could not meet C(min-replicas-to-write).
   - Among the rest, it prefers replicas without a risky difference from the master, then those in O(prefer), then the
     lowest C(replica-priority). Next comes the version (the master's, then newer, then older), or the highest offset if
-    the master is dead. Ties go to a replica that is not rewriting its append-only file, then to the fewest other
+    the master is dead. Ties go to a replica that is not writing its first append-only file, then to the fewest other
     differences, Valkey's C(availability-zone), and the run id.
   - If the host that runs the module is very slow, Sentinel may promote a replica other than O(target). No write is
     lost, and the module then switches over a second time.

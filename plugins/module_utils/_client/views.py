@@ -15,10 +15,12 @@ from dataclasses import replace
 from typing import Any
 
 from .._model.address import Address
+from .._model.aof import is_routine_rewrite
 from .._model.errors import ErrorKind, LinkError, ReplyError, ServerError
 from .._model.replies import (
     HELLO_PROBE,
     MasterEntry,
+    parse_client_list,
     parse_info,
     parse_master_entry,
     parse_peer_entries,
@@ -322,7 +324,16 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
         included=included_directives(view.info) if probe and client.is_local else {},
         module_paths=module_paths,
         modules_in_file=modules_in_file(view.info) if module_paths and probe and client.is_local else None,
+        is_rewrite_routine=view.is_rewriting_aof and not view.is_master and _is_rewrite_routine(client),
     )
+
+
+def _is_rewrite_routine(client: Client) -> bool:
+    """Ask a replica for the ages of its link and of its rewrite, in one exchange so that they can be compared."""
+    links, info = client.query_many([("CLIENT", "LIST", "TYPE", "MASTER"), ("INFO",)], keep_errors=True)
+    if isinstance(links, ReplyError) or isinstance(info, ReplyError):
+        return False
+    return any(is_routine_rewrite(parse_info(info), link.age_s) for link in parse_client_list(links))
 
 
 def _is_set(setting: Any) -> bool | None:

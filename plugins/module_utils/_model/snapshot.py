@@ -108,6 +108,7 @@ class NodeView:
         included: For ``user`` and ``loadmodule``, the readable included files that contain the directive.
         module_paths: The files of its modules. Redis reports them from 7.0 on.
         modules_in_file: Those that its configuration file named when it started; ``None`` if that is unknown.
+        is_rewrite_routine: Whether it is a replica that rewrites an append-only file which is known to be complete.
     """
 
     address: Address
@@ -135,6 +136,7 @@ class NodeView:
     included: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     module_paths: tuple[str, ...] = ()
     modules_in_file: tuple[str, ...] | None = None
+    is_rewrite_routine: bool = False
 
     @property
     def reachable(self) -> bool:
@@ -177,7 +179,7 @@ class NodeView:
         """Return whether the node is writing its append-only file anew, or is about to.
 
         It does so after every full resync. Until that ends, it ignores SIGTERM, and a crash takes it back to its old
-        files. ``INFO`` does not tell this from a routine rewrite, which is harmless.
+        files. ``INFO`` alone does not tell this from a routine rewrite, which is harmless.
         """
         states = (self.info.get("aof_rewrite_in_progress"), self.info.get("aof_rewrite_scheduled"))
         return self.info.get("aof_enabled") == "1" and "1" in states

@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
 
-from .._checks.difference import Weight, as_check, described
+from .._checks.difference import Weight, as_check, described, shown
 from .._checks.min_replicas import too_few_after
 from .._checks.permissions import check_failover_permitted
 from .._checks.replicas import hidden_check
@@ -33,9 +33,9 @@ from .._state.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, r
 from .._state.hosts import require_known_hosts
 from .leader import eligible_leaders
 from .plan import PriorityOverride
-from .preference import preference_notes
+from .preference import preference_notes, shared_zone
 from .promoter import find_promoter
-from .ranking import best_suited, is_rewriting_aof, obstacles
+from .ranking import best_suited, may_lack_aof, obstacles
 
 HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
 """Reason codes for replicas that can be promoted, but would then evict keys or reject writes."""
@@ -200,16 +200,22 @@ def _aof_notes(
 
     A warning is for such a replica that will or may be promoted all the same.
     """
-    if is_rewriting_aof(snapshot, target.address):
+    if may_lack_aof(snapshot, target.address):
         return (), [_aof_warning(target.address)]
     rivals = [it for it in eligibility if it.electable and it is not target and it.priority <= target.priority]
-    writing = [it.address for it in rivals if is_rewriting_aof(snapshot, it.address)]
+    writing = [it.address for it in rivals if may_lack_aof(snapshot, it.address)]
     if request.target is not None:
         return (), []
     # A priority that cannot be raised must not become a reason to refuse the switchover.
     if not all(not it.hidden and may(snapshot.node(it.address), SETTING_COMMANDS) for it in rivals):
         return (), list(map(_aof_warning, writing))
-    return tuple(f"{target.address} is preferred to {it}, which is writing its append-only file" for it in writing), []
+    return tuple(_aof_note(snapshot, target.address, it) for it in writing), []
+
+
+def _aof_note(snapshot: Snapshot, target: Address, passed_over: Address) -> str:
+    note = f"{target} is preferred to {passed_over}, which is writing its append-only file"
+    zone = "" if shared_zone(snapshot, target) else shared_zone(snapshot, passed_over)
+    return f"{note}, although that replica is in the master's availability zone {shown(zone)}" if zone else note
 
 
 def _aof_warning(replica: Address) -> str:

@@ -58,7 +58,7 @@ def best_suited(
     # data.
     takes_writes = [it for it in able if not too_few_after(snapshot, it.address) or _is_master_gone(snapshot)] or able
     suited, notes = _suited_by_data(snapshot, request, takes_writes, compared)
-    suited = [it for it in suited if not is_rewriting_aof(snapshot, it.address)] or suited
+    suited = [it for it in suited if not may_lack_aof(snapshot, it.address)] or suited
     first = compared[suited[0].address]
     # Slight differences decide only between equals. A replica that cannot be asked has none that are known, which is no
     # merit.
@@ -84,10 +84,10 @@ def best_suited(
     )
 
 
-def is_rewriting_aof(snapshot: Snapshot, replica: Address) -> bool:
-    """Return whether a replica is known to be writing its append-only file anew, so that a crash may lose data."""
+def may_lack_aof(snapshot: Snapshot, replica: Address) -> bool:
+    """Return whether a replica is writing what may be its first append-only file, so that a crash may lose data."""
     node = snapshot.node(replica)
-    return node is not None and node.is_rewriting_aof
+    return node is not None and node.is_rewriting_aof and not node.is_rewrite_routine
 
 
 def _suited_by_zone(

@@ -17,6 +17,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
+from lab.faults.aof_rewrites import LINK_AGE_S, routine_rewrites
 from lab.releases.records import HOSTS, inventory
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
@@ -79,6 +80,27 @@ def test_a_switchover_prefers_another_replica_or_warns(server: str) -> None:
             assert f"preferred to {first.address}, which is writing its append-only file" in str(moved["notes"])
         three.wait_for(lambda: not is_writing(first), 60, "the file")
         assert "append-only" not in str(failover(target=first.address, check_mode=True)["notes"])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("server", specs_to_test(*MAIN_SPECS))
+def test_plan_warns_of_a_first_rewrite_on_an_old_link_but_not_of_a_routine_one(server: str) -> None:
+    with started(server) as three:
+        first, routine = three.replicas()
+
+        def warns(node: Process) -> bool:
+            asked = {"sentinels": three.sentinel_addresses, "master_name": "mymaster", "target": node.address}
+            planned = run_module("failover", **asked, check_mode=True)
+            assert not planned.get("failed"), planned["msg"]
+            return "is still writing its append-only file" in str(planned["notes"])
+
+        with routine_rewrites(three, routine, 600):
+            assert (warns(routine), is_writing(routine)) == (False, True)
+        with writing_its_first_file(three, first):
+            three.wait_for(
+                lambda: first.command("INFO")["aof_current_rewrite_time_sec"] > LINK_AGE_S, 60, "an old link"
+            )
+            assert warns(first)
 
 
 def restart(workspace: Workspace, folder: Path, three: Deployment, node: Process, **more: Any) -> PlaybookRun:

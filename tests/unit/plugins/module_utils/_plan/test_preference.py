@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -152,6 +153,14 @@ def test_a_replica_that_rewrites_its_aof_is_passed_over_also_by_sentinel(state: 
 def test_promoting_a_replica_that_rewrites_its_aof_gets_a_warning(other: NodeView, request_: dict[str, Any]) -> None:
     planned = plan(rewriting(R), other, **request_)
     assert (planned.new_master, about_aof(planned)) == (R, [f"warning: {R} is still writing"])
+
+
+def test_master_leaves_its_zone_for_a_first_rewrite_but_not_for_a_routine_one() -> None:
+    master, far, near = zones("a", "b", "a")
+    near = replace(near, info={**near.info, "aof_enabled": "1", "aof_rewrite_in_progress": "1"})
+    first, routine = plan(master, far, near), plan(master, far, replace(near, is_rewrite_routine=True))
+    assert (first.new_master, routine.new_master, about_aof(routine)) == (R, S, [])
+    assert "although that replica is in the master's availability zone a" in " ".join(first.notes)
 
 
 def test_a_rewriting_replica_whose_priority_cannot_be_raised_causes_no_refusal() -> None:
