@@ -286,6 +286,14 @@ masters:
           description: Whether it is writing its append-only file anew, as after a full resync, or is about to.
           type: bool
           version_added: 1.4.0
+        aof_rewrite_time_s:
+          description: For how many seconds that rewrite has been running. Null if none is running.
+          type: int
+          version_added: 1.5.0
+        aof_last_rewrite_status:
+          description: V(err) if the last rewrite of its append-only file has failed, otherwise V(ok).
+          type: str
+          version_added: 1.5.0
         paused_actions:
           description: What is paused. Valkey reports it from 8.1 on.
           type: str

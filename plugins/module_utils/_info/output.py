@@ -143,6 +143,8 @@ def node_view(snapshot: Snapshot, node: NodeView) -> dict[str, Any]:
         "link": (node.role.link or None) if node.role else None,
         "loading": is_loading(node) if node.reachable else None,
         "aof_rewriting": node.is_rewriting_aof if node.reachable else None,
+        "aof_rewrite_time_s": _info_number(node, "aof_current_rewrite_time_sec"),
+        "aof_last_rewrite_status": node.info.get("aof_last_bgrewrite_status"),
         "used_memory_bytes": _info_number(node, "used_memory"),
         "maxmemory_bytes": node.number("maxmemory"),
         "config_file": node.info.get("config_file") or None,

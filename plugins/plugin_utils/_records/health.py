@@ -48,6 +48,10 @@ class NodeRow:
     product: str
     version: str
     aof_rewriting: bool = False
+    aof_rewrite_time_s: int | None = None
+    aof_last_rewrite_status: str = ""
+    uptime_s: int = 0
+    full_resyncs: int = 0
 
 
 @dataclass(frozen=True)

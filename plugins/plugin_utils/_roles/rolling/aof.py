@@ -10,9 +10,11 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
 
 from ....module_utils._model.abridged import abridged
+from ....module_utils._model.aof import ROUNDING_S
 from ....module_utils._model.condition import Condition
 from ..._common.host_match import host_part
 from ..._common.results import Result
@@ -21,13 +23,53 @@ from ..._records.health import Topology
 _WORKING = (Condition.MASTER, Condition.IN_SYNC, Condition.BEHIND)
 
 
-def complete_files(topology: Topology, earlier: Collection[str] = ()) -> set[str]:
-    """Return the nodes whose append-only file is complete, or was so ``earlier`` and that have not lost their link.
+@dataclass(frozen=True)
+class _Rewrite:
+    """A rewrite that was seen running.
 
-    A further rewrite of such a file is routine. The nodes of a busy host may never all be without one at the same time.
+    Attributes:
+        began_s: The node's uptime when it began.
+        history: The node's run id, and the full resyncs in its deployment. A resync aborts a rewrite without an error.
     """
-    rows = (row for view in topology.masters.values() for row in view.nodes)
-    return {row.address for row in rows if row.state in _WORKING and (row.address in earlier or not row.aof_rewriting)}
+
+    began_s: int
+    history: tuple[str, int]
+
+    def follows(self, earlier: _Rewrite) -> bool:
+        return self.history == earlier.history and self.began_s > earlier.began_s + ROUNDING_S
+
+
+@dataclass(frozen=True)
+class Files:
+    """What the polls so far have shown of the nodes' append-only files.
+
+    Attributes:
+        complete: The nodes that were seen without a rewrite, or have finished one, and have not lost their link since.
+            Their further rewrites are routine. A busy node may never be without one.
+        rewrites: For the other nodes, the first rewrite that was seen.
+    """
+
+    complete: frozenset[str] = frozenset()
+    rewrites: Mapping[str, _Rewrite] = field(default_factory=dict)
+
+    def after(self, topology: Topology) -> Files:
+        """Return what is known after one more poll."""
+        complete, rewrites = set(), {}
+        for view in topology.masters.values():
+            full_resyncs = sum(row.full_resyncs for row in view.nodes)
+            for row in (row for row in view.nodes if row.state in _WORKING):
+                if row.address in self.complete or not row.aof_rewriting:
+                    complete.add(row.address)
+                elif row.aof_rewrite_time_s is not None:
+                    running = _Rewrite(row.uptime_s - row.aof_rewrite_time_s, (row.run_id, full_resyncs))
+                    first = self.rewrites.get(row.address, running)
+                    if running.follows(first) and row.aof_last_rewrite_status == "ok":
+                        complete.add(row.address)
+                    else:
+                        rewrites[row.address] = first if first.history == running.history else running
+                elif row.address in self.rewrites:
+                    rewrites[row.address] = self.rewrites[row.address]
+        return Files(frozenset(complete), rewrites)
 
 
 def unfinished_files(topology: Topology, step: Result, complete: Collection[str]) -> list[str]:

@@ -27,6 +27,7 @@ from .order import (
     RefusalError,
     expected,
     read_groups,
+    shared_machine_obstacles,
     takedown_refusal,
     targets,
     with_stopped_sentinels,
@@ -93,13 +94,14 @@ def step(progress: Batch) -> dict[str, Any]:
 
     Return the masters to move, their targets, the servers to wait for afterwards, and a ``refusal`` message if taking
     the hosts down is unsafe. ``leave`` has the addresses of the nodes on these hosts, and ``avoid`` also those of the
-    nodes that may be on them.
+    nodes that may be on them. ``obstacles`` says why that leaves a master nowhere to go.
     """
     batch = progress.batch
     found: dict[str, Any] = {
         "refusal": "",
         "leave": [],
         "avoid": [],
+        "obstacles": [],
         "master_names": [],
         "targets": {},
         "expected": {},
@@ -114,7 +116,7 @@ def step(progress: Batch) -> dict[str, Any]:
         record = read_record(progress.state)
     except RefusalError as refusal:
         return {**found, "refusal": str(refusal)}
-    groups = read_groups(progress.topology.masters, progress.hosts, record.hosts, progress.shared)
+    groups = read_groups(progress.topology.masters, progress.hosts, record.hosts, progress.shared, record.maintenance)
     leaving = [group for group in groups if group.master_on(batch)]
     unfit = {node for it in progress.takeover for node, _user in _lacking_users(it)}
     unfit |= {blocker.address for blocker in read_blockers(progress.takeover, progress.waivers)}
@@ -125,6 +127,7 @@ def step(progress: Batch) -> dict[str, Any]:
         "refusal": obstacle or _users_left_behind(progress, leaving, chosen),
         "leave": sorted({host_part(node.address) for group in groups for node in group.on(batch)}),
         "avoid": sorted({host_part(node.address) for group in groups for node in group.possibly_on(batch)}),
+        "obstacles": shared_machine_obstacles(groups, batch),
         "master_names": [group.name for group in leaving],
         "targets": chosen,
         "expected": back,
@@ -204,15 +207,16 @@ STAGES = {
 
 def stop(progress: Batch) -> dict[str, str]:
     """Return ``stage`` and ``msg`` of the first failure in the current hosts' maintenance; both empty if none."""
+    planned, undrained = step(progress), _drain_failures(progress.drain)
     found = [
         ("late", too_late(progress.not_after, progress.began_at)),
         ("drain", "; ".join(filter(None, map(_drain_failures, progress.finished)))),
         ("edits", progress.edits_failure),
-        ("look", step(progress)["refusal"]),
+        ("look", planned["refusal"]),
         ("lost", ", ".join(progress.lost)),
         ("before", _task_failures(progress, "before")),
         ("cordon", progress.cordon.failure(final_key="nodes")),
-        ("drain", _drain_failures(progress.drain)),
+        ("drain", undrained and ". ".join(it.rstrip(".") for it in (undrained, *planned["obstacles"]))),
         ("drain" if progress.drain else "look", progress.aof_failure),
         ("maintenance", _task_failures(progress, "maintenance")),
         ("wait", progress.wait.failure(final_key="settled")),
@@ -233,7 +237,7 @@ def judge_takeover(progress: Batch, prechecks: list[Health], accept_loss: bool) 
     blockers = read_blockers(prechecks, [*progress.waivers, *(["takeover_data"] if accept_loss else [])])
     record = read_record(progress.state)
     masters = {health.item: health.snapshot for health in prechecks}
-    groups = read_groups(masters, progress.hosts, record.hosts, progress.shared)
+    groups = read_groups(masters, progress.hosts, record.hosts, progress.shared, record.maintenance)
     later_hosts = [host for host in record.hosts if host not in (*record.done, *progress.batch)]
     tolerated = [it.address for it in blockers] if FIT_REPLICAS in progress.waivers else progress.blocked_before
     return judge_batch(groups, blockers, progress.batch, later_hosts, tolerated)

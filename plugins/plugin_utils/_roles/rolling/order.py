@@ -126,6 +126,7 @@ def read_groups(
     hosts: Mapping[str, Iterable[str]],
     named: Sequence[str] = (),
     shared: Mapping[str, Iterable[str]] | None = None,
+    maintenance: str = "",
 ) -> list[MasterGroup]:
     """Return the masters that ``topology_info`` returned, with the inventory host of each server.
 
@@ -134,9 +135,37 @@ def read_groups(
         hosts: Inventory host -> its addresses, as ``host_addresses`` returns them.
         named: The hosts to maintain.
         shared: Inventory host -> its ``ansible_host``, if that is the address of another host.
+        maintenance: The option ``maintenance_tasks``.
     """
     machines = Machines(hosts, named, shared or {})
-    return [_group(name, view, machines) for name, view in masters.items()]
+    groups = [_group(name, view, machines) for name, view in masters.items()]
+    return list(map(_for_restart, groups)) if maintenance == "restart" else groups
+
+
+def _for_restart(group: MasterGroup) -> MasterGroup:
+    """Let the master stay on a machine that it cannot leave, because a restart stops only the services of one host.
+
+    Where it can leave, it still does: two hosts may have the same ``rolling_services``.
+    """
+    apart = {node.host for node in group.nodes if not group.candidates([node.host])}
+    nodes = (replace(it, may_be_on=tuple(host for host in it.may_be_on if host not in apart)) for it in group.nodes)
+    return replace(group, nodes=tuple(nodes))
+
+
+def shared_machine_obstacles(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:
+    """Explain each master that cannot leave one of ``hosts``, because only a node on that machine could take over."""
+    found = []
+    for group in groups:
+        for host in (host for host in hosts if group.master_on([host]) and not group.candidates([host])):
+            if others := " and ".join(sorted({node.host for node in group.candidates([])} - {host})):
+                found.append(
+                    f"{group.name} cannot be on {others} while {host} is maintained: the inventory gives them the same "
+                    "address, and the maintenance may take that whole machine down. No other replica can be promoted. "
+                    "Give a replica on another machine a replica-priority above 0, and let it sync. "
+                    f"Or, if the maintenance of {host} leaves {others} running, give each host its own ansible_host."
+                )
+                break
+    return found
 
 
 def _group(name: str, view: MasterView, machines: Machines) -> MasterGroup:

@@ -29,6 +29,7 @@ from .order import (
     named_hosts,
     read_groups,
     refuse_duplicate_addresses,
+    shared_machine_obstacles,
     wanted_hosts,
     warn_of_unmatched_sentinels,
     with_stopped_sentinels,
@@ -111,7 +112,7 @@ def plan(results: Result) -> dict[str, Any]:
             raise RefusalError(" ".join(missing))
         named = named_hosts(inputs.wanted, inputs.groups, inventory)
         refuse_duplicate_addresses(inputs.masters, {name: inputs.hosts[name] for name in named or inventory})
-        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared)
+        groups = read_groups(inputs.masters, inputs.hosts, named, inputs.shared, inputs.maintenance)
         wanted = wanted_hosts(inputs.wanted, named, inventory, groups)
         record, is_resumed = _starting_record(inputs, wanted, groups)
         wanted = list(record.hosts)
@@ -142,6 +143,7 @@ def plan(results: Result) -> dict[str, Any]:
     in_turn = [host for batch in order for host in batch]
     warnings = [*_warn_of_failing_starts(inputs), *refused_writes(inputs.masters, groups, in_turn)]
     warnings += [*warn_of_unmatched_sentinels(groups), *(repair.warning for repair in repairs)]
+    warnings += [f"Warning: {obstacle}" for obstacle in shared_machine_obstacles(groups, in_turn)]
     return {
         **nothing,
         "calls": calls("look", (node for group in groups for node in group.nodes), wanted),

@@ -18,7 +18,7 @@ from typing import Any, Callable
 from ..._common.results import Result
 from ..._records.health import Health, Topology
 from ..._records.parser import parse
-from .aof import complete_files, timeout_message, unfinished_files, waiting_line
+from .aof import Files, timeout_message, unfinished_files, waiting_line
 from .edits import Answer, calls, failures
 from .flow import USERS, Batch, flow, judge_takeover
 from .order import MasterGroup, Node, cordoned_hosts, read_groups
@@ -137,8 +137,8 @@ class Steps:
         """
         step = self._batch_state_or_raise_if_failed()["step"]
         began_s, next_line_s = time.monotonic(), 0.0
-        complete = complete_files(topology)
-        while nodes := unfinished_files(topology, step, complete):
+        files = Files().after(topology)
+        while nodes := unfinished_files(topology, step, files.complete):
             waited_s = time.monotonic() - began_s
             if waited_s >= next_line_s:
                 self.show([waiting_line(nodes, waited_s)])
@@ -150,7 +150,7 @@ class Steps:
             # A poll that has failed does not show that the file is complete.
             polled = parse(Topology, self.run_module("topology_info", {}))
             topology = polled if "masters" in polled.raw else topology
-            complete = complete_files(topology, complete)
+            files = files.after(topology)
         return next_line_s > 0
 
     def _copy_to_finish(self) -> None:
@@ -205,8 +205,8 @@ class Steps:
         return self._groups_of(topology)
 
     def _groups_of(self, topology: Topology) -> list[MasterGroup]:
-        named = read_record(self.seen["state"]).hosts
-        return read_groups(topology.masters, self.seen["hosts"], named, self.seen.get("shared"))
+        record, shared = read_record(self.seen["state"]), self.seen.get("shared")
+        return read_groups(topology.masters, self.seen["hosts"], record.hosts, shared, record.maintenance)
 
     def _stop_for_edits(self, failure: str) -> None:
         if failure:

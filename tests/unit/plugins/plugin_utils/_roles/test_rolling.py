@@ -315,6 +315,28 @@ def test_a_sentinel_behind_a_port_forward_does_not_take_down_the_gateways_node(f
     assert bool(plan({**inputs, "min_replicas": 2})["refusal"]) == is_refused
 
 
+@pytest.mark.parametrize(
+    ("maintenance", "login", "priority", "avoided", "is_stuck"),
+    [
+        ("restart", "198.51.100.1", 0, 1, False),
+        ("restart", "198.51.100.1", 100, 2, False),
+        *((name, "198.51.100.1", 0, 2, True) for name in ("own.yml", "reboot", "upgrade")),
+        pytest.param("own.yml", "198.51.100.1", 100, 2, False, id="remedy: a priority"),
+        pytest.param("own.yml", "192.0.2.{}", 0, 1, False, id="remedy: own addresses"),
+    ],
+)
+def test_only_a_restart_moves_the_master_within_a_shared_machine(maintenance, login, priority, avoided, is_stuck):
+    hostvars = {f"redis-{n}": {"ansible_host": login.format(n), "redis_ha_address": f"192.0.2.{n}"} for n in (1, 2)}
+    inputs, batch = with_shared_address("redis-1", **hostvars)
+    inputs["masters"]["shop"]["nodes"][2]["replication"]["priority"] = priority
+    planned = plan({**inputs, "maintenance": maintenance})
+    refused = {"masters": [{"name": "shop", "outcome": "refused", "error": "no_eligible_replica", "msg": "None."}]}
+    ended = flow({**batch, "batch": ["redis-1"], "state": planned["state"], "drain": refused})
+    assert (planned["refusal"], len(ended["step"]["avoid"])) == ("", avoided)
+    for text in (planned["summary"], ended["end"]["msg"]):
+        assert ("shop cannot be on redis-2 while redis-1 is maintained" in text) is is_stuck
+
+
 def test_hosts_that_may_have_nodes_of_one_master_never_go_together() -> None:
     hostvars = {f"redis-{n}": {"ansible_host": f"192.0.2.{n}"} for n in (1, 2)}
     hostvars |= {f"s{n}": {"ansible_host": f"192.0.2.{n}", "redis_ha_address": f"192.0.2.1{n}"} for n in (1, 2)}
@@ -991,6 +1013,31 @@ def test_a_node_whose_aof_was_complete_is_waited_for_again_only_after_a_resync()
     resyncing["masters"]["shop"]["nodes"][1].update(state="syncing", in_sync=False)
     polls = [rewriting(1), resyncing, rewriting(2), rewriting(), rewriting()]
     assert wait_for_aof("check", "redis-1", polls, done=["redis-2"]) == (["192.0.2.1"], {})
+
+
+def in_rewrite(uptime_s: int, time_s: int | None, **more: Any) -> dict[str, Any]:
+    """A poll at which the rewrite of redis-2 has run for ``time_s``, or is only scheduled."""
+    poll = rewriting(2)
+    row = {"uptime_s": uptime_s, "aof_rewrite_time_s": time_s, "aof_last_rewrite_status": "ok", **more}
+    poll["masters"]["shop"]["nodes"][1].update(row)
+    return poll
+
+
+@pytest.mark.parametrize(
+    "polls",
+    [
+        pytest.param([in_rewrite(100, 5), in_rewrite(110, 14), in_rewrite(120, 5)], id="back to back"),
+        pytest.param([in_rewrite(100, None), in_rewrite(110, 1), in_rewrite(120, 1)], id="scheduled at first"),
+        pytest.param([in_rewrite(100, 5), in_rewrite(110, None), in_rewrite(120, 1)], id="scheduled in between"),
+        pytest.param(
+            [in_rewrite(100, 5), in_rewrite(110, 1, aof_last_rewrite_status="err"), in_rewrite(120, 1)], id="failed"
+        ),
+        pytest.param([in_rewrite(100, 5), *(in_rewrite(s, 1, full_resyncs=1) for s in (110, 120))], id="resynced"),
+        pytest.param([in_rewrite(5, 5), *(in_rewrite(s, 1, run_id="new") for s in (10, 20))], id="restarted"),
+    ],
+)
+def test_wait_for_aof_ends_once_one_rewrite_has_succeeded(polls) -> None:
+    assert wait_for_aof("check", "redis-2", [*polls, polls[-1]]) == (["192.0.2.2"], {})
 
 
 def test_the_run_stops_before_the_host_if_the_wait_for_an_aof_outlasts_the_timeout_or_the_window() -> None:
