@@ -21,6 +21,7 @@ from .secrets import MASK, has_credentials
 _URL = re.compile(r"(?:(?P<scheme>[A-Za-z+-]+)://)?(?P<place>[^/#]*)(?P<path>[/#].*)?", re.DOTALL)
 _SCHEME = re.compile(r"(?:(?:redis|valkey)(?P<tls>s?)(?:[+-]sentinel)?|sentinel(?P<own_tls>s?)|tcp|(?P<only_tls>tls))")
 _HOST = re.compile(r"[\w][\w.-]*")
+_COMMENT = re.compile(r"(?:\A|[\s,;])#")
 _NUMBER = re.compile(r"[0-9]+")
 
 
@@ -57,6 +58,7 @@ def entries(value: Any) -> tuple[Entry, ...]:
     Raises:
         InputError: An entry is no address, has a password, or could mean two things.
     """
+    _refuse_comment(structure(value))
     if has_credentials(value):
         raise InputError(
             "it has a user, a password or further settings: write host:port alone, and give the login in "
@@ -70,6 +72,15 @@ def entries(value: Any) -> tuple[Entry, ...]:
             found.append(_entry(word))
     require_entries(value, tuple(found))
     return tuple(found)
+
+
+def _refuse_comment(value: Any) -> None:
+    for part in value if is_sequence(value) else [value]:
+        if isinstance(part, str) and _COMMENT.search(part):
+            raise InputError(
+                "it has a comment, which begins with #. In an INI inventory, a comment after a value is part of that "
+                "value: put it on a line of its own"
+            )
 
 
 def _words(value: Any) -> Iterator[str]:

@@ -215,3 +215,16 @@ def test_secrets_are_masked_at_any_depth_and_prose_loses_its_escapes():
         "count": 2,
     }
     assert printable("one\n\ttwo \u00e4\u202e") == "one\n\ttwo \u00e4?"
+
+
+@pytest.mark.parametrize("read", [addresses.sentinels, addresses.hosts, addresses.one])
+@pytest.mark.parametrize(
+    "value", ["a:1,b:2  # production", "a:1\t#old", "a:1,#b:2", ["a:1", "b:2 # quorum=2", " ask ann@example.org"]]
+)
+def test_error_for_a_list_with_a_comment_names_the_comment(read, value):
+    with pytest.raises(InputError, match="it has a comment"):
+        read(value)
+
+
+def test_comment_after_a_python_list_is_ignored():
+    assert addresses.hosts('["a", "b"]  # production') == ("a", "b")
