@@ -18,6 +18,7 @@ from ..module_utils._input.inventory_names import entries_in
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.locating import LocatingAction, cause_of
 from ..plugin_utils._common.display import FULL_VERBOSITY, quiet, show
+from ..plugin_utils._common.play import play_of
 from ..plugin_utils._common.text import listed
 from ..plugin_utils._common.variables import CHECK_ROLES
 from ..plugin_utils._guard.catalog import PLAYBOOKS, all_names, defaults, own_specs, own_templates
@@ -84,7 +85,7 @@ class ActionModule(LocatingAction):
         return quiet({**result, "changed": False, **found}, self._display.verbosity)
 
     def _select(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        play = self._task.get_play()
+        play = play_of(self._task)
         limit = Limit(
             self._templar, Inventory(task_vars).variables(None, play=play), task_vars["ansible_play_hosts_all"]
         )
@@ -163,7 +164,7 @@ class ActionModule(LocatingAction):
         if rivals:
             raise GuardError(
                 "option_unsupported",
-                f"Nothing was changed: with the strategy {self._task.get_play().strategy} the hosts do not wait for "
+                f"Nothing was changed: with the strategy {play_of(self._task).strategy} the hosts do not wait for "
                 f"each other, and {rivals[0]} runs the role {asked.role} for the same deployment. Give the play "
                 "strategy: linear, or serial: 1.",
             )

@@ -81,6 +81,8 @@ CASES = (
 )
 ENDS = (CASES[0], CASES[-1])
 """The oldest and the newest case."""
+OF_DISTRIBUTIONS = Case("3.11", "2.14", "4.3.4")
+"""What Debian 12 ships. It is older than `requires_ansible`, so only the status, the checks and a switchover must run."""
 
 
 def environments_of(case: Case) -> tuple[Path, Path]:

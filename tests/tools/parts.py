@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from tools import scenarios, suites
-from tools.matrix import CASES, ENDS, NEWEST, ROOT, Case
+from tools.matrix import CASES, ENDS, NEWEST, OF_DISTRIBUTIONS, ROOT, Case
 from tools.suites import LINTERS, SUITES, Program, Pytest, Step
 
 INTEGRATION = {
@@ -65,6 +65,15 @@ PLAYS = (
     "tests/integration/awx/test_jobs.py",
 )
 """The tests that run playbooks and commands as users do. The oldest and the newest case run them too."""
+ESSENTIALS = (
+    "tests/integration/ad_hoc/test_status.py::test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on",
+    "tests/integration/roles/test_precheck.py::test_a_healthy_deployment_passes_and_hands_its_master_on",
+    "tests/integration/roles/test_failover.py::test_the_playbook_moves_the_master_and_shows_as_little_as_it_can",
+    "tests/integration/roles/test_failover.py::test_a_failed_precheck_ends_it_and_is_reported",
+    "tests/integration/roles/test_own_play.py::test_hooks_run_once_and_every_host_gets_what_they_register",
+    "tests/integration/roles/test_postcheck.py::test_a_marker_is_seen_on_every_replica_and_expires",
+)
+"""What must also work with the older ansible-core of distributions."""
 WITHOUT_ANSIBLE = (
     "tests/unit/plugins/module_utils/_move",
     "tests/unit/plugins/module_utils/_recover",
@@ -117,7 +126,8 @@ def short_run_of(case: Case) -> list[Pytest]:
 
 
 def _matrix() -> dict[str, list[Step]]:
-    parts: dict[str, list[Step]] = {}
+    essentials = replace(suites.INTEGRATION, paths=ESSENTIALS, processes=2, case=OF_DISTRIBUTIONS)
+    parts: dict[str, list[Step]] = {f"versions-{OF_DISTRIBUTIONS.name}": [essentials]}
     for case in CASES:
         parts.setdefault(f"versions-{case.name}", []).extend(_core_of(case))
     for case in ENDS:

@@ -18,6 +18,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.playbook.play_context import PlayContext
 from ansible.plugins import loader
 
+from .._common.play import play_of
 from .._guard.variables import evaluate
 
 KEEPALIVE = "-o ServerAliveInterval=5 -o ServerAliveCountMax=3"
@@ -35,7 +36,7 @@ def connect(task: Any, templar: Any, task_vars: dict[str, Any], previous: Any) -
     host_vars = task_vars["ansible_delegated_vars"][task.delegate_to]
     templar = templar.copy_with_new_env(available_variables=host_vars)
     passwords = {"conn_pass": previous.password, "become_pass": previous.become_pass}
-    context = PlayContext(task.get_play(), passwords, previous.connection_lockfd)
+    context = PlayContext(play_of(task), passwords, previous.connection_lockfd)
     context = context.set_task_and_variable_override(task, task_vars, templar)
     context.remote_addr = evaluate(templar, host_vars.get("ansible_host")) or task.delegate_to
     context.connection = evaluate(templar, host_vars.get("ansible_connection")) or task.connection

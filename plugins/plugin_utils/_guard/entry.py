@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._model.address import Address
+from .._common.play import play_of
 from .._common.variables import CHECK_ROLES, ROLE_RESULTS
 from . import catalog
 from .delegates import candidates, setting
@@ -62,7 +63,7 @@ def runs_freely(task: Any, task_vars: Mapping[str, Any]) -> bool:
 
     With one host or ``serial: 1`` they cannot. ``ansible_play_batch`` is not used, because it shrinks as hosts fail.
     """
-    hosts, play = len(task_vars.get("ansible_play_hosts_all", ())), task.get_play() if "hostvars" in task_vars else None
+    hosts, play = len(task_vars.get("ansible_play_hosts_all", ())), play_of(task) if "hostvars" in task_vars else None
     if hosts <= 1 or play is None or not str(play.strategy).endswith(("free", "host_pinned")):
         return False
     sizes = [
@@ -120,7 +121,7 @@ class Entry:
         # A host without a master name is assumed to share the other hosts' deployment, unless its servers differ.
         member |= {"nameless": nameless} if nameless else {}
         if self.joined:
-            remember(self._variables, self._task.get_play())
+            remember(self._variables, play_of(self._task))
         return {**self._next_tasks("run.yml"), **member, "run_once": admitted.run_once, "is_once": is_once}
 
     def _missing_master_name(self, resolver: Resolver, admitted: Admitted) -> str:

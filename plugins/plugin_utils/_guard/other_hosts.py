@@ -21,6 +21,7 @@ from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._input.inventory_names import entries_in
 from ...module_utils._input.lists import trimmed
 from ...module_utils._model.address import DEFAULT_SENTINEL_PORT
+from .._common.play import play_of
 from .._common.variables import JOINED_OPTIONS
 from .delegates import LOOPBACK_HOSTS, candidates, setting
 from .inventory import CONTROLLER, Inventory
@@ -82,7 +83,7 @@ class OtherHosts:
                         yield host, self._route(theirs, templar)
 
     def _variables_and_templar_of(self, host: str) -> tuple[dict[str, Any], Any]:
-        theirs = Inventory(self._variables).variables(host, play=self._task.get_play(), task=self._task)
+        theirs = Inventory(self._variables).variables(host, play=play_of(self._task), task=self._task)
         return theirs, self._templar.copy_with_new_env(available_variables=theirs)
 
     def _includes(self) -> Iterator[Any]:

@@ -16,6 +16,7 @@ from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 
 from ...module_utils._input.lists import is_blank
 from ...module_utils._input.secrets import has_credentials
+from .._common.play import play_of
 from .catalog import PLAYBOOKS, all_names, own_templates
 from .inventory import Inventory
 from .play_vars import reference
@@ -77,7 +78,7 @@ class Variables:
         self._borrowed = functools.partial(inventory.borrowed, host) if borrows(task_vars) else dict
         self.all, self._templar, self._task = task_vars, templar, task
         if self.blank and task:
-            self.all = self._without_blanks(play=task.get_play(), task=task)
+            self.all = self._without_blanks(play=play_of(task), task=task)
             self._templar = templar.copy_with_new_env(available_variables=self.all)
         self._values: dict[str, Any] = {}
 
@@ -118,7 +119,7 @@ class Variables:
 
     def is_set_by_the_play(self, name: str) -> bool:
         """Return whether the play sets a variable. ``import_playbook`` with ``vars`` adds to these."""
-        return bool(self._task) and self._task.get_play().get_vars().get(name) not in (None, own_templates().get(name))
+        return bool(self._task) and play_of(self._task).get_vars().get(name) not in (None, own_templates().get(name))
 
     def module_default(self, module: str, option: str) -> Any:
         """Return the value that ``module_defaults`` gives to an option of one of our modules; ``None`` if unset.
