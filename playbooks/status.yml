@@ -60,29 +60,32 @@
         playbook: status
         connection: true
 
-    - name: Query the Sentinels and the nodes
-      redis_ha.sentinel.status_info:
-        master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') | default(omit, true) }}"
-        min_sentinels: "{{ __status_min_sentinels if __status_min_sentinels | string != '0' else omit }}"
-        max_lag_bytes: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_max_lag_bytes') }}"
-        fail_on: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_fail_on') }}"
-      vars:
-        __status_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}"
-      module_defaults:
-        group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
-      delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
-      register: __status_found
-      # With fail_on the last task fails instead, when the result is exported.
-      failed_when: __status_found.masters is not defined
-
-    - name: Export the result
-      ansible.builtin.set_stats:
-        data:
-          redis_ha_status: "{{ dict(ansible_play_hosts_all | zip(__status_of_each)) | redis_ha.sentinel.decide('status') }}"
-        aggregate: false
-      vars:
-        __status_of_each: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='__status_found', default={}) }}"
-      run_once: true
+    - name: Check every master
+      block:
+        - name: Query the Sentinels and the nodes
+          redis_ha.sentinel.status_info:
+            master_name: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_master_name') | default(omit, true) }}"
+            min_sentinels: "{{ __status_min_sentinels if __status_min_sentinels | string != '0' else omit }}"
+            max_lag_bytes: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_max_lag_bytes') }}"
+            fail_on: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_fail_on') }}"
+          vars:
+            __status_min_sentinels: "{{ lookup('redis_ha.sentinel.variable', 'redis_ha_min_sentinels') }}"
+          module_defaults:
+            group/redis_ha.sentinel.all: "{{ lookup('redis_ha.sentinel.connection_options') }}"
+          delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
+          register: __status_found
+          # With fail_on the last task fails instead, when the result is exported.
+          failed_when: __status_found.masters is not defined
+      # A notification needs the cause also if no Sentinel answers.
+      always:
+        - name: Export the result
+          ansible.builtin.set_stats:
+            data:
+              redis_ha_status: "{{ dict(ansible_play_hosts_all | zip(__status_of_each)) | redis_ha.sentinel.decide('status') }}"
+            aggregate: false
+          vars:
+            __status_of_each: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='__status_found', default={}) }}"
+          run_once: true
 
     - name: Fail if the status reaches fail_on
       ansible.builtin.fail:

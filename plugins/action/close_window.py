@@ -168,8 +168,8 @@ class ActionModule(WindowAction):
         if error != "expected_master_mismatch" or planned != self._master_before:
             return ""
         return (
-            "The planned replica is already the master. If an earlier job was cancelled, finish it: "
-            f"launch Sentinel switchover with target={planned} failover_save_roles=true."
+            "The planned replica is already the master. If an earlier job was cancelled, "
+            f"launch Sentinel switchover with target={planned} failover_save_roles=true to finish it."
         )
 
     def _result_with_failback(self, verdict: Verdict) -> dict[str, Any]:

@@ -58,8 +58,10 @@ _REMEDIES_BY_KIND = {
     ),
 }
 
+SET_LOGIN = "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login."
+
 _REMEDIES_BY_CODE = {
-    "auth": "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login.",
+    "auth": SET_LOGIN,
     "tls": (
         "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel "
         "announces, or the one that address_map leads to (docs/guides/connecting.md)."

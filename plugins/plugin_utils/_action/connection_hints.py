@@ -14,7 +14,7 @@ from typing import Any, Callable
 
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._model.abridged import abridged
-from ...module_utils._state.access import MAY_NEED_TLS
+from ...module_utils._state.access import MAY_NEED_TLS, SET_LOGIN
 
 _OPTION_NAME_BY_ERROR_CODE = {
     "sentinel_unreachable": "sentinels",
@@ -26,6 +26,11 @@ _CREDENTIAL_FIELDS = {"sentinel_password": "Password of the Sentinels", "redis_p
 """Option -> the label of its field in the credential type of ``awx/vars/credential_types.yml``."""
 _CAUSES_ON_THE_SERVER = ("it is in protected mode", MAY_NEED_TLS)
 """Errors of a server that was reached and has asked for no password, so that none of the hints applies."""
+_REDIS_PY_FAULTS = {"library_missing": "cannot be imported", "library_too_old": "is too old"}
+_BUILD_IMAGE = (
+    "Build an image from awx/execution-environment.yml, and choose it in the job template (docs/guides/awx.md). "
+    "If the job already uses that image, check which Python runs the module."
+)
 
 
 @dataclass(frozen=True)
@@ -77,9 +82,33 @@ def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
 
 def with_hints(result: dict[str, Any], sentences: Sequence[str]) -> dict[str, Any]:
     """Return ``result`` with ``sentences`` appended to its ``msg`` if it failed, and unchanged otherwise."""
+    sentences = [it for it in sentences if it not in str(result.get("msg"))]
     if not sentences or not result.get("failed"):
         return result
     return {**result, "msg": " ".join([f"{str(result.get('msg', '')).rstrip('.')}.", *sentences])}
+
+
+def for_awx(result: dict[str, Any], context: ModuleContext) -> dict[str, Any]:
+    """Return ``result`` with remedies that work in AWX, where passwords are in a credential and redis-py in an image."""
+    if not context.is_awx_job or context.is_remote:
+        return result
+    if fault := _REDIS_PY_FAULTS.get(str(result.get("error"))):
+        message = f"redis-py {fault} in the execution environment of this job. {_BUILD_IMAGE}"
+        return {**result, "msg": message, "remedy": _BUILD_IMAGE}
+    for option in _CREDENTIAL_FIELDS:
+        remedy = SET_LOGIN.format(user=option.replace("password", "username"), password=option)
+        if option not in context.given and remedy in str(result) and (hint := _credential_hint(option, context)):
+            result = _replaced(result, remedy, hint)
+    return result
+
+
+def _replaced(value: Any, old: str, new: str) -> Any:
+    """Replace a sentence wherever a result has it: in its message, its checks and its masters."""
+    if isinstance(value, Mapping):
+        return {key: _replaced(part, old, new) for key, part in value.items()}
+    if isinstance(value, list):
+        return [_replaced(part, old, new) for part in value]
+    return value.replace(old, new) if isinstance(value, str) and old in value else value
 
 
 def _error_codes(result: Mapping[str, Any]) -> set[str]:
@@ -112,7 +141,10 @@ def _credential_hint(option: str, context: ModuleContext) -> str:
     if not (field and context.is_awx_job and context.reads_variables) or context.is_remote or context.becomes:
         return ""
     if OPTIONS[option].environment in context.exported:
-        return f'In AWX, correct "{field}" in the credential of the job template.'
+        return (
+            f'In AWX, correct "{field}" in the credential of the job template, and check the user there. '
+            "Leave both empty if the server requires no login."
+        )
     if context.owners((f"redis_ha_{option}", option)):
         return ""
     return f'In AWX, attach a credential with "{field}" to the job template.'

@@ -22,6 +22,7 @@ from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._input.secrets import printable
 from ...module_utils._model.command_line import COMMANDS
 from .._common.display import show
+from .._common.play import play_of
 from .._common.variables import GUARD
 from .._guard.catalog import COLLECTION
 from .._guard.delegates import ON_THE_CONTROLLER, in_order, note_failure, setting
@@ -30,7 +31,7 @@ from .._guard.resolver import resolver_of
 from .._guard.variables import Variables, evaluate
 from .._roles.commands import advice_of, rewrite
 from .._terminal.checks import remedy_lines
-from .connection_hints import ModuleContext, hints, with_hints
+from .connection_hints import ModuleContext, for_awx, hints, with_hints
 from .invocation import InvocationReader, render_or_warn
 from .transport import connect, detect_dead_peer
 
@@ -219,7 +220,7 @@ class DelegatingAction(ActionBase):
         is_connected = host == self._task.delegate_to
         if not is_connected:
             self.cleanup(force=True)
-            delegated[host] = Inventory(task_vars).variables(host, play=self._task.get_play(), task=self._task)
+            delegated[host] = Inventory(task_vars).variables(host, play=play_of(self._task), task=self._task)
         self._set_interpreter(host, delegated[host], task_vars)
         if not is_connected:
             self._task.delegate_to = host
@@ -247,7 +248,7 @@ class DelegatingAction(ActionBase):
             self._display.warning(printable(" ".join(sentences)))
         # A role that writes its own message from the checks takes the sentences from here.
         for_the_role = {"hints": sentences} if sentences and context.reads_variables and "checks" in result else {}
-        return {**with_hints(result, sentences), **for_the_role}
+        return {**with_hints(for_awx(result, context), sentences), **for_the_role}
 
 
 def delegates_of(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:

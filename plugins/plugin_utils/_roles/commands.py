@@ -177,8 +177,9 @@ def workflow_advice(commands: Sequence[str], is_again: bool = False) -> str:
     if not recoveries and not any("strategy=plain" in line for line in commands):
         return ""
     options = r"\b(?:recover_)?((?:target|keep_diverged|accept_loss|min_sentinels)=[^\s']+)"
-    answers = ", or with ".join(" ".join(found) for line in recoveries if (found := re.findall(options, line)))
-    return f"In AWX, launch the workflow Sentinel recovery{' again' * is_again}{answers and f' with {answers}'}."
+    answers = " or with ".join(" ".join(found) for line in recoveries if (found := re.findall(options, line)))
+    # No punctuation follows an answer, because it would be copied with the value.
+    return f"In AWX, launch the workflow Sentinel recovery{' again' * is_again}{f' with {answers}' if answers else '.'}"
 
 
 def _render_command(command: Result, run: Invocation) -> tuple[str, Sequence[str]]:
@@ -249,10 +250,11 @@ def failback_answers(moves: Sequence[Move], run: Invocation, has_one_master: boo
     listed = " ".join(
         f"{name}={','.join(map(str, value)) if isinstance(value, list) else value}" for name, value in answers.items()
     )
-    limit = run.deployment_limit and f", and the limit {run.deployment_limit}"
+    limit = run.deployment_limit and f" and the limit {run.deployment_limit}"
     is_unwritable = all(move.fails_back_without_rewrite for move in moves if move.moved)
-    first = " First set redis_ha_rewrite_config to false in the inventory." * is_unwritable
-    return f"In AWX, launch {of_one_master if has_one_master else 'Sentinel move back'} with {listed}{limit}.{first}"
+    first = "set redis_ha_rewrite_config to false in the inventory. Then " * is_unwritable
+    # A full stop would be copied with the last value.
+    return f"In AWX, {first}launch {of_one_master if has_one_master else 'Sentinel move back'} with {listed}{limit}"
 
 
 def resume(run: Invocation, deadlines: Collection[str] = (), expected_master: str = "") -> str:

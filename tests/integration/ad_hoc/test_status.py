@@ -183,7 +183,9 @@ def test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on() -> None:
     assert f"{master.address}  cannot be queried" in run.stdout
     assert "mymaster: In AWX, launch the workflow Sentinel recovery." in run.stdout
     assert "link up" not in run.stdout
-    assert run.artifacts["redis_ha_status"] == {
+    exported = dict(run.artifacts["redis_ha_status"])
+    assert master.address in exported.pop("headline")
+    assert exported == {
         "masters": {"mymaster": master.address},
         "healthy": [],
         "unhealthy": ["mymaster"],

@@ -239,7 +239,7 @@ def test_the_printed_answers_undo_a_failback_within_one_host(workspace: Workspac
         answers = {"sentinels": one_host.sentinel_addresses[0], "move_back_targets": f"mymaster={replica.address}"}
         run = workspace.run("move_back.yml", api_launch_variables("move_back", **answers))
         assert one_host.master() is replica, run.stdout
-        (printed,) = re.findall(r"launch Sentinel move back with (.*)\.", run.stdout)
+        (printed,) = re.findall(r"launch Sentinel move back with ([^\"\r\n]*)", run.stdout)
         one_host.wait_ready()
         run = workspace.run(
             "move_back.yml", api_launch_variables("move_back", **dict(it.split("=", 1) for it in printed.split()))

@@ -19,10 +19,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from jinja2 import Template
 
 from lab import Deployment, Process
 from lab.awx import jobs
 from lab.awx.jobs import Workflow, survey_answers
+from lab.checkout import CHECKOUT
 from lab.releases.records import HOSTS, inventory
 from lab.runners.playbooks import PlaybookRun, ProcessListScanner, Workspace, files_containing
 from lab.servers.replica_priority import priorities_seen_by_sentinels
@@ -126,7 +128,7 @@ def test_the_workflow_plans_then_makes_the_move_that_was_approved(
     (again,) = workflow.run("failover")
     assert again.status == "failed"
     assert again.artifacts["redis_ha_failover"]["error"] == "expected_master_mismatch"
-    assert f"launch Sentinel switchover with target={planned.address} failover_save_roles=true." in again.stdout
+    assert f"launch Sentinel switchover with target={planned.address} failover_save_roles=true to" in again.stdout
     assert deployment.master() is planned
     assert not leaks(workspace)
 
@@ -154,7 +156,7 @@ def test_the_everyday_workflow_finishes_a_cancelled_job_and_fails_back(
     assert (deployment.master(), "replicaof" in new.config_path.read_text()) == (new, False)
     assert finished.artifacts["redis_ha_report"]["headline"].endswith("The roles were saved with CONFIG REWRITE.")
 
-    (printed,) = re.findall(r"launch Sentinel switchover with (.*)\.", moved.stdout)
+    (printed,) = re.findall(r"launch Sentinel switchover with ([^\"\r\n]*)", moved.stdout)
     launch(**dict(answer.split("=") for answer in printed.split()))
     assert deployment.master() is old
 
@@ -253,6 +255,40 @@ def test_the_status_job_fails_as_fail_on_says(
     sent = {"sentinels": deployment.sentinel_addresses[0], "min_sentinels": 4, "fail_on": "critical"}
     run = workspace.run("status.yml", jobs.api_launch_variables("status", **sent), environment=injected)
     assert (run.status, run.artifacts["redis_ha_status"]["unhealthy"]) == ("failed", ["mymaster"])
+    assert "the worst is mymaster, sentinel" in notification(run)
+
+
+def notification(run: PlaybookRun) -> str:
+    """What the message of the guide says about a job."""
+    (message,) = re.findall(r"```jinja\n(.*)\n", (CHECKOUT / "docs/guides/awx.md").read_text())
+    return Template(message).render(job={"name": "Job", "status": run.status, "artifacts": run.artifacts})
+
+
+@pytest.mark.parametrize(
+    ("job", "wrong", "field"),
+    [
+        ("status", "sentinel_password", "Password of the Sentinels"),
+        pytest.param("status", "redis_password", "Password of the data nodes", marks=pytest.mark.exhaustive),
+        pytest.param("failover", "redis_password", "Password of the data nodes", marks=pytest.mark.exhaustive),
+    ],
+)
+def test_job_with_wrong_password_names_the_credential_and_notifies_the_cause(deployment, workspace, job, wrong, field):
+    passwords = {"redis_password": NODE_PASSWORD, "sentinel_password": SENTINEL_PASSWORD, wrong: "not-this-one"}
+    answers = {**survey(job, deployment), "awx_job_id": 7}
+    run = workspace.run(f"{job}.yml", answers, environment=jobs.credential_environment(**passwords))
+    assert field in " ".join(run.stdout.split())
+    assert wrong not in run.stdout
+    assert ("refuses the login" if job == "status" else "mymaster was not moved") in notification(run)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("job", ["status", "failover"])
+def test_job_without_redis_py_names_the_execution_environment(deployment, workspace, tmp_path, job):
+    (tmp_path / "redis.py").write_text("raise ImportError('No module named redis')")
+    answers = {**survey(job, deployment), "awx_job_id": 7}
+    run = workspace.run(f"{job}.yml", answers, environment={"PYTHONPATH": str(tmp_path)})
+    assert "redis-py cannot be imported in the execution environment" in run.message
+    assert "interpreter" not in run.stdout
 
 
 def assert_events_tell_everything(run: PlaybookRun) -> None:
@@ -301,6 +337,7 @@ def test_the_status_job_shows_everything_with_passwords_from_a_vault(
     assert run.succeeded, run.stdout
     assert f"mymaster  {deployment.master().address}  2 of 2" in run.stdout
     assert run.artifacts["redis_ha_status"] == {
+        "headline": "1 master: 1 ok.",
         "masters": {"mymaster": deployment.master().address},
         "healthy": ["mymaster"],
         "unhealthy": [],

@@ -10,6 +10,7 @@ from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
 from ansible.playbook.play_context import PlayContext
 from ansible_collections.redis_ha.sentinel.plugins.action.health_check import ActionModule
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.access import SET_LOGIN
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.delegation import delegates_of
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import COLLECTION
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.inventory import Inventory
@@ -122,6 +123,30 @@ def test_in_awx_a_password_is_a_field_of_the_credential(task_vars, monkeypatch):
     assert "--limit staging" in said(inventory={"staging": {"redis_ha_redis_password": "x"}})
     monkeypatch.setenv("REDIS_PASSWORD", "x")
     assert 'correct "Password of the data nodes" in the credential' in said()
+
+
+@pytest.mark.parametrize("job", [{}, {"awx_job_id": 7}])
+def test_remedy_for_a_wrong_password_names_variables_only_outside_awx(task_vars, monkeypatch, job):
+    monkeypatch.setenv("REDIS_PASSWORD", "x")
+    remedy = SET_LOGIN.format(user="redis_username", password="redis_password")
+    refused = {"failed": True, "error": "node_auth", "msg": f"NOAUTH. {remedy}", "checks": [{"remedy": remedy}]}
+    result = RoleTask("failover", localhost=refused).run(**task_vars("", **job))
+    assert (str(result).count(remedy), result["msg"].count("In AWX")) == ((0, 1) if job else (2, 0))
+
+
+@pytest.mark.parametrize("error", ["library_missing", "library_too_old"])
+def test_unusable_redis_py_is_blamed_on_the_image_only_inside_an_awx_job(task_vars, error):
+    failed = {"failed": True, "error": error, "msg": "No redis-py."}
+
+    def blames_image(*delegate, **job):
+        result = RoleTask("failover", localhost=failed, stg1=failed).run(**task_vars(*delegate, **job))
+        return "execution environment" in result["msg"]
+
+    assert [blames_image("", awx_job_id=7), blames_image(""), blames_image("stg1", awx_job_id=7)] == [
+        True,
+        False,
+        False,
+    ]
 
 
 def test_a_missing_password_is_explained(task_vars, monkeypatch):

@@ -342,7 +342,7 @@ def test_the_failback_of_a_switchover_within_a_host_names_the_master():
 def test_a_job_of_awx_names_the_artifact_and_only_files_that_may_outlive_it(is_kept, tmp_path):
     given = {"awx_job_id": 7, **({"report_directory": str(tmp_path)} if is_kept else {})}
     ended = drain(moved(), moved("cart", old=C), variables=given)
-    assert f"failback  In AWX, launch Sentinel move back with move_back_targets=shop={A},cart={C}." in ended["msg"]
+    assert f"failback  In AWX, launch Sentinel move back with move_back_targets=shop={A},cart={C}" in ended["msg"]
     places = [line.split(maxsplit=1)[1] for line in ended["msg"] if line.startswith("report")]
     assert places == ["the artifact redis_ha_report of this job", *(ended["files"].values() if is_kept else ())]
     assert words(ended)[0] == "redis_ha.sentinel.move_back", "the artifact keeps the command"
@@ -360,6 +360,4 @@ def test_the_failback_in_awx_names_a_workflow_that_asks_for_its_answers(answers,
     monkeypatch.setenv(RUNNER, str(Path.cwd()))
     monkeypatch.setattr(context, "CLIARGS", UserDict(args=("failover.yml",), extra_vars=("@extravars",)))
     ended = act(CloseWindow, "failover", {"result": moved()}, variables={"awx_job_id": 7})
-    assert (
-        f"failback  In AWX, launch Sentinel {launch} master_name=shop target={A} expected_master={B}." in ended["msg"]
-    )
+    assert f"failback  In AWX, launch Sentinel {launch} master_name=shop target={A} expected_master={B}" in ended["msg"]

@@ -161,7 +161,17 @@ def test_a_run_that_has_skipped_the_first_play_chooses_later(monkeypatch, tmp_pa
 
 
 def test_status_tells_deployments_apart_whose_masters_have_one_name():
-    well, ill = ({"masters": {"m": {"master": "a:1", "status": status}}} for status in ("warning", "critical"))
-    assert artifact({"localhost": well}) == {"masters": {"m": "a:1"}, "healthy": ["m"], "unhealthy": []}
+    well, ill = (
+        {"masters": {"m": {"master": "a:1", "status": status}}, "msg": f"{status}."}
+        for status in ("warning", "critical")
+    )
+    assert artifact({"localhost": well}) == {
+        "headline": "warning.",
+        "masters": {"m": "a:1"},
+        "healthy": ["m"],
+        "unhealthy": [],
+    }
     several = artifact({"stg1": well, "prod1": ill, "dev1": {}})
     assert (several["healthy"], several["unhealthy"]) == (["stg1/m"], ["prod1/m", "dev1"])
+    assert several["headline"] == "stg1: warning. prod1: critical. dev1: It was not checked."
+    assert "{{" not in artifact({"localhost": {"msg": "{{ of a server }}"}})["headline"]

@@ -129,7 +129,7 @@ def test_a_recovery_that_has_kept_a_node_shows_the_way_on(is_job):
     verdict = judge(read_window({"role": "recover", **found["window"]}))
     lines = verdict_lines(verdict)
     assert (lines[0].startswith("shop  stays on b:1"), lines[2].strip()) == (True, command)
-    assert ("  In AWX, launch the workflow Sentinel recovery with target=b:1 accept_loss=true." in lines) is is_job
+    assert ("  In AWX, launch the workflow Sentinel recovery with target=b:1 accept_loss=true" in lines) is is_job
     assert command in moves_report(verdict)["markdown"].replace("\\", "")
     assert "remedy" not in found["result"]["shop"]
 
