@@ -6,4 +6,4 @@
 collections:
   - name: https://git.example/redis_ha.sentinel.git
     type: git
-    version: 1.4.0
+    version: main

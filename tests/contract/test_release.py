@@ -77,7 +77,9 @@ def asked_by_awx(checkout: Path) -> dict[str, str]:
 
 
 def test_the_project_for_awx_asks_for_this_version() -> None:
-    assert asked_by_awx(CHECKOUT)["version"] == yaml.safe_load((CHECKOUT / "galaxy.yml").read_text())["version"]
+    """Until the first release names the repository and makes a tag, only the branch has this version."""
+    asked, version = asked_by_awx(CHECKOUT), yaml.safe_load((CHECKOUT / "galaxy.yml").read_text())["version"]
+    assert asked["version"] == ("main" if "git.example" in asked["name"] else version)
 
 
 def test_the_release_notes_announce_no_internal_plugin() -> None:
@@ -90,7 +92,7 @@ def test_notes_need_no_address_and_are_not_committed(checkout: Path) -> None:
     assert main([VERSION, "--notes-only", "--checkout", str(checkout)]) == 0
     assert "something is mended" in (checkout / "CHANGELOG.md").read_text()
     assert yaml.safe_load((checkout / "galaxy.yml").read_text())["version"] == VERSION
-    assert asked_by_awx(checkout) == {**asked_by_awx(CHECKOUT), "version": VERSION}
+    assert asked_by_awx(checkout) == asked_by_awx(CHECKOUT), "there is no tag yet"
     assert (git(checkout, "rev-parse", "HEAD"), git(checkout, "tag", "--list", VERSION)) == (head, "")
 
 

@@ -79,7 +79,7 @@ def checkout(tmp_path: Path) -> Iterator[Path]:
     git(folder, "-c", "user.name=Somebody", "-c", "user.email=it@example.org", "commit", "--quiet", "--message", "All")
     requirements = folder / "awx/collections/requirements.yml"
     (asked,) = yaml.safe_load(requirements.read_text())["collections"]
-    git(folder, "tag", asked["version"])
+    git(folder, "branch", "-M", asked["version"])
     git(folder, "gc", "--quiet")
 
     def serve(asked: HttpRequest) -> Answer:

@@ -185,7 +185,6 @@ def write_version(checkout: Path, version: str) -> None:
     galaxy, notes = checkout / "galaxy.yml", checkout / "changelogs/changelog.yaml"
     galaxy.write_text(with_fields(galaxy.read_text(), {"version": version}))
     name_archive(checkout, version)
-    ask_for(checkout, "version", version)
     run(["antsibull-changelog", "release", "--version", version, "--reload-plugins"], checkout)
     # antsibull-changelog announces every new plugin, and has no setting to leave one out.
     notes.write_text(yaml.safe_dump(without_internal(yaml.safe_load(notes.read_text()))))
@@ -239,6 +238,8 @@ def release(checkout: Path, version: str, addresses: Addresses, judged: Callable
         galaxy = clone / "galaxy.yml"
         galaxy.write_text(with_fields(galaxy.read_text(), addresses.fields(version)))
         ask_for(clone, "name", addresses.repository)
+        # Only a release makes this tag.
+        ask_for(clone, "version", version)
         readmes = {page: page.read_text() for page in (clone / "README.md", *clone.glob("roles/*/README.md"))}
         for page, text in readmes.items():
             page.write_text(with_absolute_links(text, version, addresses, page.parent.relative_to(clone)))
