@@ -1,3 +1,6 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
 ---
 breaking_changes:
   - roles - if a hook sets a fact with ``delegate_facts`` for only some hosts, the other hosts keep the value that they

@@ -79,7 +79,7 @@ def test_a_plugin_that_was_ever_public_is_not_private(private: set[str]) -> None
 
 
 def test_names_of_every_kind_are_kept() -> None:
-    assert {"46150c5", "1d81442", "c226b7fd", "4227e575", "1.0.0", "1.1.0", "1.2.0", "1.3.0"} <= set(RELEASES)
+    assert {"46150c5", "1d81442", "c226b7fd", "4227e575", "1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0"} <= set(RELEASES)
     assert all(read_names(release, file) for release in RELEASES for file in ("surface.txt", "results.txt"))
     assert read_names("46150c5", "surface.txt") >= {
         "module health_info option phase choice after",

@@ -30,8 +30,10 @@ SHORT_FORM = (
     "the play's own expected_master",
     "a maintenance of a machine with two names and two addresses",
     "a lifted cordon that could not be saved",
+    "a maintenance of a replica that always rewrites",
+    "a routine rewrite in the master's zone",
 )
-REFUSED = ("an expected_master that is not",)
+REFUSED = ("an expected_master that is not", "own tasks on a shared machine")
 
 
 @pytest.fixture(scope="module")

@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import Any
 
+from lab.faults.aof_rewrites import routine_rewrites
 from lab.faults.unwritable_config import unwritable_files
 from lab.servers.deployment import Deployment, ProcessSlot
 
@@ -24,8 +25,8 @@ class _FirstSentinelApart(Deployment):
 
 
 @contextmanager
-def _started(kind: type[Deployment] = Deployment, **options: Any) -> Iterator[Deployment]:
-    with kind("redis-7.0", down_after_ms=30_000, **{"host": (*HOSTS, SECOND_ADDRESS), **options}) as deployment:
+def _started(kind: type[Deployment] = Deployment, server: str = "redis-7.0", **options: Any) -> Iterator[Deployment]:
+    with kind(server, down_after_ms=30_000, **{"host": (*HOSTS, SECOND_ADDRESS), **options}) as deployment:
         deployment.ask_every_second()
         yield deployment
 
@@ -63,4 +64,30 @@ def monitored_by_name() -> Iterator[Deployment]:
         host="localhost",
         sentinel_config=["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"],
     ) as deployment:
+        yield deployment
+
+
+@contextmanager
+def replica_that_always_rewrites() -> Iterator[Deployment]:
+    """The second node rewrites its append-only file back to back."""
+    with _started(node_config=["appendonly yes"]) as deployment, routine_rewrites(deployment, deployment.nodes()[1], 4):
+        yield deployment
+
+
+@contextmanager
+def rewrite_in_the_masters_zone() -> Iterator[Deployment]:
+    """Only the second node shares the master's zone, and it is in a routine rewrite."""
+    with (
+        _started(
+            server="valkey-8.1", node_config=lambda it: ["appendonly yes", f"availability-zone {'aab'[it.index]}"]
+        ) as deployment,
+        routine_rewrites(deployment, deployment.nodes()[1], 600),
+    ):
+        yield deployment
+
+
+@contextmanager
+def third_node_never_promoted() -> Iterator[Deployment]:
+    """The third node has the priority 0."""
+    with _started(node_config=lambda it: ["replica-priority 0"] if it.index == 2 else []) as deployment:
         yield deployment

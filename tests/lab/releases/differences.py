@@ -19,7 +19,7 @@ from lab.releases.plays import CASES, outcome, recorded_play_names
 from lab.releases.records import read_recorded_file, releases_with_file
 from lab.sites.user_plays import PlayOutcome, Site
 
-V1_0, V1_1, V1_2, V1_3 = "1.0.0", "1.1.0", "1.2.0", "1.3.0"
+V1_0, V1_1, V1_2, V1_3, V1_4 = "1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0"
 
 
 @dataclass(frozen=True)
@@ -90,6 +90,7 @@ STEPS = (
     UpgradeStep(
         V1_2, "monitor a master by host name", ("the status of a master *",), ("* reads status: ok -> warning",)
     ),
+    UpgradeStep(V1_3, "the run stops if no replica elsewhere can be promoted", ("own tasks on a shared machine",)),
 )
 
 FIXES = (
@@ -102,6 +103,12 @@ FIXES = (
     UpgradeStep(
         V1_3, "a dry run no longer reports a change", ("a lifted cordon *",), ("* reads dry_run: True -> False",)
     ),
+    UpgradeStep(
+        V1_4, "no longer replaces a host's value", ("a boolean for *",), ("east3 reads is_master: True -> False",)
+    ),
+    UpgradeStep(V1_4, "goes on once one rewrite", ("a maintenance of a replica that always *",)),
+    UpgradeStep(V1_4, "no longer passed over for a routine rewrite", ("a routine rewrite *",)),
+    UpgradeStep(V1_4, "a `restart` goes on", ("a restart on a shared machine",)),
 )
 """Wrong results of a release. They need no step of the user, so their words are those of a later bug fix."""
 

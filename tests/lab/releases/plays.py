@@ -417,11 +417,59 @@ SINCE_1_2 = {
     ),
 }
 """Plays that are recorded of 1.2.0 and later releases."""
-FURTHER |= SINCE_1_2
+
+_IS_MASTER_OF_EACH = {
+    "set_fact": {"is_master": "{{ hostvars[item].redis_ha_address == failover_result.new_master.host }}"},
+    "loop": "{{ ansible_play_batch }}",
+    "delegate_to": "{{ item }}",
+    "delegate_facts": True,
+}
+
+
+def _on_a_shared_machine(**variables: Any) -> Case:
+    """A maintenance of the master's host. The only replica that can be promoted has the same ansible_host."""
+    shared = {f"host_vars/{host}": {"ansible_host": deployments.SECOND_ADDRESS} for host in ("east1", "east2")}
+    files = {**_rolling(NEXT, rolling_hosts="east1", **variables), **shared}
+    return Case([playbook("rolling_maintenance")], files=files, east=deployments.third_node_never_promoted)
+
+
+SINCE_1_3 = {
+    "a boolean for each host, there and back": Case(
+        [
+            play(
+                *(
+                    role_task("failover", "include_role", vars={"failover_target": host, "failover_prefer": []})
+                    for host in ("east2", "east1")
+                ),
+                show_variables_task(is_master="is_master"),
+                hosts="east",
+                vars={"failover_after_tasks": "hook.yml"},
+            )
+        ],
+        files={"hook.yml": [_IS_MASTER_OF_EACH]},
+        east=deployments.third_node_never_promoted,
+    ),
+    "a maintenance of a replica that always rewrites": Case(
+        [playbook("rolling_maintenance")],
+        files=_rolling(NEXT, rolling_hosts="east2", rolling_timeout=30, rolling_poll_interval=3),
+        east=deployments.replica_that_always_rewrites,
+    ),
+    "a routine rewrite in the master's zone": Case(
+        [play(_module("failover", "moved", master_name="mymaster"), hosts="east2")],
+        east=deployments.rewrite_in_the_masters_zone,
+    ),
+    "a restart on a shared machine": _on_a_shared_machine(
+        rolling_maintenance_tasks="restart", rolling_services=[], rolling_after_tasks="maintain.yml"
+    ),
+    "own tasks on a shared machine": _on_a_shared_machine(),
+}
+"""Plays that are recorded of 1.3.0 and later releases."""
+FURTHER |= SINCE_1_2 | SINCE_1_3
 
 CASES = {**TABLE, **FURTHER}
 
 
 def recorded_play_names(release: str) -> list[str]:
     """The names of the plays that are recorded of a release."""
-    return [name for name in CASES if name not in SINCE_1_2 or release not in ("1.0.0", "1.1.0")]
+    later = {"1.0.0": SINCE_1_2 | SINCE_1_3, "1.1.0": SINCE_1_2 | SINCE_1_3, "1.2.0": SINCE_1_3}.get(release, {})
+    return [name for name in CASES if name not in later]

@@ -24,6 +24,7 @@ COMMITS = {
     "1.1.0": "e5a2ab79",
     "1.2.0": "aa357a02",
     "1.3.0": "3b89ef53",
+    "1.4.0": "da0a2daa",
 }
 """The commit or tag of each release, oldest first."""
 RELEASES = tuple(COMMITS)

@@ -92,7 +92,7 @@ class Site:
 
     def _promotions(self) -> int:
         nodes = (*self.east.nodes(), *self.west.nodes())
-        return sum(node.log_text().count("MASTER MODE enabled") for node in nodes)
+        return sum(len(re.findall("(?:MASTER|PRIMARY) MODE enabled", node.log_text())) for node in nodes)
 
 
 @contextmanager
