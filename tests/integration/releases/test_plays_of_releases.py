@@ -21,9 +21,8 @@ from lab.releases.records import LAST_RELEASE, releases_with_file
 from lab.sites.user_plays import two_deployments
 
 pytestmark = pytest.mark.timeout(900)
+IN_CI = ("skipped roles", "hooks", "a fact for all hosts but one")
 SHORT_FORM = (
-    "skipped roles",
-    "hooks",
     "a check beside a web host",
     "a key beside an undefined one of localhost",
     "a free strategy and a deployment for each host",
@@ -33,6 +32,7 @@ SHORT_FORM = (
     "a maintenance of a replica that always rewrites",
     "a routine rewrite in the master's zone",
 )
+MARKS = {**dict.fromkeys(IN_CI, pytest.mark.ci), **dict.fromkeys(SHORT_FORM, ())}
 REFUSED = ("an expected_master that is not", "own tasks on a shared machine")
 
 
@@ -43,9 +43,8 @@ def servers():
 
 
 @pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=[] if name in SHORT_FORM else pytest.mark.exhaustive) for name in FURTHER]
+    "name", [pytest.param(name, marks=MARKS.get(name, pytest.mark.exhaustive)) for name in FURTHER]
 )
-@pytest.mark.ci
 def test_a_play_ends_as_on_the_releases(servers, name):
     if name.startswith("a key beside") and tuple(map(int, __version__.split(".")[:2])) < (2, 19):
         pytest.skip("this ansible-core takes the whole dictionary for undefined")
