@@ -31,7 +31,7 @@ IN_PAIRS := --jobs=2 --output-sync --keep-going --no-print-directory
 OTHER_LINTERS := sanity lint artifact docs floor changelog licences
 LINTERS := $(OTHER_LINTERS) types style
 CI_LINTERS := sanity-ci lint floor changelog licences
-STAGES := contract timed modules playbooks molecule
+STAGES := contract timed modules playbooks
 SUITES := unit contract timed integration molecule
 BY_PIP_ALONE := style types unit
 # With UNIT=coverage, make test runs the same unit tests with the newest Python, and measures their coverage.
@@ -59,15 +59,15 @@ quick: setup-quick  ## Run ruff, shellcheck, mypy and the quick unit tests; need
 
 .PHONY: test
 test: setup-test  ## Run ruff, mypy, the unit and contract tests, and the smoke tests on real servers; needs no root
-	@$(NOX) -s style types $(UNIT) $(STAGES:=-smoke)
+	@$(NOX) -s style types $(UNIT) $(STAGES:=-smoke) molecule-smoke
 
 .PHONY: test-ci
-test-ci: setup  ## Run what CI runs after make test: the tests marked ci, a network partition, ansible-lint and sanity
+test-ci: setup  ## Run what CI runs after make test: the tests marked ci, ansible-lint and sanity
 	@$(NOX) -s $(STAGES:=-ci); tests=$$?; $(MAKE) $(IN_PAIRS) $(CI_LINTERS) && exit $$tests
 
 .PHONY: test-rest
 test-rest: setup  ## Run all linters and main tests that make test leaves out; takes about an hour
-	@$(NOX) -s $(STAGES:=-rest); tests=$$?; $(MAKE) $(IN_PAIRS) $(OTHER_LINTERS) && exit $$tests
+	@$(NOX) -s $(STAGES:=-rest) molecule-rest; tests=$$?; $(MAKE) $(IN_PAIRS) $(OTHER_LINTERS) && exit $$tests
 
 .PHONY: test-all
 test-all: setup  ## Run all parts, one after the other; takes many hours

@@ -51,6 +51,7 @@ jobs:
           - killed
           - outages-1
           - outages-2
+          - outages-3
           - versions-3.11-2.14
           - versions-3.11-2.16
           - versions-3.11-2.17

@@ -37,7 +37,7 @@ IN_SENTENCES = [
 ]
 COMMANDS = sorted({*IN_BLOCKS, *IN_SENTENCES})
 PROGRAMS = ("python", "pytest")
-STAGES = ("contract", "timed", "modules", "playbooks", "molecule")
+STAGES = ("contract", "timed", "modules", "playbooks")
 CI_LINTERS = ("style", "types", "sanity-ci", "lint", "floor", "changelog", "licences")
 
 
@@ -176,11 +176,11 @@ def test_ci_installs_everything_and_runs_each_linter_and_both_halves_of_every_su
     code, calls = run_ci(tmp_path)
     stages = [f"{stage}-{scope}" for stage in STAGES for scope in ("smoke", "ci")]
     assert (code, calls[0]) == (0, ["setup.sh", "dev"])
-    assert sorted(sessions_in(calls)) == sorted([*CI_LINTERS, "coverage", *stages])
+    assert sorted(sessions_in(calls)) == sorted([*CI_LINTERS, "coverage", *stages, "molecule-smoke"])
 
 
 def test_make_test_and_test_rest_run_every_linter_and_stage(typed: Mapping[str, list[list[str]]]) -> None:
-    stages = [f"{stage}-{scope}" for stage in STAGES for scope in ("smoke", "rest")]
+    stages = [f"{stage}-{scope}" for stage in (*STAGES, "molecule") for scope in ("smoke", "rest")]
     assert sorted(sessions_in([*typed["make test"], *typed["make test-rest"]])) == sorted([*LINTERS, "unit", *stages])
 
 

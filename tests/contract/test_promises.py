@@ -59,11 +59,8 @@ def test_every_proof_exists() -> None:
 
 def test_ci_proves_every_promise(selected: set[str]) -> None:
     folders = {str(Path(file).parent) for file in selected}
-    main, in_ci = (
-        [name for scope in scopes for name in scenarios.scenarios_of(SUITES[f"molecule-{scope}"][0].words()[2:])]
-        for scopes in (("smoke", "rest"), CI_SCOPES)
-    )
-    assert sorted(main) == sorted(scenarios.MAIN)
+    in_ci, others = (scenarios.scenarios_of(SUITES[f"molecule-{it}"][0].words()[2:]) for it in ("smoke", "rest"))
+    assert sorted([*in_ci, *others]) == sorted(scenarios.MAIN)
     run = selected | folders | {f"molecule/{name}" for name in in_ci}
     assert [promise for promise, proofs, *_further in ROWS if not paths(proofs)] == []
     assert [path for _promise, proofs, _further in CI_ROWS for path in paths(proofs) if path not in run] == []

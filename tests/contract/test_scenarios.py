@@ -60,7 +60,6 @@ def test_the_scenario_failover_knows_a_slow_machine_by_the_same_words_as_other_t
     ("words", "images", "run", "markers"),
     [
         (["test"], ["redis-7.0"], [[]], ""),
-        (["ci"], ["redis-7.0", "redis-8.0"], [["partition"]], ""),
         (["rest"], [], [["site", "partition", "on_sentinel_host"]], "not exhaustive"),
         ([], [], [[], ["site", "partition", "on_sentinel_host"]], "not exhaustive"),
         (["test", "-s", "site"], [], [["site"]], ""),

@@ -32,6 +32,8 @@ FOR_ANY_PROCESS = tuple(
         "modules/test_recover_outages.py",
         "modules/test_recover_restarts.py",
         "modules/test_recover_turn.py",
+        "modules/test_recover_info_cache.py",
+        "modules/test_recover_slow_start.py",
         "modules/test_failover_chains.py",
         "modules/test_failover_interrupted.py",
         "modules/test_failover_hello.py",

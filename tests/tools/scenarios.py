@@ -5,7 +5,6 @@
 
     scenarios.py                         the main scenarios, some in parallel, because they mostly wait
     scenarios.py test                    the default scenario, as `make test` runs it
-    scenarios.py ci                      the network partition, as `make test-ci` runs it
     scenarios.py rest                    the other main scenarios, as `make test-rest` runs them
     scenarios.py all                     every scenario
     scenarios.py test -s tls             one scenario; the words go to Molecule
@@ -72,8 +71,8 @@ SCENARIO_NUMBERS = 2 ** (24 - _PREFIX_BITS)
 """How many lab scenarios there can be. Each has one /24 of the run's network."""
 _BLOCKS = [(second, third) for second in (18, 19) for third in range(0, 256, SCENARIO_NUMBERS)]
 _PLAIN_TEST = ("test",)
-_IMAGES = {_PLAIN_TEST: ("redis-7.0",), ("ci",): ("redis-7.0", "redis-8.0")}
-"""The images that these words need; other words get all. A scenario cannot build one on an engine without a network."""
+_DEFAULT_IMAGES = ("redis-7.0",)
+"""All that molecule/default/create.yml needs. It cannot build an image itself on an engine without a network."""
 # Ansible, Molecule and the image builder write their temporary files to a folder of this run, not to the home folder of the user.
 _FOLDER_VARIABLES = (
     *("ANSIBLE_ASYNC_DIR", "ANSIBLE_LOCAL_TEMP", "ANSIBLE_REMOTE_TMP"),
@@ -145,7 +144,7 @@ def main(words: Sequence[str]) -> int:
     # The scenario `site` selects its tests by this.
     os.environ.setdefault("LAB_MARKERS", "not exhaustive" if list(words) in ([], ["rest"]) else "")
     try:
-        code = _do(_commands_for(wanted) or [words], _IMAGES.get(tuple(words), ()), run)
+        code = _do(_commands_for(wanted) or [words], run)
     except (DockerCommandError, EngineUnusableError, TroubleError) as trouble:
         print(f"scenarios: {trouble}", file=sys.stderr)
         code = 1
@@ -176,8 +175,7 @@ def scenarios_of(words: Sequence[str]) -> set[str]:
     """The scenarios that must run. There are none if the words are a command of their own."""
     if list(words) == ["all"]:
         return {path.parent.name for path in (ROOT / "molecule").glob("*/molecule.yml")}
-    selections = {(): set(MAIN), _PLAIN_TEST: {"default"}, ("ci",): {"partition"}, ("rest",): set(MAIN) - {"default"}}
-    return selections.get(tuple(words), set())
+    return {(): set(MAIN), _PLAIN_TEST: {"default"}, ("rest",): set(MAIN) - {"default"}}.get(tuple(words), set())
 
 
 def _commands_for(scenarios: set[str]) -> list[Sequence[str]]:
@@ -191,10 +189,11 @@ def words_for(scenarios: set[str]) -> list[str]:
     return ["test", *IN_PARALLEL, *(word for name in names for word in ("-s", name))]
 
 
-def _do(commands: Sequence[Sequence[str]], images: Sequence[str], run: Run) -> int:
+def _do(commands: Sequence[Sequence[str]], run: Run) -> int:
     """Build the images, and run all commands on one engine. Return the exit code of the first one that failed, or 0."""
     docker_host = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")
     theirs = engine_is_running(docker_host)
+    images = _DEFAULT_IMAGES if list(commands) == [_PLAIN_TEST] else ()
     code = _make_images(docker_host if theirs else None, run, images)
     if code or commands[0][0] == "images":
         return code

@@ -145,7 +145,6 @@ SUITES: Mapping[str, Sequence[Step]] = {
     "sanity-ci": [Program(f"python tests/tools/sanity.py --only {ENDS[0].core}")],
     "molecule": [Program(SCENARIOS)],
     "molecule-smoke": [Program(f"{SCENARIOS} test")],
-    "molecule-ci": [Program(f"{SCENARIOS} ci")],
     "molecule-rest": [Program(f"{SCENARIOS} rest")],
     "slow": [Pytest(["tests/slow"], processes=0)],
     "servers": [on_further_servers(TIMED), on_further_servers(INTEGRATION)],
