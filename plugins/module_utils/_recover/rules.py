@@ -48,6 +48,7 @@ from .choice import Choice, candidates, endangered, fewest_nodes_with_all_writes
 from .evidence import Evidence
 from .members import is_downstream_of, is_reported
 from .plan import why_failing_over
+from .settings import original_priority
 
 
 def healing(evidence: Evidence, keeps_all: bool = False) -> dict[Address, str]:
@@ -288,6 +289,21 @@ def lasting_holds(evidence: Evidence, choice: Choice | None, keeps_all: bool) ->
     for node in sorted(nodes, key=lambda node: not has_strong_evidence(evidence, master, node)):
         held += [node] * _may_stay_held(evidence, master, node, held)
     return held
+
+
+def stale_successors(evidence: Evidence, choice: Choice | None, is_lasting: bool) -> list[NodeView]:
+    """Return the replicas that Sentinel must not promote in place of a master that was started as a held replica.
+
+    The operator starts it that way to save its writes. But Sentinel replaces a master that keeps reporting itself a
+    replica, and loading may take longer than that. With ``is_lasting``, return those that stay held after the run: only
+    while that master still loads, or if it has the best data.
+    """
+    started = next((node for node in evidence.nodes if is_reported(evidence.snapshot, node)), None)
+    if started is None or not evidence.was_held_before(started) or any(node.is_master for node in evidence.nodes):
+        return []
+    if is_lasting and not (is_loading(started) or started is _best(choice)):
+        return []
+    return [node for node in evidence.nodes if original_priority(node) and not evidence.covers(node, started)]
 
 
 def master_to_return_to(evidence: Evidence, former: Address) -> Address | None:

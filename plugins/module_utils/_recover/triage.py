@@ -55,7 +55,7 @@ from .members import (
     replication_groups,
 )
 from .plan import require_inspectable_nodes, require_own_nodes, why_failing_over, why_stalled, why_still_alive
-from .rules import healing, lasting_holds, left_for_sentinel, master_to_return_to, momentary_holds
+from .rules import healing, lasting_holds, left_for_sentinel, master_to_return_to, momentary_holds, stale_successors
 from .settings import fence_commands, has_leftovers, is_fenced, postpones_syncs, unfence_commands
 from .summary import unfit_target
 from .survey import any_finished_loading, refresh_snapshot, survey
@@ -227,9 +227,12 @@ class Triage:
         return healing(self.evidence, self.request.keep_diverged)
 
     def endangered(self, is_lasting: bool = False) -> list[NodeView]:
-        """Return the nodes that must be kept from resyncing during the run or, with ``is_lasting``, after it."""
+        """Return the nodes that must be held during the run or, with ``is_lasting``, after it."""
         own, choice = self._own_nodes_and_choice()
-        return lasting_holds(own, choice, self.request.keep_diverged) if is_lasting else momentary_holds(own, choice)
+        nodes = lasting_holds(own, choice, self.request.keep_diverged) if is_lasting else momentary_holds(own, choice)
+        if self.request.target and not own.snapshot.same(self.request.target, own.snapshot.master_address):
+            return nodes
+        return [*nodes, *(node for node in stale_successors(own, choice, is_lasting) if node not in nodes)]
 
     def best_to_keep(self) -> list[NodeView]:
         """Return the best replica of an unreachable master if ``keep_diverged`` is set, or else an empty list.
