@@ -91,6 +91,7 @@ class Model(Clock):
         cut_off: Servers that only the module does not reach.
         stalled: Servers that accept connections, and do not answer.
         error_kind: How connections to dead and cut-off servers fail.
+        info_cache: The Sentinels' reply to `SENTINEL INFO-CACHE`.
         refused: Commands that every server refuses.
         died_s: When the master died, if the Sentinels are to count from then. Otherwise their failover is overdue.
     """
@@ -105,6 +106,7 @@ class Model(Clock):
         self.down_after_ms, self.timeout_s = 30_000, 20.0
         self.stalled: set[Address] = set()
         self.refused: set[str] = set()
+        self.info_cache: Any = [NAME, [[0, None]]]
         self.error_kind = ErrorKind.REFUSED
         self.events: list[tuple[float, Callable[[], object]]] = []
         self.nodes = {it: Node(self._id(), self._id(), None if it == NODES[0] else NODES[0]) for it in NODES}
@@ -362,6 +364,7 @@ class Model(Clock):
         state = {"name": NAME, "config-epoch": sentinel.epoch, "failover-state": sentinel.failover_state, "quorum": 2}
         master = self._row(sentinel.master, flags) + row(**state) + self._timers(sentinel.master, flags)
         return {
+            "INFO-CACHE": self.info_cache,
             "MYID": sentinel_id(address),
             "MASTER": master,
             "MASTERS": [master, self._row(sentinel.other_master or NOWHERE, "master") + row(name="other")],

@@ -38,6 +38,7 @@ MINIMUM_REDIS_PY = (3, 5)
 """Debian 11 ships 3.5.3. Older versions cannot send a user name."""
 MINIMUM_SINCE_PYTHON_3_12 = (4, 3, 4)
 """redis-py 3.5 imports distutils, which Python 3.12 no longer has. This is the oldest version that is tested there."""
+_UNUSABLE_ADDRESS = (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.ENETUNREACH)
 
 
 def redis_py_to_install(python: tuple[int, ...] = sys.version_info[:2]) -> str:
@@ -95,7 +96,7 @@ def open_connection(address: Address, access: Access, timeout_s: float) -> Any:
 
 
 def connect(connection: Any) -> None:
-    """Connect and log in. If that fails on a host without IPv6, raise the error of the server's IPv4 address.
+    """Connect and log in. If that fails for lack of IPv6 or of an IPv6 route, raise the IPv4 address's error.
 
     redis-py tries each address of a name, and raises the last error. An unusable address comes last, and would hide the
     "connection refused" that shows a stopped server.
@@ -103,12 +104,15 @@ def connect(connection: Any) -> None:
     try:
         connection.connect()
     except redis.ConnectionError as error:
-        is_unusable = getattr(error.__context__, "errno", None) in (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT)
+        is_unusable = getattr(error.__context__, "errno", None) in _UNUSABLE_ADDRESS
         if not is_unusable or all(row[0] != socket.AF_INET for row in socket.getaddrinfo(connection.host, None)):
             raise
-        # Despite its name, redis-py uses this as the address family.
-        connection.socket_type = socket.AF_INET
-        connection.connect()
+    else:
+        return
+    # Outside the handler, or the first error would count as a cause of the second. Despite its name, redis-py uses
+    # ``socket_type`` as the address family.
+    connection.socket_type = socket.AF_INET
+    connection.connect()
 
 
 @functools.cache

@@ -27,6 +27,7 @@ from .._model.upstream import with_upstreams
 from .._state.access import access_check
 from .connection import Client
 from .error_translation import ClosedError
+from .info_cache import with_info_caches
 from .pool import ConnectionPool
 from .views import ask_node_and_hold, ask_sentinel, ask_settings, error_fields, master_count, not_a_sentinel
 
@@ -286,7 +287,7 @@ def _with_nodes(
         sentinels = watched.of_these_servers(of_master, answered)
         snapshot = snapshot_of(pool, name, sentinels, list(answered.values()), also.get(name, ()), resolved)
         snapshots[name] = _without_unlisted_sentinels(replace(snapshot, master_hosts=watched.hosts))
-    return snapshots
+    return with_info_caches(pool, snapshots)
 
 
 def _named_addresses(views: Iterable[SentinelView]) -> list[Address]:

@@ -19,6 +19,7 @@ _NO_NUMBER_IN_INFO = re.compile(
     r"\n(master_port|master_last_io_seconds_ago|sync_full|sync_partial_ok|sentinel_total_tilt):"
     r"(?!-?[0-9]{1,20}(?:\r?\n|$))"
 )
+_NO_NUMBER_IN_CACHE = re.compile(r"(master_repl_offset|uptime_in_seconds|loading_eta_seconds):(?!-?[0-9]{1,20}$)")
 _OTHER_FORM = "has an unexpected format"
 
 
@@ -61,6 +62,19 @@ def _info(reply: Any) -> str:
     return f"has no number for {found[1]}" if found else ""
 
 
+def _info_cache(reply: Any) -> str:
+    """Expect ``[name, [[age, INFO or nil], ...]]`` with the master first, or nothing for an unknown name."""
+    if reply == []:
+        return ""
+    rows = reply[1] if isinstance(reply, list) and len(reply) == 2 else None
+    first = rows[0] if isinstance(rows, list) and rows else None
+    age_ms, text = first if isinstance(first, list) and len(first) == 2 else (None, None)
+    if not (isinstance(age_ms, int) and isinstance(text or "", str)):
+        return _OTHER_FORM
+    found = next(filter(None, map(_NO_NUMBER_IN_CACHE.match, (text or "").splitlines())), None)
+    return f"has no number for {found[1]}" if found else ""
+
+
 def _pairs(reply: Any) -> str:
     is_map = isinstance(reply, list) and len(reply) % 2 == 0 and all(isinstance(key, str) for key in reply[::2])
     return "" if is_map else _OTHER_FORM
@@ -94,6 +108,7 @@ _FORMS: dict[str, Callable[[Any], str]] = {
     "CONFIG GET": _pairs,
     "MODULE LIST": _list_of(_pairs),
     "SENTINEL GET-MASTER-ADDR-BY-NAME": _address,
+    "SENTINEL INFO-CACHE": _info_cache,
     "SENTINEL MASTER": _server,
     "SENTINEL MASTERS": _list_of(_server),
     "SENTINEL REPLICAS": _list_of(_server),

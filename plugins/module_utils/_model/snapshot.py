@@ -15,6 +15,7 @@ from typing import Callable, NamedTuple, TypeVar
 
 from .address import Address
 from .errors import ErrorKind
+from .info_cache import CachedInfo, InfoCache
 from .profile import Profile
 from .replies import Hello, MasterEntry, PeerEntry, ReplicaEntry, Replication, Role
 from .versions import is_older, version_text
@@ -246,6 +247,7 @@ class Snapshot:
             They are not counted as Sentinels.
         connection: The connection options, for the commands that remedies print. Secrets have empty values.
         ip_addresses: All IP addresses of each server whose name resolves to several.
+        info_cache: What the Sentinels remember of their master. They are asked only if it is unreachable.
     """
 
     master_name: str
@@ -259,6 +261,12 @@ class Snapshot:
     unlisted_sentinels: tuple[SentinelView, ...] = ()
     connection: Mapping[str, str] = field(default_factory=dict)
     ip_addresses: Mapping[Address, tuple[str, ...]] = field(default_factory=dict)
+    info_cache: InfoCache = field(default_factory=InfoCache)
+
+    def cached_infos(self, master: Address) -> list[CachedInfo]:
+        """Return the Sentinels' copies of an unreachable master's last ``INFO``, the newest first."""
+        infos = (info for info in self.info_cache.infos if self.same(info.master, master))
+        return sorted(infos, key=lambda info: -info.taken_ms)
 
     def identity(self, address: Address) -> Address:
         return self.identities.get(address, address)

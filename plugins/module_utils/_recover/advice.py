@@ -15,6 +15,7 @@ from dataclasses import dataclass, replace
 
 from .._model.address import Address
 from .._model.command_line import Remedy, Shell
+from .._model.condition import Condition
 from .._model.errors import FailoverError, failure
 from .._model.hold import current_or_new_hold, is_held_as_diverged
 from .._model.identity import holds_data
@@ -23,9 +24,9 @@ from .._model.snapshot import NodeView
 from .._model.wording import counted, joined, with_verb
 from .._state.markers import own_priority
 from .._state.node_history import has_had_no_link, replication_of
-from .._state.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s, silence_ms
+from .._state.node_state import CLOCK_SLACK_S, is_loading, key_count, link_down_s, node_state, silence_ms
 from .._state.outage import Outage, Step
-from .._state.outage_advice import REPAIR_NETWORK, how_to_start_master, how_to_start_safely
+from .._state.outage_advice import REPAIR_NETWORK, firewall_caution, how_to_start_master, how_to_start_safely
 from .._state.restarted_master import is_emptied, restart_age_s
 from .choice import Choice, RecoverRequest, choose, given_up, is_barred_from_promotion
 from .evidence import Evidence
@@ -190,12 +191,13 @@ class Advice:
     def safe_start_advice(self) -> str:
         """Return instructions for starting the unreachable nodes so that no full resync overwrites their data.
 
-        Return an empty string if all nodes are reachable. Do the same if no node is reachable, because the instructions
+        Return an empty string if no node seems stopped. Do the same if no node is reachable, because the instructions
         need the ``masteruser`` setting of a running node.
         """
-        if not (self.members.silent and self.evidence.nodes):
+        states = (node_state(self.evidence.snapshot, node.address) for node in self.members.silent)
+        silent = [state.address for state in states if state.condition != Condition.NO_ACCESS]
+        if not (silent and self.evidence.nodes):
             return ""
-        silent = [node.address for node in self.members.silent]
         return f"{self._how_to_start_master() or how_to_start_safely(silent, self.evidence.nodes)}, and rerun."
 
     def _how_to_start_master(self) -> str:
@@ -206,8 +208,35 @@ class Advice:
     def while_waiting(self, chosen: NodeView) -> str:
         """Say what the operator can do while the run waits for an unreachable master."""
         start = self._how_to_start_master()
+        caution = firewall_caution(self.outage) if self.outage else ""
         sooner = "To give up writes only on the master and promote at once, cancel this run, and add"
-        return f"{start and start + '. '}{sooner} target={chosen.address}"
+        return f"{start and start + '. '}{caution and caution + ' '}{sooner} target={chosen.address}"
+
+    def until_recovery(self, chosen: NodeView, held: Collection[Address]) -> str:
+        """Say what threatens the ``chosen`` replica of an unreachable master between a plan and its execution."""
+        if self.outage is None or chosen.is_master or chosen.address in held:
+            return ""
+        unheld = f"{chosen.address} is not held" if held else "No node is held"
+        stay = (
+            f", so keep {self.outage.master.address} stopped until the recovery has run: if it returns with older data"
+            " or none, the replicas copy that"
+        )
+        return f"{unheld}{'' if self.outage.has_aof else stay}. {firewall_caution(self.outage)}".strip()
+
+    def crash_loop_error(self, best: NodeView, starts: int) -> FailoverError:
+        """Return the error for a master that restarts before it has loaded. Sentinel does not replace such a master."""
+        master = self.evidence.snapshot.master_address
+        # This refusal may leave ``best`` held, and then ``target`` alone would not be enough.
+        options = {**self._options_required_to_promote(best), "keep_diverged": True, "accept_loss": True}
+        return failure(
+            "loss_not_accepted",
+            f"the master {master} was last seen loading its data, and has started {starts} times without finishing",
+            remedy=Remedy(
+                "Read its log; it may lack memory. If you cannot fix that, keep it stopped.",
+                f"Then, to give up writes only on {master}, and go on with {best.address}:",
+                self.rerun_command(target=best.address, **options),
+            ),
+        )
 
     def _first_start(self, choice: Choice) -> str:
         """Say that the unreachable nodes should be started. Beside other errors, the notes have the instructions."""
@@ -312,8 +341,7 @@ class Advice:
         """Describe the data on unreachable servers that promoting ``master`` abandons; an empty string if none."""
         if self.members.silent and not is_agreed_master(self.evidence.snapshot, master):
             # With consent the refusal does not mention the gap, and the command must not hide it.
-            seconds = self.outage.missed_s if self.outage and self.request.has_consent else 0
-            gap = f" (up to {seconds} s of them)" if seconds else ""
+            gap = _known_gap(self.outage) if self.outage and self.request.has_consent else ""
             return f"writes only on {joined(node.address for node in self.members.silent)}{gap}"
         return "any master of the silent Sentinels" * self._lacks_sentinel_majority
 
@@ -375,3 +403,9 @@ class Advice:
                 self.redis_cli(master.address, "CONFIG", "SET", MIN_REPLICAS, count),
             ),
         )
+
+
+def _known_gap(outage: Outage) -> str:
+    if outage.missed_s:
+        return f" (up to {outage.missed_s} s of them)"
+    return f" (at least {outage.missing_bytes:,} bytes)" if outage.missing_bytes else ""

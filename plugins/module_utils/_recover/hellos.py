@@ -16,6 +16,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from .._model.address import Address
 from .._model.hello import Route
+from .._model.info_cache import INFO_PERIOD_MS
 from .._model.replies import MasterEntry, PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
 from .._model.wording import joined
@@ -25,8 +26,6 @@ EPOCH_LEAD = 1000
 
 Epochs come from the clock, and this host's may be behind the one that an earlier recovery used.
 """
-INFO_PERIOD_MS = 10_000
-"""How often a Sentinel asks a master for its role (``sentinel_info_period``)."""
 LATE_INFO_MS = 3_000
 """The margin for a busy Sentinel that sends its periodic ``INFO`` late."""
 

@@ -22,7 +22,6 @@ from .._model.outcome import Outcome
 from .._model.snapshot import NodeView
 from .._model.wording import joined, with_verb
 from .._state.node_state import is_loading
-from .._state.outage import unreachable_master
 from .advice import Advice
 from .announce import require_sentinel_permissions
 from .choice import Choice, RecoverRequest, evaluate_candidate
@@ -49,6 +48,7 @@ from .summary import (
     notes_on_kept,
     planned_recovery_message,
     recovered_message,
+    refused_writes,
     unfinished_recovery_error,
     unfit_target,
     with_holds,
@@ -77,7 +77,7 @@ class _RecoverRun:
         self._detached: dict[Address, Address] = {}
         self._returned: set[Address] = set()
         self._would_hold = False
-        self._silent_at_first = unreachable_master(triage.evidence.snapshot)
+        self._first_snapshot = triage.evidence.snapshot
 
     def run(self) -> str:
         """Run the recovery and return the module's ``msg``.
@@ -365,9 +365,12 @@ class _RecoverRun:
             raise FailoverError(starved.code, f"{starved.message}. {doubt}".strip(), remedy)
         self._record_outcome(Outcome.UNCHANGED, master, (), kept)
         cost = advice.cost_of_holds(kept, master)
+        if refusing := refused_writes(master):
+            self._job.note(warning(refusing))
         return Remedy(
             cost.message + "." if cost else "",
-            fate_of_silent_master(advice.evidence.snapshot, self._silent_at_first, master),
+            refusing,
+            fate_of_silent_master(self._first_snapshot, master),
             *no_recovery_sentences(advice, master, self._triage.overwritten, outlook),
             doubt and f"{doubt}. {advice.safe_start_advice()}",
             self._report_held_diverged_nodes(master, kept),
@@ -392,7 +395,8 @@ class _RecoverRun:
         held = self._hold_nodes_and_unfence_before_exit()
         text = planned_recovery_message(self._name, master, loss, held, why_wait)
         starved = triage.advice.too_few_replicas(master, kept) or triage.advice.cost_of_holds(triage.holds.held)
-        return Remedy(starved.sentence.strip() if starved else "", text, self._check_mode_remedy())
+        meanwhile = triage.advice.until_recovery(master, triage.holds.held)
+        return Remedy(starved.sentence.strip() if starved else "", text, meanwhile, self._check_mode_remedy())
 
     def _execute_recovery(self, recovery: Recovery) -> str:
         first, result, silent = recovery.choice, self._result, self._triage.members.silent

@@ -254,8 +254,10 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice, outag
 
 def _how_current(master: NodeView, outage: Outage) -> str:
     """Return a suffix that says what the new ``master`` may have missed of the unreachable one; empty if nothing."""
-    if outage.missed_s:
-        return f"; {master.address} had already lost its link up to {outage.missed_s} s earlier"
+    gaps = [f"was at least {outage.missing_bytes:,} bytes behind"] * bool(outage.missing_bytes)
+    gaps += [f"may have lost its link up to {outage.missed_s} s earlier"] * bool(outage.missed_s)
+    if gaps:
+        return f"; {master.address} {', and '.join(gaps)}"
     assumed = f"; it is only assumed that {master.address} was current, because no Sentinel can date the outage"
     return assumed if outage.is_assumed else ""
 

@@ -26,6 +26,7 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.notes import UNWRITABLE_REMEDY, warning
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
+from .._state.lost_master import had_append_only_file
 from .._state.markers import own_priority
 from .._state.node_history import has_data, replication_of
 from .._state.node_state import is_loading, node_state
@@ -496,8 +497,9 @@ class Recovery:
         applies to the master that Sentinel reports: any other server is a wrong node to sync from.
         """
         master = unreachable_master(self._snapshot)
-        is_orphaned = master is not None and follows(self._snapshot, node, master)
-        return is_orphaned and not may_copy_old_data_at_once(node)
+        if master is None or not follows(self._snapshot, node, master):
+            return False
+        return not may_copy_old_data_at_once(node, had_append_only_file(self._snapshot, master.address))
 
     def _make_replicas_of_themselves(self, step: str, nodes: Iterable[NodeView]) -> None:
         """Make each node a replica of itself: it keeps its data and its replication id, and refuses writes.

@@ -18,6 +18,11 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.notes import KEPT, warning
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
+from .._state.commands import is_out_of_memory
+from .._state.lost_master import missing_bytes
+from .._state.node_remedies import FIX_THE_DISK
+from .._state.node_state import why_cannot_save
+from .._state.outage import unreachable_master
 from .._state.restarted_master import why_restart_lost_writes
 from .advice import Advice
 from .choice import Choice
@@ -26,16 +31,41 @@ from .plan import no_sentinel
 from .settings import has_leftovers
 
 
-def fate_of_silent_master(snapshot: Snapshot, silent: NodeView | None, master: NodeView) -> str:
-    """Return a sentence saying whether the initially unreachable master, ``silent``, came back or was replaced.
+def fate_of_silent_master(snapshot: Snapshot, master: NodeView) -> str:
+    """Return a sentence saying whether the master that was unreachable in the run's first ``snapshot`` came back.
 
-    Return an empty string if ``silent`` is ``None``.
+    Return an empty string if there was none.
     """
+    silent = unreachable_master(snapshot)
     if silent is None:
         return ""
     if snapshot.same(silent.address, master.address):
         return f"The master {master.address} is back."
-    return f"Sentinel has replaced {silent.address} by {master.address}; writes that were not replicated are lost."
+    lost = f"Sentinel has replaced {silent.address} by {master.address}; writes that were not replicated are lost."
+    gap = missing_bytes(snapshot, silent.address, master)
+    return f"{lost} {master.address} was at least {gap:,} bytes behind." if gap else lost
+
+
+def notes_on_info_cache(snapshot: Snapshot) -> Iterator[str]:
+    """Yield what kept the run from reading a Sentinel's last ``INFO`` of the master, unless a refusal says that."""
+    cache = snapshot.info_cache
+    if cache.malformed and cache.infos:
+        yield f"{cache.malformed}, so only the other Sentinels' caches count"
+    if cache.is_denied and not cache.infos:
+        yield (
+            "the Sentinels deny SENTINEL INFO-CACHE, so a lagging replica may count as current. Give the collection's"
+            " user +sentinel|info-cache"
+        )
+
+
+def refused_writes(master: NodeView) -> str:
+    """Return sentences on why the only master refuses writes, which no recovery mends; empty if it takes them."""
+    if why := why_cannot_save(master):
+        return f"The master {master.address} refuses writes: {why}. {FIX_THE_DISK}"
+    if is_out_of_memory(master.refused.values()):
+        why = "it is above its maxmemory and evicts nothing"
+        return f"The master {master.address} refuses writes: {why}. Delete keys, or raise maxmemory."
+    return ""
 
 
 def late_hold_message(overwritten: Sequence[Address]) -> str:

@@ -72,7 +72,7 @@ def survey(pool: ConnectionPool, request: RecoverRequest) -> tuple[Snapshot, lis
     also = [*named, *([request.target] if request.target else [])]
     sentinels = listed.sentinels if len(nodes) == len(listed.nodes) else _with_all_masters(pool, listed)
     whole = snapshot_of(pool, request.master_name, sentinels, nodes, also, listed.hosts)
-    return replace(whole, identities={**whole.identities, **listed.identities}), named
+    return replace(whole, identities={**whole.identities, **listed.identities}, info_cache=listed.info_cache), named
 
 
 def _reference_address(listed: Snapshot, request: RecoverRequest) -> Address:
@@ -185,4 +185,4 @@ def refresh_snapshot(
     ]
     others = [node for node in snapshot.nodes if node.address not in before]
     now = snapshot_of(pool, snapshot.master_name, sentinels, [*fresh, *others], (), snapshot.hosts)
-    return replace(now, identities={**now.identities, **snapshot.identities}), fresh
+    return replace(now, identities={**now.identities, **snapshot.identities}, info_cache=snapshot.info_cache), fresh

@@ -57,7 +57,7 @@ from .members import (
 from .plan import require_inspectable_nodes, require_own_nodes, why_failing_over, why_stalled, why_still_alive
 from .rules import healing, lasting_holds, left_for_sentinel, master_to_return_to, momentary_holds, stale_successors
 from .settings import fence_commands, has_leftovers, is_fenced, postpones_syncs, unfence_commands
-from .summary import unfit_target
+from .summary import notes_on_info_cache, unfit_target
 from .survey import any_finished_loading, refresh_snapshot, survey
 from .turn import Wait, needs_hold_meanwhile, wait_for
 from .waiting import WaitReporter
@@ -70,6 +70,8 @@ It is short because before Redis 7.0 the node rejects ``CONFIG SET`` while loadi
 right afterwards.
 """
 IDLE_S = 1.0
+CRASH_LOOP_STARTS = 3
+"""A master that begins to load this often in one run is not waited for. One restart may be the operator's."""
 UNREACHABLE_MASTER_WAIT_S = 3.5
 """How long to wait for a master that the module cannot reach while Sentinels or replicas still see it up.
 
@@ -91,6 +93,7 @@ class Triage:
         self._at_risk_of_resync: dict[Address, NodeView] = {}
         self._refused_since_s, self._has_given_a_turn = math.inf, False
         self._cut_off: dict[str, NodeView] = {}
+        self._loading_run_ids: set[str] = set()
         self.overwritten: list[Address] = []
         """The replicas that lost their data in a full sync before this run could prevent it."""
         self._discover_and_query_servers()
@@ -102,6 +105,10 @@ class Triage:
         self.holds.track_held_nodes(self.evidence.nodes)
         self.detect_overwrites(self.evidence)
         self._track_outage(snapshot)
+        if (master := self.evidence.agreed_master) and is_loading(master):
+            self._loading_run_ids.add(master.run_id)
+        for note in notes_on_info_cache(snapshot):
+            self.job.note(note)
         for address, why in self.members.strangers.items():
             self.job.note(f"{address} is left alone, because {why}")
 
@@ -348,6 +355,7 @@ class Triage:
             RefusedError: The failover is still running, or a node is alive but cannot be queried.
         """
         job, reporter, stalled_at_s = self.job, WaitReporter(self.job), -math.inf
+        answered_at_s = 0.0
         for attempt, waited_s in enumerate(polling_loop(job.clock, self._next_poll_delay_s, deadline_s=job.deadline_s)):
             if attempt:
                 self.raise_if_cancelled()
@@ -355,21 +363,35 @@ class Triage:
                 require_own_nodes(self.evidence.snapshot, self.members)
             stalled = why_stalled(self.evidence.snapshot, self.members, self.request)
             stalled_at_s = waited_s if stalled else stalled_at_s
+            answered_at_s = waited_s if self._is_master_loading else answered_at_s
             why = (
                 self._hold_nodes_if_failover_running()
-                or self._hold_nodes_if_master_may_be_alive(stalled, waited_s)
+                or self._hold_nodes_if_master_may_be_alive(stalled, waited_s - answered_at_s)
                 or self._why_sentinels_vote(waited_s - stalled_at_s)
                 or self._why_sentinels_differ(waited_s)
                 or self._hold_and_fence_if_nodes_loading()
             )
             if not why:
                 break
+            self._require_no_crash_loop(CRASH_LOOP_STARTS)
             reporter.report(Wait(why, job.deadline_s - job.clock.now_s()))
+        else:
+            self._require_no_crash_loop(CRASH_LOOP_STARTS - 1)
         if moving := why_failing_over(self.evidence.snapshot):
             raise failure("failover_started", moving, remedy="Wait until it has finished, and rerun.")
         if stalled:
             raise failure("master_heard", stalled, remedy="Rerun when it answers or Sentinel sees it down, or stop it.")
         require_inspectable_nodes(self.evidence.snapshot, self.members)
+
+    @property
+    def _is_master_loading(self) -> bool:
+        return self.evidence.agreed_master is not None and is_loading(self.evidence.agreed_master)
+
+    def _require_no_crash_loop(self, starts: int) -> None:
+        """Fail if the master is loading, and has begun to do so at least ``starts`` times during this run."""
+        count = len(self._loading_run_ids)
+        if count >= starts and self._is_master_loading and (choice := self.choice()):
+            raise self.advice.crash_loop_error(choice.master, count)
 
     def wait_before(self, choice: Choice) -> Wait | None:
         """Return the wait for Sentinel's failover, or for the master's return, that precedes a promotion or refusal."""
@@ -392,11 +414,11 @@ class Triage:
             RefusedError: The run was cancelled, or another run has locked a node.
         """
         job, roles, reporter = self.job, self._roles(), WaitReporter(self.job)
-        hint, self._has_given_a_turn = self.advice.while_waiting(choice.master), True
+        self._has_given_a_turn = True
         while (wait := self.wait_before(choice)) and wait.left_s > 0:
             self.raise_if_cancelled()
-            reporter.report(wait, hint)
-            if needs_hold_meanwhile(choice.master):
+            reporter.report(wait, self.advice.while_waiting(choice.master))
+            if (outage := self.outage(choice)) and needs_hold_meanwhile(choice.master, outage):
                 lock(job, self.evidence.nodes)
                 self.holds.hold(self.evidence, [choice.master], is_promotable=True, is_saved=False)
             job.clock.sleep(POLL_S)
@@ -473,7 +495,7 @@ class Triage:
         """While an unreachable master may be alive, block resyncs on disconnected nodes that could lose writes.
 
         ``stalled`` is a message if no Sentinel sees that master down, and otherwise empty. ``waited_s`` is how long the
-        run has waited. Return the reason to keep waiting, or an empty string if there is none.
+        run has had no answer from it. Return the reason to keep waiting, or an empty string if there is none.
         """
         why = stalled or why_still_alive(self.evidence.snapshot, self.members)
         if not why or (waited_s >= UNREACHABLE_MASTER_WAIT_S and (self.job.check_mode or not stalled)):

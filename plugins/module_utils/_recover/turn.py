@@ -47,6 +47,8 @@ def wait_for(snapshot: Snapshot, outage: Outage, refused_s: float, time_left_s: 
         time_left_s: What remains of the run's ``timeout``.
         timeout_s: The whole ``timeout``.
     """
+    if snapshot.info_cache.is_unreadable:
+        return None
     absent = f"the master {outage.master.address} does not answer, but may only be restarting"
     restart_left_s = MAX_RESTART_S - refused_s
     if not outage.why_not_replaced:
@@ -64,23 +66,23 @@ def wait_for(snapshot: Snapshot, outage: Outage, refused_s: float, time_left_s: 
     return Wait(f"{absent}, so it gets time to come back", left_s) if needs_time and left_s > 0 else None
 
 
-def may_copy_old_data_at_once(replica: NodeView) -> bool:
+def may_copy_old_data_at_once(replica: NodeView, has_aof: bool | None) -> bool:
     """Return whether the master could restart with old data and overwrite ``replica`` before the run can react.
 
     With an append-only file, the master returns with current data. With a delay before full resyncs, the run has time
-    to react. The master is unreachable, so it is assumed to have the same settings as the replica.
+    to react. ``has_aof`` is what Sentinel remembers of that file. The rest is assumed to be as on the replica.
     """
     is_delayed = replica.config.get(DISKLESS) == "yes" and (replica.number(SYNC_DELAY) or 0) >= REACTION_S
-    return not (is_delayed or has_append_only_file(replica))
+    return not (is_delayed or (has_append_only_file(replica) if has_aof is None else has_aof))
 
 
-def needs_hold_meanwhile(replica: NodeView) -> bool:
+def needs_hold_meanwhile(replica: NodeView, outage: Outage) -> bool:
     """Return whether ``replica`` must be kept from resyncing while the run waits for its unreachable master.
 
     That is needed only if the master could restart with old data and overwrite the replica at once. It is avoided
     otherwise, because a killed run would leave the replica unable to sync.
     """
-    return may_copy_old_data_at_once(replica) and not (is_held(replica) or is_linked(replica))
+    return may_copy_old_data_at_once(replica, outage.has_aof) and not (is_held(replica) or is_linked(replica))
 
 
 def _will_act_in_time(entry: MasterEntry, time_left_s: float) -> bool:

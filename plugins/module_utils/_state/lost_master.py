@@ -8,14 +8,18 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from .._model.address import Address
 from .._model.errors import ErrorKind
 from .._model.identity import own_nodes
+from .._model.info_cache import INFO_PERIOD_MS
 from .._model.replies import MasterEntry
 from .._model.request import Request
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined, with_verb
 from .eligibility import assess_replicas
+from .node_history import replication_of
 from .node_state import DEAD_AFTER_MS, REPLICATION_PING_S, is_loading, is_unlinked_since_start
 
 DEFAULT_REPL_TIMEOUT_S = 60
@@ -48,11 +52,15 @@ def master_silent_ms(snapshot: Snapshot, master: Address, replica: NodeView) -> 
 def cut_off_before_s(snapshot: Snapshot, master: Address, replica: NodeView) -> int:
     """Return for how many seconds a replica's link had already been closed when its master last answered Sentinel.
 
-    Return 0 if the difference is too small to measure, or unknown.
+    Return 0 if the difference is too small to measure or unknown, or if the master only loaded its data meanwhile.
     """
     silent_ms, closed_s = master_silent_ms(snapshot, master, replica), closed_link_s(replica)
-    earlier_ms = 0 if silent_ms is None or closed_s is None else 1000 * closed_s - silent_ms
-    return earlier_ms // 1000 if earlier_ms > DEAD_AFTER_MS else 0
+    if silent_ms is None or closed_s is None:
+        return 0
+    closed_ms, heard_ms = replica.answered_ms - 1000 * closed_s, replica.answered_ms - silent_ms
+    if heard_ms - closed_ms <= DEAD_AFTER_MS or _has_only_loaded(snapshot, master, closed_ms, heard_ms):
+        return 0
+    return (heard_ms - closed_ms) // 1000
 
 
 def missed_s(snapshot: Snapshot, master: Address, replica: NodeView) -> int:
@@ -61,9 +69,69 @@ def missed_s(snapshot: Snapshot, master: Address, replica: NodeView) -> int:
     A link whose packets are dropped says ``up`` until ``repl-timeout``, so the last traffic counts. An idle link has
     none for up to one replication ping.
     """
-    silent_ms = master_silent_ms(snapshot, master, replica)
-    earlier_s = 0 if silent_ms is None else _without_traffic_s(replica, silent_ms) - silent_ms // 1000
-    return max(cut_off_before_s(snapshot, master, replica), earlier_s if earlier_s > REPLICATION_PING_S else 0)
+    if closed_link_s(replica) is not None:
+        return cut_off_before_s(snapshot, master, replica) or presumed_gap_s(snapshot, master, replica)
+    silent_ms, last_io = master_silent_ms(snapshot, master, replica), replica.info.get("master_last_io_seconds_ago", "")
+    return _gap_s(int(last_io), silent_ms) if silent_ms is not None and last_io.isdecimal() else 0
+
+
+def presumed_gap_s(snapshot: Snapshot, master: Address, replica: NodeView) -> int:
+    """Guess how many seconds a replica has missed whose link closed only after the master's last answer.
+
+    If it gets no answer from the master's host, the link may have run into ``repl-timeout``. But a master that saves
+    before its host goes off looks the same, so this guess is made only without a recent offset of the master.
+    """
+    silent_ms, closed_s = master_silent_ms(snapshot, master, replica), closed_link_s(replica)
+    if silent_ms is None or closed_s is None or 1000 * closed_s + DEAD_AFTER_MS >= silent_ms:
+        return 0
+    recent_ms = replica.answered_ms - silent_ms - INFO_PERIOD_MS - DEAD_AFTER_MS
+    recent = (info for info in snapshot.cached_infos(master) if info.taken_ms >= recent_ms)
+    is_measured = any(info.position.replid == replication_of(replica).replid for info in recent)
+    if is_measured or replica.role is None or replica.role.link != "connecting":
+        return 0
+    timeout = replica.setting("repl-timeout")
+    return _gap_s(closed_s + (int(timeout) if timeout.isdecimal() else DEFAULT_REPL_TIMEOUT_S), silent_ms)
+
+
+def _gap_s(without_traffic_s: int, silent_ms: int) -> int:
+    earlier_s = without_traffic_s - silent_ms // 1000
+    return earlier_s if earlier_s > REPLICATION_PING_S else 0
+
+
+def missing_bytes(snapshot: Snapshot, master: Address, node: NodeView) -> int:
+    """Return how far a node is below the offset at which Sentinel last saw the master; 0 if it is not, or is unrelated.
+
+    For a node that has been promoted since, the offset of that promotion counts.
+    """
+    own = replication_of(node)
+    reached = {own.replid2: own.began_at_offset, own.replid: own.offset}
+    positions = (info.position for info in snapshot.cached_infos(master))
+    return max([0, *(it.offset - reached[it.replid] for it in positions if it.replid in reached)])
+
+
+def why_behind(snapshot: Snapshot, master: Address, nodes: Sequence[NodeView]) -> str:
+    """Say how much even the best of ``nodes`` lacks of the master. Return an empty string unless all are behind."""
+    least = min(missing_bytes(snapshot, master, node) for node in nodes)
+    who = with_verb([node.address for node in nodes], "is", "are")
+    return f"{who} at least {least:,} bytes behind the master" if least else ""
+
+
+def had_append_only_file(snapshot: Snapshot, master: Address) -> bool | None:
+    """Return whether Sentinel last saw an unreachable master write an append-only file; ``None`` if that is unknown."""
+    return next((info.has_aof for info in snapshot.cached_infos(master)), None)
+
+
+def _has_only_loaded(snapshot: Snapshot, master: Address, since_ms: int, until_ms: int) -> bool:
+    """Return whether one process of the master was loading during all of this time, and so took no write.
+
+    Sentinel takes ``-LOADING`` for an answer. It remembers only the last process, so several restarts show nothing.
+    """
+    return any(
+        info.loading_left_s is not None
+        and info.taken_ms - 1000 * info.uptime_s <= since_ms + DEAD_AFTER_MS
+        and until_ms <= info.taken_ms + 1000 * info.loading_left_s
+        for info in snapshot.cached_infos(master)[:1]
+    )
 
 
 def closed_link_s(replica: NodeView) -> int | None:
@@ -73,23 +141,6 @@ def closed_link_s(replica: NodeView) -> int | None:
     if own is None or own.link_up or not 0 <= own.link_down_s <= (replica.uptime_s or 0) + 1:
         return None
     return own.link_down_s
-
-
-def _without_traffic_s(replica: NodeView, silent_ms: int) -> int:
-    """Return for how long a replica has had no traffic from its master, or 0 if it does not show that.
-
-    A closed link no longer reports its last traffic. But if it has outlasted the master, and the replica gets no answer
-    from the master's host, it has presumably run into ``repl-timeout``.
-    """
-    closed_s = closed_link_s(replica)
-    if closed_s is None:
-        last_io = replica.info.get("master_last_io_seconds_ago", "")
-        return int(last_io) if last_io.isdecimal() else 0
-    gets_no_answer = replica.role is not None and replica.role.link == "connecting"
-    if gets_no_answer and 1000 * closed_s + DEAD_AFTER_MS < silent_ms:
-        timeout = replica.setting("repl-timeout")
-        return closed_s + (int(timeout) if timeout.isdecimal() else DEFAULT_REPL_TIMEOUT_S)
-    return 0
 
 
 def is_stalled(snapshot: Snapshot, address: Address | None) -> bool:
@@ -114,7 +165,7 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
     """Explain why a failover could promote a replica with older data than another node has on disk.
 
     For example, a replica boots from yesterday's RDB file while the master is still down. Promoting it would discard
-    today's writes. Return an empty string if only ordinary replication lag would be lost.
+    today's writes. Return an empty string if nothing shows such a risk.
     """
     master = snapshot.node(snapshot.master_address)
     if master is None or (master.reachable and not is_loading(master)):
@@ -129,11 +180,12 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
     if all(map(is_unlinked_since_start, candidates)):
         who = with_verb(addresses, "has", "have")
         return f"{who} had no link to the master since starting, so newer data may be on {joined(others)}"
-    earlier_s = min(cut_off_before_s(snapshot, master.address, node) for node in candidates)
-    if earlier_s and not (master.reachable or snapshot.master_is_down):
+    if master.reachable or snapshot.master_is_down:
+        return ""
+    if earlier_s := min(cut_off_before_s(snapshot, master.address, node) for node in candidates):
         who = with_verb(addresses, "lost its", "lost their")
         return f"{who} link {earlier_s} s before the master fell silent, and the master may only be restarting"
-    return ""
+    return why_behind(snapshot, master.address, candidates)
 
 
 def _promotion_candidates(snapshot: Snapshot, request: Request) -> list[NodeView]:

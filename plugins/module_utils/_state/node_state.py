@@ -170,6 +170,11 @@ def silence_ms(snapshot: Snapshot, address: Address) -> int | None:
     return min((age_ms for _sentinel, age_ms, _flags in _pings(snapshot, address)), default=None)
 
 
+def was_last_seen_loading(snapshot: Snapshot, master: Address) -> bool:
+    """Return whether an unreachable master was loading its data at Sentinel's last ``INFO``."""
+    return any(info.loading_left_s is not None for info in snapshot.cached_infos(master)[:1])
+
+
 def heard_by(snapshot: Snapshot, address: Address) -> str:
     """Name a server that still reaches this node, such as "Sentinel HOST:PORT". Return an empty string if none does."""
     for sentinel, age_ms, flags in _pings(snapshot, address):
@@ -263,11 +268,12 @@ def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -
         node = replace(node, error="the connection is closed before the TLS handshake ends", error_code="unreachable")
     if node.error_code not in ("", "unreachable") or node.error_kind == ErrorKind.PROTECTED_MODE:
         return NodeState(node.address, Condition.NO_ACCESS, f"cannot be queried: {node.error}")
+    loading = "; it was last seen loading its data" * was_last_seen_loading(snapshot, node.address)
     if not witness:
         since_ms = silence_ms(snapshot, node.address) or 0
         since = f", and no Sentinel has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""
-        return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}")
-    cause = f"cannot be reached from here ({node.error}), {_describe_last_contact(snapshot, node, witness)}"
+        return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}{loading}")
+    cause = f"cannot be reached from here ({node.error}), {_describe_last_contact(snapshot, node, witness)}{loading}"
     state = NodeState(node.address, Condition.UNREACHABLE, cause)
     master = snapshot.node(snapshot.master_address)
     attached = _attached(snapshot, master, node.address)

@@ -5,7 +5,8 @@
 
 Without the operator's consent, such a master is replaced only if both of these are shown:
 
-1. A replica is current: it got traffic from the master until the master last answered Sentinel.
+1. A replica is current: it has reached the offset at which Sentinel last saw the master, and it got traffic from the
+   master until the master last answered Sentinel.
 2. The master is gone: its port is closed, or Sentinel would replace it too.
 
 What is merely not seen proves neither. For example, a master whose name no longer resolves may still take writes.
@@ -29,9 +30,18 @@ from .._model.text_enum import TextEnum
 from .._model.wording import joined, with_verb
 from .election import can_elect_leader, lacks_votes, refused_votes
 from .eligibility import assess_replicas
-from .lost_master import closed_link_s, entries_seen_down, master_silent_ms, missed_s
+from .lost_master import (
+    closed_link_s,
+    entries_seen_down,
+    had_append_only_file,
+    master_silent_ms,
+    missed_s,
+    missing_bytes,
+    presumed_gap_s,
+    why_behind,
+)
 from .node_history import has_had_no_link, replication_of
-from .node_state import DEFAULT_MAX_LAG_BYTES, is_stopped, node_state, sentinel_behind_firewall
+from .node_state import DEFAULT_MAX_LAG_BYTES, is_stopped, node_state, sentinel_behind_firewall, was_last_seen_loading
 from .stuck_leader import stuck_leader_in
 
 OVERDUE_MS = 10_000
@@ -62,6 +72,8 @@ class Outage:
         why_not_gone: Why it may still take writes; empty if it is shown to be gone.
         why_stale: Why no replica is shown to be current; empty if one is.
         missed_s: How many of the master's last seconds even the best replica may lack; 0 if none or unknown.
+        missing_bytes: How far even the best replica is known to be behind; 0 if it is not.
+        has_aof: Whether Sentinel last saw it write an append-only file; ``None`` if that is unknown.
         is_assumed: Whether a replica counts as current only because no Sentinel can date the master's last answer.
         can_elect: Whether the Sentinels can elect a leader.
         successors: The replicas among which Sentinel would choose; empty if it cannot fail over.
@@ -74,6 +86,8 @@ class Outage:
     why_not_gone: str
     why_stale: str
     missed_s: int
+    missing_bytes: int
+    has_aof: bool | None
     is_assumed: bool
     can_elect: bool
     successors: tuple[Address, ...]
@@ -112,12 +126,16 @@ def assess_outage(snapshot: Snapshot, survivors: Sequence[NodeView] | None = Non
         node for node in snapshot.nodes if node.reachable and any(snapshot.same(node.address, it) for it in successors)
     ]
     why_stale = _why_stale(snapshot, master, survivors) if survivors else _why_no_survivor(snapshot)
+    if snapshot.info_cache.is_unreadable and not why_stale:
+        why_stale = f"{snapshot.info_cache.malformed}, so the replicas may be behind"
     return Outage(
         master,
         is_alive=node_state(snapshot, master.address).condition in (Condition.UNREACHABLE, Condition.NO_ACCESS),
         why_not_gone=_why_not_gone(snapshot, master, successors),
         why_stale=why_stale,
         missed_s=_least_missed_s(snapshot, master, survivors) if why_stale else 0,
+        missing_bytes=min((missing_bytes(snapshot, master.address, it) for it in survivors), default=0),
+        has_aof=had_append_only_file(snapshot, master.address),
         is_assumed=not why_stale and any(master_silent_ms(snapshot, master.address, it) is None for it in survivors),
         can_elect=can_elect_leader(snapshot),
         successors=successors,
@@ -136,6 +154,8 @@ def _is_current(snapshot: Snapshot, master: NodeView, node: NodeView) -> bool:
     if node.is_master:
         # Whoever promoted it has made the decision, and its link no longer shows anything.
         return own.second_offset > 0
+    if missing_bytes(snapshot, master.address, node):
+        return False
     if master_silent_ms(snapshot, master.address, node) is None:
         return True
     has_had_link = own.link_up or closed_link_s(node) is not None
@@ -150,13 +170,26 @@ def _why_stale(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView]) 
     """Explain why none of ``nodes`` is shown to be current. Return an empty string if one is."""
     if any(_is_current(snapshot, master, node) for node in nodes):
         return ""
-    addresses = [node.address for node in nodes]
-    if seconds := _least_missed_s(snapshot, master, nodes):
-        who = with_verb(addresses, "has", "have")
-        return f"{who} lost contact with the master earlier, and may lack its last {seconds} s of writes"
-    since = " since starting" if all(map(has_had_no_link, nodes)) else ""
-    who = with_verb(addresses, "has", "have")
-    return f"{who} had no link to the master{since}, so newer data may be on {master.address}"
+    if behind := why_behind(snapshot, master.address, nodes):
+        seconds = min(missed_s(snapshot, master.address, node) for node in nodes)
+        return behind + (f", and may lack its last {seconds} s of writes" if seconds else "")
+    return _why_in_doubt(snapshot, master, [it for it in nodes if not missing_bytes(snapshot, master.address, it)])
+
+
+def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView]) -> str:
+    """Explain what the links of ``nodes`` suggest, where their offsets show no gap."""
+    who = with_verb([node.address for node in nodes], "has", "have")
+    seconds = _least_missed_s(snapshot, master, nodes)
+    if not seconds:
+        since = " since starting" if all(map(has_had_no_link, nodes)) else ""
+        return f"{who} had no link to the master{since}, so newer data may be on {master.address}"
+    if any(presumed_gap_s(snapshot, master.address, node) == seconds for node in nodes):
+        return (
+            f"{who} lost the link after the master fell silent; if it timed out, {seconds} s of writes may be missing"
+        )
+    if was_last_seen_loading(snapshot, master.address):
+        return f"the master was last seen loading, and nothing shows whether it took writes in its last {seconds} s"
+    return f"{who} lost contact with the master earlier, and may lack its last {seconds} s of writes"
 
 
 def _why_no_survivor(snapshot: Snapshot) -> str:

@@ -19,7 +19,7 @@ from .._model.wording import joined
 from .eligibility import assess_replicas
 from .next_commands import recover_command
 from .node_history import has_append_only_file
-from .node_state import DEFAULT_MAX_LAG_BYTES
+from .node_state import DEFAULT_MAX_LAG_BYTES, was_last_seen_loading
 from .outage import Outage, Step
 
 DO_NOT_START = (
@@ -47,7 +47,7 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     after = f"{snapshot.down_after_ms // 1000} s of silence"
     wait = f"Wait: it may still take writes, because {outage.why_not_gone}." if outage.why_not_gone else ""
     return Remedy(
-        wait or DO_NOT_START,
+        wait or _before_failover(outage),
         f"Sentinel replaces it after {after}.",
         outage.why_stale_successor and f"Its choice is not the best: {outage.why_stale_successor}.",
         "This waits for that, and promotes a replica if Sentinel does not:",
@@ -55,48 +55,65 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     )
 
 
+def _before_failover(outage: Outage) -> str:
+    """Say whether to start a stopped master that Sentinel is going to replace."""
+    if not outage.has_aof:
+        return DO_NOT_START
+    return f"Only while Sentinel has promoted no replica, this saves unreplicated writes: {_start_as_it_is(outage)}."
+
+
 def _before_promotion(snapshot: Snapshot, outage: Outage) -> str:
-    """Say what a promotion gives up. No server shows whether replication was lagging, or what closed the port."""
+    """Say what a promotion gives up. No server shows what the master took after Sentinel's last ``INFO``."""
     first = DO_NOT_START
-    if _can_start_as_it_is(snapshot, outage):
-        first = f"Try this first, because it loses nothing: {_start_as_it_is(outage)}."
-    firewall = "" if outage.successors else " Rule out a firewall: behind one, a running master looks stopped."
-    return (
-        f"{first} {outage.why_not_replaced}.{firewall} To promote the node with the newest data, and give up any writes"
-        " that the master had not replicated, run:"
-    )
+    if outage.has_aof or _can_start_as_it_is(snapshot, outage):
+        first = f"Try this first, because it loses nothing: {how_to_start_master(snapshot, outage)}."
+    last = "To promote the node with the newest data, and give up any writes that the master had not replicated, run:"
+    return " ".join(filter(None, (first, f"{outage.why_not_replaced}.", firewall_caution(outage), last)))
+
+
+def firewall_caution(outage: Outage) -> str:
+    """Return a sentence of caution if only its closed port shows that a master which is to be replaced is gone."""
+    is_needed = outage.step == Step.PROMOTE and not outage.successors
+    return "Rule out a firewall: behind one, a running master looks stopped." if is_needed else ""
 
 
 def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     """Say how to start a master that may have writes which no replica has, as a sentence without a full stop.
 
     With an append-only file it returns with every write, so it may start as a master. It then needs a hold only if a
-    replica may be promoted first. The replicas' settings are just a hint, so the operator has to check for that file.
+    replica may be promoted first.
     """
     nodes = own_nodes(snapshot)
     answering = [node for node in nodes if node.reachable]
     start = how_to_start_safely([node.address for node in nodes if not node.reachable], answering)
     if _can_start_as_it_is(snapshot, outage):
         start = _start_as_it_is(outage)
-    elif _have_append_only_files(snapshot) and not any(node.is_master for node in answering):
-        start += " (a master with an append-only file needs no replicaof)"
+    elif _may_have_aof(snapshot, outage) and not any(node.is_master for node in answering):
+        seen = "; it had one" if outage.has_aof else ""
+        start += f" (a master with an append-only file needs no replicaof{seen})"
+    if was_last_seen_loading(snapshot, outage.master.address):
+        start = f"If you can fix what stopped it: {start}"
     return f"If it still runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start
 
 
 def _start_as_it_is(outage: Outage) -> str:
-    return (
-        f"Start {outage.master.address} as it is, but only if it has an append-only file like its replicas"
-        " (otherwise see docs/runbooks/master-down.md)"
+    # Sentinel cannot know of a lost disk, nor of a CONFIG SET that was never saved.
+    condition = (
+        "unless it has lost its append-only file or its configuration lacks appendonly yes"
+        if outage.has_aof
+        else "but only if it has an append-only file like its replicas (otherwise see docs/runbooks/master-down.md)"
     )
+    return f"Start {outage.master.address} as it is, {condition}"
 
 
 def _can_start_as_it_is(snapshot: Snapshot, outage: Outage) -> bool:
-    return _have_append_only_files(snapshot) and not _may_be_replaced(snapshot, outage)
+    return _may_have_aof(snapshot, outage) and not _may_be_replaced(snapshot, outage)
 
 
-def _have_append_only_files(snapshot: Snapshot) -> bool:
+def _may_have_aof(snapshot: Snapshot, outage: Outage) -> bool:
+    """Return whether the master has an append-only file. If Sentinel does not know, the replicas' files are a hint."""
     answering = [node for node in own_nodes(snapshot) if node.reachable]
-    return bool(answering) and all(map(has_append_only_file, answering))
+    return bool(answering) and (all(map(has_append_only_file, answering)) if outage.has_aof is None else outage.has_aof)
 
 
 def _may_be_replaced(snapshot: Snapshot, outage: Outage) -> bool:

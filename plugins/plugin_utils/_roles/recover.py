@@ -25,7 +25,8 @@ def flow(seen: Result) -> dict[str, Any]:
 
     Args:
         seen: The role's ``options``; the ``status`` of all masters, unless one is named; the results of the loops
-            ``plans`` and ``runs``; the ``failure`` of a task; ``check_mode``; ``is_job``, which is true in AWX.
+            ``plans`` and ``runs``; the ``failure`` of a task; ``check_mode``; ``is_job``, which is true in AWX;
+            ``may_wait``, which is true in a real run that needs no approval.
     """
     options, masters = seen["options"], (seen.get("status") or {}).get("masters") or {}
     unhealthy = _unhealthy_masters(masters)
@@ -36,12 +37,14 @@ def flow(seen: Result) -> dict[str, Any]:
     planned = _planned(plans.values())
     refusal = _missing_master_name_error(options, masters, rows if only_examines else [])
     is_dry_run = seen.get("check_mode") or only_examines
+    waiting = [name for name, row in plans.items() if seen.get("may_wait") and _may_end_by_waiting(options, row)]
     return {
         "refusal": refusal,
         "names": _masters_to_plan(options, list(masters), unhealthy),
         "only_examines": only_examines,
-        "lines": _all_plan_lines(plans.values()),
+        "lines": _all_plan_lines(plans.values(), waiting),
         "planned": planned,
+        "to_run": [*(row["name"] for row in planned), *waiting],
         "approved": _approvals(planned),
         "holds": _holds_after_plan_message(rows),
         "result": {row["name"]: row for row in rows},
@@ -65,12 +68,23 @@ def _planned(rows: Iterable[Result]) -> list[Result]:
     return [row for row in rows if row.get("outcome") == "planned"]
 
 
+def _may_end_by_waiting(options: Result, plan: Result) -> bool:
+    """Return whether a plan refused to replace an unreachable master, for which the real run would wait first.
+
+    Unless the best of the other nodes is ``proved``, the real run would refuse at once too.
+    """
+    is_refused = plan.get("error") in ("loss_not_accepted", "master_heard") and plan.get("certainty") == "proved"
+    return is_refused and not (options["target"] or options["accept_loss"])
+
+
 def _has_changes(rows: Iterable[Result]) -> bool:
     return any(row.get("changed") for row in rows)
 
 
-def _all_plan_lines(plans: Iterable[Result]) -> list[str]:
-    return [line for row in plans for line in _plan_lines(row)] or ["No master needs a recovery."]
+def _all_plan_lines(plans: Iterable[Result], waiting: Sequence[str]) -> list[str]:
+    return [line for row in plans for line in _plan_lines(row, row["name"] in waiting)] or [
+        "No master needs a recovery."
+    ]
 
 
 def _approvals(planned: Sequence[Result]) -> dict[str, list[str]]:
@@ -161,11 +175,13 @@ def _skipped_masters_notes(options: Result, masters: Result, unhealthy: list[str
     return [f"the named nodes were examined only for {', '.join(unhealthy)}. For another master, set master_name"]
 
 
-def _plan_lines(row: Result) -> list[str]:
+def _plan_lines(row: Result, is_waiting: bool) -> list[str]:
     """Return the terminal lines for one master's plan.
 
     If the master needs no recovery, its notes are shown here, because the final summary does not repeat them.
     """
+    if is_waiting:
+        return [f"{row['name']} cannot be recovered yet, so the run first gives its master time to return."]
     notes = row.get("notes") or () if row.get("outcome") == "unchanged" else ()
     summary = (
         f"{row['name']} is not recovered. The end of the run says why." if row.get("error") else read_move(row).problem

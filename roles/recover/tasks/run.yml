@@ -62,7 +62,7 @@
     - name: Carry out the plan
       when:
         - not __recover_guard.approval.is_dry_run
-        - __recover_course.planned | length > 0
+        - __recover_course.to_run | length > 0
       block:
         - name: Get the plan approved
           ansible.builtin.include_role:
@@ -79,7 +79,9 @@
           redis_ha.sentinel.record_moves:
             window: "{{ __recover_run }}"
             planned: "{{ __recover_course.planned }}"
-          when: __recover_options.history_file | length > 0
+          when:
+            - __recover_options.history_file | length > 0
+            - __recover_course.planned | length > 0
 
         - name: Recover the masters
           redis_ha.sentinel.recover:
@@ -95,7 +97,7 @@
           delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
           become: false
           register: __recover_runs
-          loop: "{{ __recover_course.planned | map(attribute='name') | list }}"
+          loop: "{{ __recover_course.to_run }}"
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:

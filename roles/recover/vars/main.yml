@@ -7,6 +7,7 @@ __recover_options: "{{ __recover_guard.options }}"
 __recover_seen:
   options: "{{ __recover_options }}"
   check_mode: "{{ __recover_guard.check_mode }}"
+  may_wait: "{{ not (__recover_guard.approval.is_dry_run or __recover_guard.approval.is_needed) }}"
   is_job: "{{ awx_job_id is defined }}"
   status: "{{ __recover_status }}"
   plans: "{{ __recover_plans }}"

@@ -64,9 +64,9 @@ def _folder() -> Path:
     return _own_folder
 
 
-def resolve(names: Iterable[str]) -> None:
-    """Let only these of `NAMES` resolve."""
-    lines = ["127.0.0.1 localhost", *(f"{ADDRESSES[NAMES.index(name)]} {name}" for name in names)]
+def resolve(names: Iterable[str], *more_lines: str) -> None:
+    """Let only these of `NAMES` resolve. `more_lines` are added to /etc/hosts."""
+    lines = ["127.0.0.1 localhost", *(f"{ADDRESSES[NAMES.index(name)]} {name}" for name in names), *more_lines]
     # The file keeps its length and is never empty, because the servers read it at any moment.
     with os.fdopen(os.open(_folder() / "hosts", os.O_WRONLY | os.O_CREAT, 0o644), "w") as file:
         file.write("\n".join(lines).ljust(200) + "\n")

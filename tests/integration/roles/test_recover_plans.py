@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import json
 import re
+import threading
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -17,7 +19,13 @@ from lab import Deployment, Process
 from lab.awx.jobs import Workflow
 from lab.faults.broken_deployments import deployment_with_passive_sentinels, point_at_dead_master, write_keys
 from lab.faults.node_faults import allow_sentinel_role_changes
-from lab.faults.outages import deployment_with_default_timers
+from lab.faults.outages import (
+    APPEND_ONLY,
+    assert_fully_recovered,
+    cut_replication_link,
+    deployment_with_default_timers,
+    wait_until_sentinels_miss_master,
+)
 from lab.releases.records import HOSTS
 from lab.runners.modules import RunningModule, run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
@@ -232,3 +240,44 @@ def test_the_comparison_is_on_the_terminal(
         line = f"ansible-playbook {PLAYBOOK} -e '{json.dumps(asked(deployment, redis_ha_delegate_to='away'))}'"
     status, output = workspace.type(f"{line} -i {tmp_path}/hosts")
     assert (status, is_held(second), shows_the_comparison(output)) == (2, True, True), output
+
+
+def test_playbook_without_approval_waits_for_master_after_refused_plan(workspace: Workspace) -> None:
+    with deployment_with_default_timers(quorum=3, node_config=APPEND_ONLY) as deployment, ThreadPoolExecutor() as pool:
+        a, b, c = deployment.nodes()
+        keys = write_keys(deployment, a, "replicated", [b, c])
+        cut_replication_link(deployment, b, 0)
+        cut_replication_link(deployment, c, 7)
+        keys |= write_keys(deployment, a, "missed")
+        deployment.sentinels[0].kill()
+        a.kill()
+        for replica in (b, c):
+            replica.command("CONFIG", "SET", "masterauth", "")
+        has_planned = threading.Event()
+
+        def notice(event: dict[str, Any]) -> None:
+            if event.get("event_data", {}).get("task") == "Show the plan":
+                has_planned.set()
+
+        def polls() -> int:
+            return int(b.command("INFO", "commandstats")["cmdstat_role"]["calls"])
+
+        running = pool.submit(workspace.run, "recover.yml", asked(deployment), on_event=notice)
+        deployment.wait_for(has_planned.is_set, 120, "the plan")
+        enough = polls() + 6
+        deployment.wait_for(lambda: running.done() or polls() >= enough, 120, "the run to wait")
+        a.start()
+        run = running.result()
+        assert (run.succeeded, result_of(run)["outcome"]) == (True, "unchanged"), run.stdout
+        assert_fully_recovered(deployment, a, keys)
+
+
+def test_workflow_plan_says_to_keep_dead_master_stopped_when_nothing_is_held(workspace: Workspace) -> None:
+    with deployment_with_default_timers(down_after_ms=300_000) as deployment:
+        a, b, c = deployment.nodes()
+        write_keys(deployment, a, "key", [b, c])
+        a.kill()
+        wait_until_sentinels_miss_master(deployment)
+        (planned,) = Workflow("Sentinel recovery", workspace, {}, **asked(deployment)).run("plan")
+        assert (result_of(planned)["outcome"], is_held(b), is_held(c)) == ("planned", False, False)
+        assert f"No node is held, so keep {a.address} stopped" in " ".join(planned.stdout.split()), planned.stdout

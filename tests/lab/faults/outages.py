@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
@@ -109,6 +109,48 @@ def cut_replication_link(deployment: Deployment, replica: Process, seconds: int)
     replica.command("CONFIG", "SET", "masterauth", "wrong")
     replica.command("CLIENT", "KILL", "TYPE", "master")
     deployment.wait_for(lambda: info(replica)["master_link_down_since_seconds"] >= seconds, 60, "the link to be old")
+
+
+def clog_replication(master: Process, replicas: Sequence[Process]) -> None:
+    """Let later writes queue on the master, as on a slow link, until the replicas are resumed. Their links stay up."""
+    for replica in replicas:
+        replica.pause()
+    # More than the sockets hold. A message is replicated, but is no data.
+    master.command("PUBLISH", "ballast", "x" * 12 * 2**20, timeout_s=60)
+
+
+def wait_until_sentinel_remembers(deployment: Deployment, is_wanted: Callable[[dict[str, str]], bool]) -> None:
+    """Wait until the last Sentinel has an `INFO` of the master with such fields."""
+
+    def remembered() -> dict[str, str]:
+        text = deployment.sentinels[-1].command("SENTINEL", "INFO-CACHE", NAME)[1][0][1]
+        return dict(re.findall(r"(\w+):(\S*)", text))
+
+    deployment.wait_for(lambda: is_wanted(remembered()), 60, "Sentinel's next INFO")
+
+
+def wait_until_sentinel_has_offset(deployment: Deployment, master: Process) -> None:
+    offset = info(master)["master_repl_offset"]
+    wait_until_sentinel_remembers(deployment, lambda fields: int(fields["master_repl_offset"]) >= offset)
+
+
+def kill_master_of_lagging_replicas(deployment: Deployment) -> set[str]:
+    """The master dies with 200 writes that were queued for its replicas. Return its keys."""
+    master, *replicas = deployment.nodes()
+    keys = write_keys(deployment, master, "replicated", replicas)
+    clog_replication(master, replicas)
+    keys |= write_keys(deployment, master, "queued", count=200)
+    wait_until_sentinel_has_offset(deployment, master)
+    master.kill()
+    for replica in replicas:
+        replica.resume()
+    deployment.wait_for(lambda: all(info(it)["master_link_status"] == "down" for it in replicas), 30, "the links")
+    wait_until_sentinels_miss_master(deployment)
+    return keys
+
+
+def slow_down_saving(node: Process, seconds: float) -> None:
+    node.command("CONFIG", "SET", "rdb-key-save-delay", int(10**6 * seconds / node.command("DBSIZE")))
 
 
 def master_status(deployment: Deployment, **options: Any) -> Result:

@@ -128,7 +128,7 @@ def client(address: Address, access: Access = OPEN, timeout_s: float = 2.0) -> I
 # ---- sent once, sent twice -----------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("code", [errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT])
+@pytest.mark.parametrize("code", [errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.ENETUNREACH])
 @pytest.mark.parametrize(("has_ipv4", "kind"), [(True, ErrorKind.REFUSED), (False, ErrorKind.OTHER)])
 def test_an_unusable_ipv6_address_does_not_hide_a_closed_port(monkeypatch, code, has_ipv4, kind) -> None:
     class WithoutIpv6(socket.socket):
@@ -147,6 +147,7 @@ def test_an_unusable_ipv6_address_does_not_hide_a_closed_port(monkeypatch, code,
         monkeypatch.setattr(socket, "getaddrinfo", look_up)
         with client(Address("localhost", closed.getsockname()[1])) as it, pytest.raises(LinkError) as caught:
             it.query("PING")
+    kind = ErrorKind.NO_ROUTE if code == errno.ENETUNREACH and not has_ipv4 else kind
     assert (caught.value.kind, os.strerror(code) in caught.value.message) == (kind, not has_ipv4)
 
 

@@ -66,6 +66,7 @@ class SentinelScript:
                 for peer in self.peers.get(name, [])
             ],
             "CKQUORUM": "OK 3 usable Sentinels.",
+            "INFO-CACHE": [name, [[0, None]]],
         }
         return self.changes.get(question, rows[question])
 

@@ -11,8 +11,9 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.diagnosis import state_result
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.info_cache import CachedInfo, InfoCache
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.profile import Profile
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Role
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.replies import Position, Role
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.snapshot import NodeView, SentinelView
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.turn import wait_for
@@ -76,6 +77,23 @@ def outage(kind=ErrorKind.REFUSED, replicas=None, quorum=3, neighbour=ErrorKind.
     return snapshot([gone, *views], [NodeView(OM, "no", more.get("code", "unreachable"), kind), *replicas])
 
 
+def cached(ahead=0, age_s=SILENT_S + 5, replid=None, master=OM, **fields):
+    """Sentinel's last INFO of the master, whose offset is ``ahead`` of the replica's."""
+    own = replica().replication
+    return CachedInfo(master, -1000 * age_s, Position(replid or own.replid, own.offset + ahead), **fields)
+
+
+def remembering(seen, *infos, **fields):
+    return replace(seen, info_cache=InfoCache(infos, **fields))
+
+
+def loading(uptime_s=15, left_s=5):
+    """The link closed 40 s ago. By default, the master was loading from then until its last answer."""
+    info = cached(replid="new", uptime_s=uptime_s, loading_left_s=left_s)
+    return remembering(outage(replicas=[replica(closed_s=40)]), info)
+
+
+TIMED_OUT = outage(replicas=[replica(closed_s=5, state="connecting")])
 UNDATED = {"run_id": "", "last_ping_sent_ms": 1000 * SILENT_S}
 RESTARTED = {"closed_s": -1, "link": {"backlog_active": False}}
 PROMOTED = {"second_offset": 901, "replid2": "c" * 40}
@@ -127,6 +145,24 @@ STEPS = {
     ),
     "only we do not reach the replica": (outage(replicas=[unreachable(R)]), PROMOTE),
     "no replica is listed": (outage(replicas=[]), PROMOTE),
+    "link up, and its last traffic unknown": (outage(replicas=[replica(last_io_s=-1)]), PROMOTE),
+    # Sentinel remembers the master.
+    "at its offset": (remembering(outage(), cached()), PROMOTE),
+    "one byte behind": (remembering(outage(), cached(1)), START),
+    "behind the newer of two caches": (remembering(outage(), cached(age_s=29), cached(1)), START),
+    "below an offset of another history": (remembering(outage(), cached(1, replid="other")), PROMOTE),
+    "below the offset of another master": (remembering(outage(), cached(1, master=GONE)), PROMOTE),
+    "at its offset, link closed earlier": (remembering(outage(replicas=[replica(closed_s=24)]), cached()), START),
+    "at its offset, link closed later": (remembering(TIMED_OUT, cached()), PROMOTE),
+    "at an old offset, link closed later": (remembering(TIMED_OUT, cached(age_s=34)), START),
+    "another history, link closed later": (remembering(TIMED_OUT, cached(replid="other")), START),
+    "it has only loaded since the link closed": (loading(), PROMOTE),
+    "it began to load 4 s later": (loading(uptime_s=11), START),
+    "it may have finished loading": (loading(left_s=4), START),
+    "it had finished loading": (loading(left_s=None), START),
+    "the cache is denied": (remembering(outage(), is_denied=True), PROMOTE),
+    "the only cache is malformed": (remembering(outage(), malformed="garbled"), START),
+    "another cache is malformed": (remembering(outage(), cached(), malformed="garbled"), PROMOTE),
     # The master is gone.
     "its Sentinel refuses us, and is heard": (outage(hello_s=0.6), REPAIR),
     "its Sentinel is no longer heard": (outage(hello_s=5), PROMOTE),
@@ -246,6 +282,7 @@ CUT_OFF = outage(replicas=[replica(closed_s=30)])
 MIXED = outage(replicas=[replica(closed_s=30), replica(S)])
 PLAIN_REFUSALS = {
     "cut off": (CUT_OFF, {}, True),
+    "behind": (remembering(outage(), cached(1)), {}, True),
     "nothing dates the outage": (outage(replicas=[replica(closed_s=30)], entry=UNDATED), {}, False),
     "Sentinel sees it down by quorum": (
         outage(replicas=[replica(closed_s=30)], entry={"flags": DOWN | {"o_down"}}),
@@ -281,6 +318,8 @@ def test_when_a_plain_failover_could_promote_old_data(name):
         (outage(replicas=[replica(closed_s=80), replica(S, closed_s=90)]), 60, False),
         (outage(replicas=[replica(closed_s=80), replica(S)]), 0, False),
         (outage(entry=UNDATED), 0, True),
+        (remembering(outage(replicas=[replica(last_io_s=40)], entry=UNDATED), cached(1)), 0, False),
+        (remembering(outage(entry=UNDATED), cached(1)), 0, False),
         (outage(replicas=[replica(**RESTARTED)], entry=UNDATED), 0, False),
     ],
 )
@@ -296,6 +335,16 @@ SAFELY = (
 )
 ELECTING = {"flags": DOWN | {"failover_in_progress"}, "failover_state": "wait_start"}
 ADVICE = {
+    "behind": (remembering(outage(), cached(1234)), f"{R} is at least 1,234 bytes behind the master. Start"),
+    "behind, and cut off": (remembering(CUT_OFF, cached(7)), "7 bytes behind the master, and may lack its last 10 s"),
+    "cut off, and a malformed cache": (remembering(CUT_OFF, malformed="garbled"), "may lack its last 10 s"),
+    "a guess at repl-timeout": (TIMED_OUT, "if it timed out, 45 s of writes may be missing"),
+    "last seen loading": (loading(uptime_s=2), "whether it took writes in its last 20 s. If you can fix what"),
+    "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"Start {OM} as it is, unless"),
+    "only the replica has the file": (
+        remembering(outage(replicas=[replica(info=APPEND_ONLY)]), cached(has_aof=False)),
+        "Do not start it yet",
+    ),
     "append-only": (
         outage(replicas=[replica(closed_s=80, info=APPEND_ONLY)]),
         f"last 60 s of writes. Start {OM} as it is",

@@ -140,3 +140,20 @@ def test_a_refused_job_warns_before_answers_that_give_up_writes(answer, warns):
     refused = {"outcome": "refused", "error": "master_heard", "msg": "It may be alive.", "remedy_commands": [command]}
     before, _advice = of(plans=loop(shop=refused), is_job=True)["window"]["failure"].split("In AWX, launch")
     assert ("can give up writes" in before) is warns
+
+
+@pytest.mark.parametrize(
+    ("may_wait", "plan", "options", "to_run"),
+    [
+        (True, {}, {}, ["shop", "cart"]),
+        (False, {}, {}, ["shop"]),
+        (True, {"certainty": None}, {}, ["shop"]),
+        (True, {"error": "sentinels_missing"}, {}, ["shop"]),
+        (True, {}, {"accept_loss": True}, ["shop"]),
+    ],
+)
+def test_refused_plan_is_run_only_if_waiting_may_help(may_wait, plan, options, to_run):
+    refused = {"outcome": "refused", "error": "loss_not_accepted", "certainty": "proved", "msg": "Behind.", **plan}
+    options = {"master_name": "", "target": "", "nodes": (), "accept_loss": False, **options}
+    course = flow({"options": options, "may_wait": may_wait, "plans": loop(cart=refused, shop=PLANNED)})
+    assert course["to_run"] == to_run

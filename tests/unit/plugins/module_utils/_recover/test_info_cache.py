@@ -1,0 +1,147 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whole recoveries in the model, with what the Sentinels remember of a master, and with masters that load."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.info_cache import with_info_caches
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, LinkError
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.info_cache import parse_cached_info
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.reply_forms import why_garbled
+from unit.builders import master_entry, snapshot
+from unit.recovery_model import NAME, NODES, USUAL, Model
+
+from lab.runners.remedies import printed_commands
+
+A, B, C = map(str, NODES)
+COMMAND = ("SENTINEL", "INFO-CACHE", NAME)
+
+
+def reply_of(**fields):
+    usual = {"run_id": "id", "role": "master", "master_repl_offset": 7, "aof_enabled": 1}
+    return [NAME, [[500, "".join(f"{name}:{value}\r\n" for name, value in (usual | fields).items())], [0, None]]]
+
+
+def dead_master(ahead=0):
+    model = Model()
+    model.write(0, "first")
+    master = model.node(0)
+    model.info_cache = reply_of(
+        run_id=master.run_id, master_replid=master.replid, master_repl_offset=master.offset + ahead
+    )
+    model.kill(0, replicas_wait=True)
+    return model
+
+
+@pytest.mark.parametrize("reply", [[], [NAME, [[0, None]]], reply_of(run_id="former"), [NAME, [[5, "run_id:id"]]]])
+def test_empty_or_foreign_cache_is_well_formed_and_ignored(reply):
+    assert (why_garbled(COMMAND, reply), parse_cached_info(reply, master_entry(run_id="id"), 0)) == ("", None)
+
+
+@pytest.mark.parametrize(
+    "reply",
+    [
+        "OK",
+        None,
+        [NAME],
+        [NAME, []],
+        [NAME, [7]],
+        [NAME, [["old", ""]]],
+        [NAME, [[0, 7]]],
+        reply_of(master_repl_offset="1x"),
+    ],
+)
+def test_malformed_cache_is_recognized(reply):
+    assert why_garbled(COMMAND, reply).startswith("its reply to SENTINEL INFO-CACHE has")
+
+
+@pytest.mark.parametrize(
+    ("fields", "has_aof"),
+    [
+        ({}, True),
+        ({"aof_enabled": 0}, False),
+        ({"aof_enabled": 0, "loading": 1}, None),
+        ({"aof_rewrite_in_progress": 1}, None),
+        ({"role": "slave"}, None),
+    ],
+)
+def test_cache_shows_append_only_file_only_of_settled_master(fields, has_aof):
+    info = parse_cached_info(reply_of(**fields), master_entry(run_id="id"), 2000)
+    assert (info.has_aof, info.taken_ms, info.position.offset) == (has_aof, 1500, 7)
+
+
+def test_cache_of_reachable_master_needs_no_connection():
+    assert with_info_caches(None, {NAME: snapshot()}) == {NAME: snapshot()}
+
+
+def test_recover_refuses_lagging_replica_until_target_is_given():
+    model = dead_master(ahead=90)
+    refused = model.recover()
+    assert (refused["error"], "90 bytes behind" in refused["msg"], model.orders) == ("loss_not_accepted", True, [])
+    assert f"{B} was at least 90 bytes behind" in model.recover(target=B)["lossless_reason"]
+
+
+def test_recover_promotes_and_names_permission_when_cache_is_denied():
+    model = dead_master(ahead=90)
+    model.refused.add("SENTINEL INFO-CACHE")
+    result = model.recover()
+    assert (result["outcome"], "+sentinel|info-cache" in str(result["notes"])) == ("switched", True)
+
+
+@pytest.mark.parametrize(("garbling", "outcome"), [(NODES, "refused"), (NODES[:1], "switched")])
+def test_malformed_cache_is_named_once_and_refuses_only_without_another(garbling, outcome):
+    model = dead_master()
+    answer = model.answer
+
+    def garble(address, words):
+        if "INFO-CACHE" in words and address.host in [it.host for it in garbling]:
+            raise LinkError(str(address), why_garbled(COMMAND, "OK"), kind=ErrorKind.OTHER_SERVICE)
+        return answer(address, words)
+
+    model.answer = garble
+    result = model.recover()
+    assert (result["outcome"], result["changed"]) == (outcome, outcome == "switched")
+    assert str([result["msg"], result["notes"]]).count("unexpected format") == 1
+
+
+@pytest.mark.parametrize(
+    ("restarts_s", "loading_s", "is_loop"), [((3, 6), 5, True), ((3,), 60, True), ((3,), 5, False)]
+)
+def test_recover_refuses_crash_loop_but_waits_out_one_restart(restarts_s, loading_s, is_loop):
+    model = dead_master()
+    model.start(0, True, "append-only", loading_s)
+    model.events = [(model.time_s + it, lambda: model.start(0, True, "append-only", loading_s)) for it in restarts_s]
+    result = model.recover()
+    assert ("without finishing" in result["msg"], len(printed_commands(result["msg"]))) == (is_loop, is_loop)
+
+
+def held_master(loading_s, is_newest=True):
+    """A is started as a held replica. Either its snapshot or the replicas have the last write."""
+    model = Model()
+    model.write(0, "first")
+    model.save(0)
+    for replica in (1, 2) if is_newest else ():
+        model.follow(replica, None)
+    model.write(0, "last")
+    if is_newest:
+        model.save(0)
+    model.kill(0)
+    model.start(0, False, "snapshot", loading_s)
+    model.node(0).settings |= {"masteruser": "redis_ha.sentinel:hold:1::", "masterauth": "redis_ha.sentinel:hold"}
+    return model
+
+
+@pytest.mark.parametrize(
+    ("loading_s", "is_newest", "options", "priority"),
+    [(60, True, {}, "0"), (5, True, {}, "0"), (5, False, {}, "100"), (60, True, {"target": B}, "100")],
+    ids=["still loading", "newest", "older", "another target"],
+)
+def test_plan_bars_replicas_only_while_held_master_may_be_best(loading_s, is_newest, options, priority):
+    model = held_master(loading_s, is_newest)
+    model.recover(plan_only=True, **options)
+    assert [model.node(it).settings["replica-priority"] for it in (1, 2)] == [priority] * 2
+    model.sleep(60)
+    assert model.recover()["outcome"] == "switched"
+    assert all((node.keys, node.settings) == ({"first", "last"}, USUAL) for node in model.nodes.values())
