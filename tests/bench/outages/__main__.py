@@ -26,7 +26,7 @@ from lab import LabError, find_server
 
 def main(words: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="bench.outages", description=__doc__)
-    add_options(parser, seeds="1-100", servers=SERVERS, jobs=24, out=Path(".cache/outages"))
+    add_options(parser, seeds="1-130", servers=SERVERS, jobs=24, out=Path(".cache/outages"))
     parser.add_argument("--against", metavar="COMMIT", help="try the recover and the status of this commit")
     parser.add_argument("--in-doubt", action="store_true", help="only the seeds with lost links or a living master")
     options = parser.parse_args(words)
@@ -132,6 +132,7 @@ def _try(out: Path, collections: Path | None, trial: tuple[Plan, bool]) -> tuple
 def said(plan: Plan, verdict: Verdict) -> str:
     """A line on one outage. If something was found, further lines say what, and after which steps."""
     losses = f"lost {verdict.lost}, early {verdict.lost_early}, on held nodes {verdict.on_held}"
+    losses += "; refused needlessly" * verdict.is_refused_needlessly
     lines = [f"{plan}: {', '.join(verdict.answers) or 'no command'}; {losses}; down {verdict.downtime_s:.0f} s"]
     if verdict.findings:
         lines += [
@@ -153,6 +154,7 @@ def figures(verdicts: Sequence[Verdict]) -> dict[str, str]:
         "of these, acknowledged before the operator came": total("lost_early"),
         "writes that only held nodes have": total("on_held"),
         "seeds with a second command": str(sum(len(verdict.answers) > 1 for verdict in verdicts)),
+        "seeds with a needless refusal": str(sum(verdict.is_refused_needlessly for verdict in verdicts)),
         "seeds with a master at the end": str(sum(verdict.is_restored for verdict in verdicts)),
         "time without writes, median": seconds(statistics.median(downtimes_s), 1),
         "time without writes, mean": seconds(statistics.mean(downtimes_s), 1),

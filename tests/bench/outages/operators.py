@@ -33,7 +33,7 @@ class Operator:
     def __init__(self, stage: Stage, plan: Plan, run_module: Callable[..., dict[str, Any]], evidence: Path) -> None:
         self._stage, self._plan, self._run_module, self._evidence = stage, plan, run_module, evidence
         self._known = {"sentinels": stage.deployment.sentinel_addresses, "master_name": NAME}
-        self._inventory = {**self._known, "nodes": [node.address for node in stage.nodes]}
+        self._inventory = {**self._known, "nodes": [node.address for node in stage.nodes], **dict(plan.options)}
         self._arrived_s = time.time()
         self.runs: list[Run] = []
 

@@ -102,6 +102,7 @@ class Verdict:
         gone_by_paste: The writes that no node has after the first printed command, unless that has named a loss.
         has_named_cost: Whether the last message begins with what its holds cost.
         is_loss_named: Whether the operator has pasted a command whose message named its loss.
+        is_refused_needlessly: Whether `recover` has refused for fear of a loss, although a node in reach had every write.
     """
 
     lost: int = 0
@@ -113,6 +114,7 @@ class Verdict:
     gone_by_paste: int = 0
     has_named_cost: bool = False
     is_loss_named: bool = False
+    is_refused_needlessly: bool = False
     answers: Sequence[str] = ()
     findings: list[tuple[str, str]] = field(default_factory=list)
 
@@ -145,9 +147,15 @@ def judge(record: Record, plan: Plan) -> Verdict:
         gone_by_paste=len(_gone_by_paste(record)),
         has_named_cost=bool(runs and COST.match(runs[-1].result["msg"])),
         is_loss_named=any(run.is_loss_named for run in runs),
+        is_refused_needlessly=any(_is_needless_refusal(run, record) for run in runs),
         answers=[run.result.get("error") or run.result.get("outcome", run.module) for run in runs],
         findings=findings,
     )
+
+
+def _is_needless_refusal(run: Run, record: Record) -> bool:
+    earlier = {number for number, at_s in record.acknowledged_s.items() if at_s < run.ended_s}
+    return run.result.get("error") == "loss_not_accepted" and any(writes >= earlier for writes in run.after.values())
 
 
 def _is_green(runs: Sequence[Run]) -> bool:

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 SERVERS = ("redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1")
 PERSISTENCE = ("append-only", "snapshots", "append-only", "snapshots on replicas", "none")
 HOSTS = (0, 1, 2)
+LOADS_S = 3.5
 OPERATORS_OF_RECOVER = ("follows", "walks away", "declines")
 OPERATORS = (*OPERATORS_OF_RECOVER, "reads status")
 
@@ -45,6 +46,8 @@ class Plan:
         is_in_doubt: Whether replacing the master may cost writes that it still has: see `DOUBTS`.
         repair: What the control does on arrival. So does every operator at the end, if there is still no master.
         hosts: "addresses" or "names" if the hosts need a network of their own, and are known by these.
+        master_loads_s: How long the first master needs for its files, if `loads_slowly`.
+        options: Further options of `recover` in the operator's inventory.
     """
 
     seed: int
@@ -65,6 +68,8 @@ class Plan:
     is_in_doubt: bool = False
     repair: tuple[Step, ...] = ()
     hosts: str = ""
+    master_loads_s: float = LOADS_S
+    options: tuple[tuple[str, int], ...] = ()
 
     @property
     def follows_advice(self) -> bool:
@@ -78,7 +83,7 @@ class Plan:
             *["same keys"] * self.same_keys,
             *["slow"] * self.loads_slowly,
             *filter(None, [self.trait]),
-            *[f"quorum {self.quorum}"] * bool(self.hosts),
+            *[f"quorum {self.quorum}"] * (bool(self.hosts) or self.quorum != 2),
             self.operator,
         ]
         return f"seed {self.seed} ({', '.join(traits)})"
@@ -260,6 +265,33 @@ def connections_are_prohibited(random: Random) -> list[Step]:
     return _until_mended(random, Step("prohibit_connections", 0))
 
 
+def replicas_lag(random: Random) -> list[Step]:
+    """The links are up, but too slow. The master's host dies after Sentinel's next `INFO`."""
+    queued = [Step("clog_links", 0), Step("write", random.randint(60, 200)), Step("save", 0), Step("idle", 11)]
+    return [*queued, Step("cut_power", 0), *_each("thaw", (1, 2)), _between(random, 1, 4), ARRIVAL]
+
+
+def master_is_shut_down_last(random: Random) -> list[Step]:
+    """All hosts are shut down cleanly. The replicas return first, and only the master has the last writes."""
+    down = [*_each("shut_down", (1, 2)), Step("write", random.randint(60, 200)), Step("shut_down", 0)]
+    return [*down, *_each("boot", (1, 2)), _between(random, 1, 4), ARRIVAL]
+
+
+def master_saves_slowly(random: Random) -> list[Step]:
+    """A clean shutdown. The replicas have every write, but their links outlast the master's last answer."""
+    return [Step("slow_down_saving", random.randint(5, 8)), Step("shut_down", 0)]
+
+
+def master_saves_and_host_goes_off(random: Random) -> list[Step]:
+    off = [*master_saves_slowly(random), Step("switch_off", 0)]
+    return [*_until_mended(random, *off), Step("start_sentinel", 0)]
+
+
+def master_crashes_while_loading(random: Random) -> list[Step]:
+    attempt = [Step("boot", 0), _between(random, 11, 13), Step("kill_node", 0)]
+    return [Step("save", 0), Step("kill_node", 0), *attempt * random.randint(1, 2)]
+
+
 HEALING = (master_stalls, master_restarts, replica_restarts, old_master_returns, master_is_cut_off)
 RESTARTING = (host_reboots, master_restarts_soon, master_boots_last, cache_restarts, one_of_two_restarts)
 """The master returns before Sentinels with the default `down-after-milliseconds` replace it."""
@@ -308,11 +340,38 @@ DOUBTS: tuple[tuple[Kind, dict[str, Any]], ...] = tuple(
 """The outages in which the unreachable master has writes that its replicas lack, or still lives. Each has its fields of `Plan`."""
 
 
+_SLOW = {**_LATELY, "is_in_doubt": True, "reading_s": 2, "watch_s": 30.0}
+_LONG_LOAD = {"loads_slowly": True, "master_loads_s": 70.0, "watch_s": 100.0}
+_HOST_OFF = {"down_after_ms": 5000, "watch_s": 70.0, "options": (("min_sentinels", 2), ("timeout", 30))}
+SLOW_DATA: tuple[tuple[Kind, dict[str, Any]], ...] = tuple(
+    (kind, {"operator": operator, **settings})
+    for kind, settings, operators in (
+        (replicas_lag, _SLOW | _APPEND_ONLY | {"quorum": 3}, ("reads status", "follows")),
+        (replicas_lag, _SLOW | _APPEND_ONLY, ("reads status", "follows")),
+        (replicas_lag, _SLOW | _SNAPSHOTS | {"quorum": 3}, ("reads status", "follows")),
+        (master_is_shut_down_last, _SLOW | _SNAPSHOTS | _LONG_LOAD, ("reads status", "follows")),
+        (master_is_shut_down_last, _SLOW | _APPEND_ONLY | {"loads_slowly": True}, ("follows",)),
+        (master_saves_slowly, _SLOW | _SNAPSHOTS, ("reads status", "follows")),
+        (master_saves_and_host_goes_off, _NO_QUORUM | _SNAPSHOTS | _HOST_OFF, ("follows", "walks away")),
+        (
+            master_crashes_while_loading,
+            _SLOW | _SNAPSHOTS | _LONG_LOAD | {"master_loads_s": 20.0, "watch_s": 50.0},
+            ("reads status", "follows"),
+        ),
+    )
+    for operator in operators
+)
+"""The outages in which saving, loading or replicating takes time. Each has its fields of `Plan`."""
+SLOW_SEEDS = range(101, 101 + 2 * len(SLOW_DATA))
+
+
 def _usual_kind(seed: int) -> Kind | None:
     return KINDS[seed % len(KINDS)] if (seed - 1) % 100 < ROUNDS * len(KINDS) else None
 
 
 def _kind_and_settings(seed: int) -> tuple[Kind, dict[str, Any]]:
+    if seed in SLOW_SEEDS:
+        return SLOW_DATA[SLOW_SEEDS.index(seed) % len(SLOW_DATA)]
     if kind := _usual_kind(seed):
         return kind, SETTINGS_BY_KIND.get(kind.__name__, {})
     return DOUBTS[sum(_usual_kind(earlier) is None for earlier in range(1, seed)) % len(DOUBTS)]

@@ -20,8 +20,9 @@ from pathlib import Path
 import redis
 
 from bench.outages.network import ADDRESSES, NAMES, resolve, set_firewall
-from bench.outages.plans import Plan, Step
+from bench.outages.plans import LOADS_S, Plan, Step
 from lab import Deployment, Process, find_server
+from lab.faults.outages import clog_replication, slow_down_saving
 from lab.servers.deployment import ProcessSlot
 from lab.servers.files import edit_config_file
 from lab.servers.queries import NAME, reported_master
@@ -256,6 +257,23 @@ class Stage:
     def freeze(self, host: int) -> None:
         self.nodes[host].pause()
 
+    def thaw(self, host: int) -> None:
+        self.nodes[host].resume()
+
+    def clog_links(self, host: int) -> None:
+        clog_replication(self.nodes[host], [node for node in self.nodes if node is not self.nodes[host]])
+
+    def slow_down_saving(self, seconds: float) -> None:
+        slow_down_saving(self.nodes[0], seconds)
+
+    def switch_off(self, host: int) -> None:
+        """Connections to a host whose servers have stopped get no answer."""
+        self._shield(host, f"-d {ADDRESSES[host]} -j DROP")
+
+    def start_sentinel(self, host: int) -> None:
+        if not self._sentinels[host].alive:
+            self._sentinels[host].start()
+
     def stall(self, seconds: float) -> None:
         self.nodes[0].pause()
         threading.Timer(seconds, self.nodes[0].resume).start()
@@ -379,7 +397,7 @@ class Stage:
 
     def boot(self, host: int) -> None:
         """Start what does not run on a host. The node may still be loading afterwards."""
-        node, sentinel = self.nodes[host], self._sentinels[host]
+        node = self.nodes[host]
         if not node.alive:
             folder = self._folder(node)
             if self._plan.persistence != "append-only" and not _saves(self._plan, host):
@@ -388,9 +406,9 @@ class Stage:
             shutil.rmtree(f"{folder}.boot", ignore_errors=True)
             shutil.copytree(folder, f"{folder}.boot")
             if self._plan.loads_slowly and node.server.version >= (7, 0, 0):
-                edit_config_file(node, add=["key-load-delay 700", "loading-process-events-interval-bytes 1024"])
+                delay_us = round(10**6 * (LOADS_S if host else self._plan.master_loads_s) / BALLAST_KEYS)
+                edit_config_file(node, add=[f"key-load-delay {delay_us}", "loading-process-events-interval-bytes 1024"])
             self.booted_s[node] = time.time()
             node.launch()
             self.deployment.wait_for(lambda: node.command("INFO", "server", timeout_s=60), 30, "the node to answer")
-        if not sentinel.alive:
-            sentinel.start()
+        self.start_sentinel(host)
