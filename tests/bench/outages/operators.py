@@ -17,7 +17,7 @@ from typing import Any
 
 from bench.outages.oracle import MOST_COMMANDS, Run, Writes
 from bench.outages.plans import Plan
-from bench.outages.reading import Orders, first_command, orders_in, remedies_of
+from bench.outages.reading import Orders, first_command, message_of, orders_in, remedies_of
 from bench.outages.stage import Stage
 from lab.faults.node_faults import blackhole_address
 from lab.servers.queries import NAME
@@ -57,7 +57,7 @@ class Operator:
             run = self._paste(pasting, before)
             if plan.operator != "follows" or not (run.result.get("failed") or run.held):
                 break
-            orders = (orders_in if plan.is_in_doubt else first_command)(run.result["msg"])
+            orders = orders_in(message_of(run.result)) if plan.is_in_doubt else first_command(run.result["msg"])
             time.sleep(plan.reading_s if run.result.get("failed") else 0)
             self._repair(orders, meanwhile)
             # That refusal offers its command only for a master that is known to be down, so the operator just tries again.
@@ -77,7 +77,7 @@ class Operator:
             orders = next((it for it in map(orders_in, remedies) if it != Orders()), Orders())
             if orders.command and orders.command == pasted and self.runs[-1].result.get("failed"):
                 # The status leads back to the command that has just refused, so that refusal is its advice.
-                told = orders_in(self.runs[-1].result["msg"])
+                told = orders_in(message_of(self.runs[-1].result))
                 orders = orders if told == Orders() else told
             has_repaired = self._repair(orders, meanwhile)
             if orders.command:

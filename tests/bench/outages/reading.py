@@ -72,6 +72,11 @@ def _start_with(text: str) -> tuple[str, ...] | None:
     return None
 
 
+def message_of(result: Mapping[str, Any]) -> str:
+    """The message of `recover`, with the notes in the place where it refers to them."""
+    return str(result["msg"]).replace("(see notes)", " ".join(result.get("notes", ())))
+
+
 def remedies_of(row: Mapping[str, Any]) -> list[str]:
     """The remedies in a master's row of `status_info`: that of the root cause, or else those of the findings."""
     if row["state"]["remedy"]:
