@@ -18,10 +18,9 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.notes import KEPT, warning
 from .._model.snapshot import NodeView, Snapshot
 from .._model.wording import joined
-from .._state.commands import is_out_of_memory
 from .._state.lost_master import missing_bytes
 from .._state.node_remedies import FIX_THE_DISK
-from .._state.node_state import why_cannot_save
+from .._state.node_state import is_memory_full, why_cannot_save
 from .._state.outage import unreachable_master
 from .._state.restarted_master import why_restart_lost_writes
 from .advice import Advice
@@ -62,7 +61,7 @@ def refused_writes(master: NodeView) -> str:
     """Return sentences on why the only master refuses writes, which no recovery mends; empty if it takes them."""
     if why := why_cannot_save(master):
         return f"The master {master.address} refuses writes: {why}. {FIX_THE_DISK}"
-    if is_out_of_memory(master.refused.values()):
+    if is_memory_full(master):
         why = "it is above its maxmemory and evicts nothing"
         return f"The master {master.address} refuses writes: {why}. Delete keys, or raise maxmemory."
     return ""

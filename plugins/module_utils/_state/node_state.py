@@ -149,6 +149,16 @@ def link_down_s(replica: NodeView) -> int:
     return min(down_s, uptime_s) if down_s >= 0 else uptime_s
 
 
+def is_memory_full(node: NodeView) -> bool:
+    """Return whether a node is above ``maxmemory``, and has no key that its policy lets it evict."""
+    limit, used, exempt = (_number(node, it) or 0 for it in ("maxmemory", "used_memory", "mem_not_counted_for_evict"))
+    policy = node.info.get("maxmemory_policy", "")
+    has_expiries = any(",expires=0," not in value for value in node.info.values() if value.startswith("keys="))
+    return 0 < limit < used - exempt and (
+        policy == "noeviction" or (policy.startswith("volatile") and not has_expiries)
+    )
+
+
 def why_cannot_save(node: NodeView) -> str:
     """Describe the failed save that blocks a node's writes, or return an empty string if there is none.
 

@@ -66,6 +66,12 @@ def test_a_write_speaks_for_a_suggestion_only_if_it_came_before_it(written_s: fl
     assert bool(judge(replace(record(), acknowledged_s={3: written_s}, runs=[run]), PLAN).findings) == is_bad
 
 
+@pytest.mark.parametrize(("last_write", "is_needless"), [(2, True), (3, False)])
+def test_refusal_is_needless_only_if_a_node_has_every_write(last_write: int, is_needless: bool) -> None:
+    refused = replace(record(error="loss_not_accepted"), acknowledged_s={1: -2.0, last_write: -1.0})
+    assert judge(refused, PLAN).is_refused_needlessly == is_needless
+
+
 def test_a_write_on_a_held_node_is_lost_to_the_serving_master() -> None:
     verdict = judge(replace(record((B,)), acknowledged_s={2: -1.0, 3: 39.5}), PLAN)
     assert (verdict.lost, verdict.lost_early, verdict.on_held, verdict.downtime_s) == (2, 1, 1, 39.5)

@@ -10,7 +10,8 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.info_cac
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import ErrorKind, LinkError
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.info_cache import parse_cached_info
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.reply_forms import why_garbled
-from unit.builders import master_entry, snapshot
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._recover.summary import refused_writes
+from unit.builders import master_entry, master_node, snapshot
 from unit.recovery_model import NAME, NODES, USUAL, Model
 
 from lab.runners.remedies import printed_commands
@@ -145,3 +146,19 @@ def test_plan_bars_replicas_only_while_held_master_may_be_best(loading_s, is_new
     model.sleep(60)
     assert model.recover()["outcome"] == "switched"
     assert all((node.keys, node.settings) == ({"first", "last"}, USUAL) for node in model.nodes.values())
+
+
+@pytest.mark.parametrize(
+    ("fields", "is_full"),
+    [
+        ({}, True),
+        ({"maxmemory": "0"}, False),
+        ({"mem_not_counted_for_evict": "10"}, False),
+        ({"maxmemory_policy": "allkeys-lru"}, False),
+        ({"maxmemory_policy": "volatile-lru", "db0": "keys=5,expires=0,avg_ttl=0"}, True),
+        ({"maxmemory_policy": "volatile-lru", "db0": "keys=5,expires=2,avg_ttl=9"}, False),
+    ],
+)
+def test_master_above_maxmemory_is_named_only_if_it_cannot_evict(fields, is_full):
+    info = {"maxmemory": "100", "used_memory": "110", "maxmemory_policy": "noeviction", **fields}
+    assert ("above its maxmemory" in refused_writes(master_node(info=info))) == is_full
