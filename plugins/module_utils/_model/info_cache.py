@@ -26,8 +26,9 @@ class CachedInfo:
     Attributes:
         taken_ms: When the Sentinel got it, by this process's monotonic clock.
         position: How far the master's replication stream had got.
-        has_aof: Whether it had an append-only file. ``None`` if ``INFO`` does not show that: while it loads or is a
-            replica, and during a rewrite, which may be the first.
+        has_aof: Whether it had an append-only file that is known to be complete. ``None`` if ``INFO`` does not show
+            that, because it was loading or a replica.
+        is_rewriting_aof: Whether it was rewriting that file. If that was the first time, there is no usable file yet.
         loading_left_s: For how much longer it expected to load its data; ``None`` if it was not loading.
     """
 
@@ -35,6 +36,7 @@ class CachedInfo:
     taken_ms: int
     position: Position
     has_aof: bool | None = None
+    is_rewriting_aof: bool = False
     uptime_s: int = 0
     loading_left_s: int | None = None
 
@@ -68,13 +70,15 @@ def parse_cached_info(reply: Sequence[Any], entry: MasterEntry, answered_ms: int
     info = parse_info(text or "")
     if info.get("run_id") != entry.run_id or "master_repl_offset" not in info:
         return None
-    is_busy = any(info.get(name) == "1" for name in ("loading", "aof_rewrite_in_progress", "aof_rewrite_scheduled"))
-    shows_aof = "aof_enabled" in info and info.get("role") == "master" and not is_busy
+    is_enabled = info.get("aof_enabled") == "1"
+    is_rewriting = is_enabled and "1" in (info.get("aof_rewrite_in_progress"), info.get("aof_rewrite_scheduled"))
+    shows_aof = info.get("role") == "master" and info.get("loading") != "1"
     return CachedInfo(
         entry.address,
         taken_ms=answered_ms - age_ms,
         position=Position(info.get("master_replid", ""), int(info["master_repl_offset"])),
-        has_aof=info["aof_enabled"] == "1" if shows_aof else None,
+        has_aof=(is_enabled and not is_rewriting) if shows_aof else None,
+        is_rewriting_aof=is_rewriting,
         uptime_s=int(info.get("uptime_in_seconds", 0)),
         loading_left_s=int(info.get("loading_eta_seconds", 0)) if info.get("loading") == "1" else None,
     )

@@ -117,7 +117,7 @@ def why_behind(snapshot: Snapshot, master: Address, nodes: Sequence[NodeView]) -
 
 
 def had_append_only_file(snapshot: Snapshot, master: Address) -> bool | None:
-    """Return whether Sentinel last saw an unreachable master write an append-only file; ``None`` if that is unknown."""
+    """Return whether Sentinel last saw an unreachable master with a complete append-only file; ``None`` if unknown."""
     return next((info.has_aof for info in snapshot.cached_infos(master)), None)
 
 

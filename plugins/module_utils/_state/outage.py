@@ -73,7 +73,7 @@ class Outage:
         why_stale: Why no replica is shown to be current; empty if one is.
         missed_s: How many of the master's last seconds even the best replica may lack; 0 if none or unknown.
         missing_bytes: How far even the best replica is known to be behind; 0 if it is not.
-        has_aof: Whether Sentinel last saw it write an append-only file; ``None`` if that is unknown.
+        has_aof: Whether Sentinel last saw it with a complete append-only file; ``None`` if that is unknown.
         is_assumed: Whether a replica counts as current only because no Sentinel can date the master's last answer.
         can_elect: Whether the Sentinels can elect a leader.
         successors: The replicas among which Sentinel would choose; empty if it cannot fail over.

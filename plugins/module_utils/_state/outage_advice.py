@@ -47,7 +47,7 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     after = f"{snapshot.down_after_ms // 1000} s of silence"
     wait = f"Wait: it may still take writes, because {outage.why_not_gone}." if outage.why_not_gone else ""
     return Remedy(
-        wait or _before_failover(outage),
+        wait or _before_failover(snapshot, outage),
         f"Sentinel replaces it after {after}.",
         outage.why_stale_successor and f"Its choice is not the best: {outage.why_stale_successor}.",
         "This waits for that, and promotes a replica if Sentinel does not:",
@@ -55,18 +55,28 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     )
 
 
-def _before_failover(outage: Outage) -> str:
+def _without_usable_aof(snapshot: Snapshot, outage: Outage) -> str:
+    """Say whether to start a master whose files may be older than a replica that seems current."""
+    if not any(info.is_rewriting_aof for info in snapshot.cached_infos(outage.master.address)[:1]):
+        return DO_NOT_START
+    return (
+        "It was rewriting its append-only file, so that may have every write or none. To keep the newest data either"
+        f" way: {how_to_start_master(snapshot, outage)}."
+    )
+
+
+def _before_failover(snapshot: Snapshot, outage: Outage) -> str:
     """Say whether to start a stopped master that Sentinel is going to replace."""
     if not outage.has_aof:
-        return DO_NOT_START
+        return _without_usable_aof(snapshot, outage)
     return f"Only while Sentinel has promoted no replica, this saves unreplicated writes: {_start_as_it_is(outage)}."
 
 
 def _before_promotion(snapshot: Snapshot, outage: Outage) -> str:
     """Say what a promotion gives up. No server shows what the master took after Sentinel's last ``INFO``."""
-    first = DO_NOT_START
+    first = _without_usable_aof(snapshot, outage)
     if outage.has_aof or _can_start_as_it_is(snapshot, outage):
-        first = f"Try this first, because it loses nothing: {how_to_start_master(snapshot, outage)}."
+        first = f"Try this first, to save unreplicated writes: {how_to_start_master(snapshot, outage)}."
     last = "To promote the node with the newest data, and give up any writes that the master had not replicated, run:"
     return " ".join(filter(None, (first, f"{outage.why_not_replaced}.", firewall_caution(outage), last)))
 
@@ -99,7 +109,7 @@ def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
 def _start_as_it_is(outage: Outage) -> str:
     # Sentinel cannot know of a lost disk, nor of a CONFIG SET that was never saved.
     condition = (
-        "unless it has lost its append-only file or its configuration lacks appendonly yes"
+        "but first check that it still has its append-only file, and appendonly yes in its configuration file"
         if outage.has_aof
         else "but only if it has an append-only file like its replicas (otherwise see docs/runbooks/master-down.md)"
     )

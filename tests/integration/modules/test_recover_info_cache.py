@@ -53,7 +53,7 @@ def test_recover_refuses_replicas_below_cached_offset(spec: str) -> None:
         advice, refused = master_status(deployment)["state"]["remedy"], recover(deployment, timeout=5)
         assert (refused["error"], refused["changed"]) == ("loss_not_accepted", False), refused
         for text in (advice, refused["msg"]):
-            assert re.search(rf"{BEHIND} the master\. Start {a.address} as it is, unless", text), text
+            assert re.search(rf"{BEHIND} the master\. Start {a.address} as it is, but first", text), text
         a.start()
         assert_fully_recovered(deployment, a, keys)
 
@@ -100,6 +100,28 @@ def test_advice_rests_on_append_only_file_of_master_not_of_replicas(has_aof: boo
         if has_aof:
             a.start()
             assert_fully_recovered(deployment, a, keys)
+
+
+@pytest.mark.parametrize("is_first", [True, False])
+def test_master_that_died_rewriting_its_file_is_started_without_loss(is_first: bool) -> None:
+    with deployment_with_default_timers(
+        "redis-7.0", quorum=3, node_config=lambda place: APPEND_ONLY * (is_first == (place.index > 0))
+    ) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write_keys(deployment, a, "key", [b, c])
+        slow_down_saving(a, 8)
+        a.command(*(("CONFIG", "SET", "appendonly", "yes") if is_first else ("BGREWRITEAOF",)))
+        deployment.sentinels[0].kill()
+        wait_until_sentinel_remembers(deployment, lambda fields: fields["aof_rewrite_in_progress"] == "1")
+        a.kill()
+        wait_until_sentinels_miss_master(deployment)
+        advice = master_status(deployment)["state"]["remedy"]
+        assert "It was rewriting its append-only file" in advice
+        edit_config_file(a, add=[*APPEND_ONLY, *orders_in(advice).start_with])
+        a.start()
+        assert keys_of(a) == (set() if is_first else keys)
+        assert run_printed_recover(advice)["outcome"] == "switched"
+        assert_fully_recovered(deployment, deployment.master(), keys)
 
 
 def test_documented_user_reads_cache_only_in_outage_and_older_user_gets_note() -> None:

@@ -64,7 +64,7 @@ def test_malformed_cache_is_recognized(reply):
         ({}, True),
         ({"aof_enabled": 0}, False),
         ({"aof_enabled": 0, "loading": 1}, None),
-        ({"aof_rewrite_in_progress": 1}, None),
+        ({"aof_rewrite_in_progress": 1}, False),
         ({"role": "slave"}, None),
     ],
 )

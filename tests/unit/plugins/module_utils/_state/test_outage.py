@@ -340,7 +340,11 @@ ADVICE = {
     "cut off, and a malformed cache": (remembering(CUT_OFF, malformed="garbled"), "may lack its last 10 s"),
     "a guess at repl-timeout": (TIMED_OUT, "if it timed out, 45 s of writes may be missing"),
     "last seen loading": (loading(uptime_s=2), "whether it took writes in its last 20 s. If you can fix what"),
-    "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"Start {OM} as it is, unless"),
+    "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"Start {OM} as it is, but first"),
+    "it was rewriting the file": (
+        remembering(outage(replicas=[replica(info=APPEND_ONLY)]), cached(has_aof=False, is_rewriting_aof=True)),
+        f"either way: Start {OM} with {SAFELY}. Sentinel",
+    ),
     "only the replica has the file": (
         remembering(outage(replicas=[replica(info=APPEND_ONLY)]), cached(has_aof=False)),
         "Do not start it yet",
@@ -394,7 +398,10 @@ ADVICE = {
     "no quorum": (outage(), "Do not start it yet"),
     "only the closed port shows that it is gone": (outage(), "elect a leader. Rule out a firewall"),
     "Sentinel is overdue": (outage(quorum=2, entry={"down_for_ms": 10_000}), "(ACL LOG). To promote"),
-    "no quorum, append-only": (outage(replicas=[replica(info=APPEND_ONLY)]), f"it loses nothing: Start {OM} as it is"),
+    "no quorum, append-only": (
+        outage(replicas=[replica(info=APPEND_ONLY)]),
+        f"unreplicated writes: Start {OM} as it is",
+    ),
     "Sentinel prefers the stale one": (
         outage(replicas=[replica(closed_s=30, link={"priority": 1}), replica(S)], quorum=2),
         f"Its choice is not the best: {R} has lost contact",
