@@ -29,7 +29,6 @@ class CachedInfo:
         has_aof: Whether it had an append-only file that is known to be complete. ``None`` if ``INFO`` does not show
             that, because it was loading or a replica.
         is_rewriting_aof: Whether it was rewriting that file. If that was the first time, there is no usable file yet.
-        loading_left_s: For how much longer it expected to load its data; ``None`` if it was not loading.
     """
 
     master: Address
@@ -37,8 +36,7 @@ class CachedInfo:
     position: Position
     has_aof: bool | None = None
     is_rewriting_aof: bool = False
-    uptime_s: int = 0
-    loading_left_s: int | None = None
+    is_loading: bool = False
 
 
 @dataclass(frozen=True)
@@ -70,15 +68,14 @@ def parse_cached_info(reply: Sequence[Any], entry: MasterEntry, answered_ms: int
     info = parse_info(text or "")
     if info.get("run_id") != entry.run_id or "master_repl_offset" not in info:
         return None
-    is_enabled = info.get("aof_enabled") == "1"
+    is_enabled, is_loading = info.get("aof_enabled") == "1", info.get("loading") == "1"
     is_rewriting = is_enabled and "1" in (info.get("aof_rewrite_in_progress"), info.get("aof_rewrite_scheduled"))
-    shows_aof = info.get("role") == "master" and info.get("loading") != "1"
+    shows_aof = info.get("role") == "master" and not is_loading
     return CachedInfo(
         entry.address,
         taken_ms=answered_ms - age_ms,
         position=Position(info.get("master_replid", ""), int(info["master_repl_offset"])),
         has_aof=(is_enabled and not is_rewriting) if shows_aof else None,
         is_rewriting_aof=is_rewriting,
-        uptime_s=int(info.get("uptime_in_seconds", 0)),
-        loading_left_s=int(info.get("loading_eta_seconds", 0)) if info.get("loading") == "1" else None,
+        is_loading=is_loading,
     )

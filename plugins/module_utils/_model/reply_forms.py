@@ -19,7 +19,7 @@ _NO_NUMBER_IN_INFO = re.compile(
     r"\n(master_port|master_last_io_seconds_ago|sync_full|sync_partial_ok|sentinel_total_tilt):"
     r"(?!-?[0-9]{1,20}(?:\r?\n|$))"
 )
-_NO_NUMBER_IN_CACHE = re.compile(r"(master_repl_offset|uptime_in_seconds|loading_eta_seconds):(?!-?[0-9]{1,20}$)")
+_NO_NUMBER_IN_CACHE = re.compile(r"(master_repl_offset):(?!-?[0-9]{1,20}$)")
 _OTHER_FORM = "has an unexpected format"
 
 

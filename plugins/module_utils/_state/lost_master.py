@@ -52,15 +52,12 @@ def master_silent_ms(snapshot: Snapshot, master: Address, replica: NodeView) -> 
 def cut_off_before_s(snapshot: Snapshot, master: Address, replica: NodeView) -> int:
     """Return for how many seconds a replica's link had already been closed when its master last answered Sentinel.
 
-    Return 0 if the difference is too small to measure or unknown, or if the master only loaded its data meanwhile.
+    Return 0 if the difference is too small to measure, or unknown. Time in which the master only loaded counts too:
+    its restart has erased the offset that Sentinel remembered, so the replica may have been lagging.
     """
     silent_ms, closed_s = master_silent_ms(snapshot, master, replica), closed_link_s(replica)
-    if silent_ms is None or closed_s is None:
-        return 0
-    closed_ms, heard_ms = replica.answered_ms - 1000 * closed_s, replica.answered_ms - silent_ms
-    if heard_ms - closed_ms <= DEAD_AFTER_MS or _has_only_loaded(snapshot, master, closed_ms, heard_ms):
-        return 0
-    return (heard_ms - closed_ms) // 1000
+    earlier_ms = 0 if silent_ms is None or closed_s is None else 1000 * closed_s - silent_ms
+    return earlier_ms // 1000 if earlier_ms > DEAD_AFTER_MS else 0
 
 
 def missed_s(snapshot: Snapshot, master: Address, replica: NodeView) -> int:
@@ -119,19 +116,6 @@ def why_behind(snapshot: Snapshot, master: Address, nodes: Sequence[NodeView]) -
 def had_append_only_file(snapshot: Snapshot, master: Address) -> bool | None:
     """Return whether Sentinel last saw an unreachable master with a complete append-only file; ``None`` if unknown."""
     return next((info.has_aof for info in snapshot.cached_infos(master)), None)
-
-
-def _has_only_loaded(snapshot: Snapshot, master: Address, since_ms: int, until_ms: int) -> bool:
-    """Return whether one process of the master was loading during all of this time, and so took no write.
-
-    Sentinel takes ``-LOADING`` for an answer. It remembers only the last process, so several restarts show nothing.
-    """
-    return any(
-        info.loading_left_s is not None
-        and info.taken_ms - 1000 * info.uptime_s <= since_ms + DEAD_AFTER_MS
-        and until_ms <= info.taken_ms + 1000 * info.loading_left_s
-        for info in snapshot.cached_infos(master)[:1]
-    )
 
 
 def closed_link_s(replica: NodeView) -> int | None:

@@ -182,7 +182,7 @@ def silence_ms(snapshot: Snapshot, address: Address) -> int | None:
 
 def was_last_seen_loading(snapshot: Snapshot, master: Address) -> bool:
     """Return whether an unreachable master was loading its data at Sentinel's last ``INFO``."""
-    return any(info.loading_left_s is not None for info in snapshot.cached_infos(master)[:1])
+    return any(info.is_loading for info in snapshot.cached_infos(master)[:1])
 
 
 def heard_by(snapshot: Snapshot, address: Address) -> str:

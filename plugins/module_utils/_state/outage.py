@@ -188,7 +188,7 @@ def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView
             f"{who} lost the link after the master fell silent; if it timed out, {seconds} s of writes may be missing"
         )
     if was_last_seen_loading(snapshot, master.address):
-        return f"the master was last seen loading, and nothing shows whether it took writes in its last {seconds} s"
+        return f"the master was last seen loading, and nothing shows whether {who} all its writes"
     return f"{who} lost contact with the master earlier, and may lack its last {seconds} s of writes"
 
 

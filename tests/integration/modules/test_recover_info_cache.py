@@ -209,8 +209,8 @@ def crash_and_load(deployment: Deployment, master: Process, seconds: int) -> Non
     )
 
 
-@pytest.mark.parametrize("starts", [1, 2])
-def test_master_that_died_loading_is_replaced_on_proof_or_by_printed_command(starts: int) -> None:
+@pytest.mark.parametrize("starts", [1, pytest.param(2, marks=exhaustive)])
+def test_master_that_died_loading_is_replaced_only_by_printed_command(starts: int) -> None:
     with deployment_with_default_timers("redis-7.0", quorum=3) as deployment:
         a = deployment.nodes()[0]
         fill_with_keys(deployment)
@@ -222,10 +222,9 @@ def test_master_that_died_loading_is_replaced_on_proof_or_by_printed_command(sta
         a.kill()
         wait_until_sentinels_miss_master(deployment)
         assert "last seen loading" in master_status(deployment)["state"]["detail"]
-        result = recover(deployment, timeout=16)
-        if starts > 1:
-            assert ("last seen loading" in result["msg"], len(printed_recover_options(result["msg"]))) == (True, 1)
-            result = run_printed_recover(result["msg"])
+        refused = recover(deployment, timeout=5)["msg"]
+        assert ("last seen loading" in refused, len(printed_recover_options(refused))) == (True, 1), refused
+        result = run_printed_recover(refused)
         assert result["outcome"] == "switched", result
         assert_fully_recovered(deployment, deployment.master(), keys)
 

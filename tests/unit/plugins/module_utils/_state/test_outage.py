@@ -87,12 +87,7 @@ def remembering(seen, *infos, **fields):
     return replace(seen, info_cache=InfoCache(infos, **fields))
 
 
-def loading(uptime_s=15, left_s=5):
-    """The link closed 40 s ago. By default, the master was loading from then until its last answer."""
-    info = cached(replid="new", uptime_s=uptime_s, loading_left_s=left_s)
-    return remembering(outage(replicas=[replica(closed_s=40)]), info)
-
-
+DIED_LOADING = remembering(outage(replicas=[replica(closed_s=40)]), cached(replid="new", is_loading=True))
 TIMED_OUT = outage(replicas=[replica(closed_s=5, state="connecting")])
 UNDATED = {"run_id": "", "last_ping_sent_ms": 1000 * SILENT_S}
 RESTARTED = {"closed_s": -1, "link": {"backlog_active": False}}
@@ -156,10 +151,7 @@ STEPS = {
     "at its offset, link closed later": (remembering(TIMED_OUT, cached()), PROMOTE),
     "at an old offset, link closed later": (remembering(TIMED_OUT, cached(age_s=34)), START),
     "another history, link closed later": (remembering(TIMED_OUT, cached(replid="other")), START),
-    "it has only loaded since the link closed": (loading(), PROMOTE),
-    "it began to load 4 s later": (loading(uptime_s=11), START),
-    "it may have finished loading": (loading(left_s=4), START),
-    "it had finished loading": (loading(left_s=None), START),
+    "its restart has erased the offset": (DIED_LOADING, START),
     "the cache is denied": (remembering(outage(), is_denied=True), PROMOTE),
     "the only cache is malformed": (remembering(outage(), malformed="garbled"), START),
     "another cache is malformed": (remembering(outage(), cached(), malformed="garbled"), PROMOTE),
@@ -339,7 +331,7 @@ ADVICE = {
     "behind, and cut off": (remembering(CUT_OFF, cached(7)), "7 bytes behind the master, and may lack its last 10 s"),
     "cut off, and a malformed cache": (remembering(CUT_OFF, malformed="garbled"), "may lack its last 10 s"),
     "a guess at repl-timeout": (TIMED_OUT, "if it timed out, 45 s of writes may be missing"),
-    "last seen loading": (loading(uptime_s=2), "whether it took writes in its last 20 s. If you can fix what"),
+    "last seen loading": (DIED_LOADING, f"whether {R} has all its writes. If you can fix what"),
     "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"Start {OM} as it is, but first"),
     "it was rewriting the file": (
         remembering(outage(replicas=[replica(info=APPEND_ONLY)]), cached(has_aof=False, is_rewriting_aof=True)),
