@@ -99,8 +99,11 @@ def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     if _can_start_as_it_is(snapshot, outage):
         start = _start_as_it_is(outage)
     elif _may_have_aof(snapshot, outage) and not any(node.is_master for node in answering):
-        seen = "; it had one" if outage.has_aof else ""
-        start += f" (a master with an append-only file needs no replicaof{seen})"
+        start += (
+            " (it had an append-only file: with appendonly yes, omit replicaof)"
+            if outage.has_aof
+            else " (a master with an append-only file needs no replicaof)"
+        )
     if was_last_seen_loading(snapshot, outage.master.address):
         start = f"If you can fix what stopped it: {start}"
     return f"If it still runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start

@@ -71,7 +71,7 @@ def test_status_advises_starting_master_before_sentinel_promotes_lagging_replica
     with deployment_with_default_timers(node_config=APPEND_ONLY, **PATIENT) as deployment:
         a, keys = deployment.nodes()[0], kill_master_of_lagging_replicas(deployment)
         advice = master_status(deployment)["state"]["remedy"]
-        assert "needs no replicaof; it had one" in advice
+        assert "it had an append-only file: with appendonly yes, omit replicaof" in advice
         edit_config_file(a, add=[line for line in orders_in(advice).start_with if not line.startswith("replicaof")])
         a.start()
         result = run_printed_recover(advice)
