@@ -130,6 +130,7 @@ class Model(Clock):
             table.replicas, table.peers, table.reset_at_s = set(), set(), self.time_s
             self.resets.append((address, words[2], self.time_s))
         return {
+            "INFO-CACHE": [words[2], [[0, None]]],
             "MASTER": self._master_row(words[2], table),
             "GET-MASTER-ADDR-BY-NAME": [table.master.host, table.master.port],
             "REPLICAS": [self._row(it, "slave", it in self.nodes) for it in table.replicas],
