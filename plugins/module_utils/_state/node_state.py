@@ -149,6 +149,16 @@ def link_down_s(replica: NodeView) -> int:
     return min(down_s, uptime_s) if down_s >= 0 else uptime_s
 
 
+def is_memory_full(node: NodeView) -> bool:
+    """Return whether a node is above ``maxmemory``, and has no key that its policy lets it evict."""
+    limit, used, exempt = (_number(node, it) or 0 for it in ("maxmemory", "used_memory", "mem_not_counted_for_evict"))
+    policy = node.info.get("maxmemory_policy", "")
+    has_expiries = any(",expires=0," not in value for value in node.info.values() if value.startswith("keys="))
+    return 0 < limit < used - exempt and (
+        policy == "noeviction" or (policy.startswith("volatile") and not has_expiries)
+    )
+
+
 def why_cannot_save(node: NodeView) -> str:
     """Describe the failed save that blocks a node's writes, or return an empty string if there is none.
 
@@ -168,6 +178,11 @@ def why_cannot_save(node: NodeView) -> str:
 def silence_ms(snapshot: Snapshot, address: Address) -> int | None:
     """Return the time since any Sentinel last got a valid reply from a node, or ``None`` if no Sentinel lists it."""
     return min((age_ms for _sentinel, age_ms, _flags in _pings(snapshot, address)), default=None)
+
+
+def was_last_seen_loading(snapshot: Snapshot, master: Address) -> bool:
+    """Return whether an unreachable master was loading its data at Sentinel's last ``INFO``."""
+    return any(info.is_loading for info in snapshot.cached_infos(master)[:1])
 
 
 def heard_by(snapshot: Snapshot, address: Address) -> str:
@@ -263,11 +278,12 @@ def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -
         node = replace(node, error="the connection is closed before the TLS handshake ends", error_code="unreachable")
     if node.error_code not in ("", "unreachable") or node.error_kind == ErrorKind.PROTECTED_MODE:
         return NodeState(node.address, Condition.NO_ACCESS, f"cannot be queried: {node.error}")
+    loading = "; it was last seen loading its data" * was_last_seen_loading(snapshot, node.address)
     if not witness:
         since_ms = silence_ms(snapshot, node.address) or 0
         since = f", and no Sentinel has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""
-        return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}")
-    cause = f"cannot be reached from here ({node.error}), {_describe_last_contact(snapshot, node, witness)}"
+        return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}{loading}")
+    cause = f"cannot be reached from here ({node.error}), {_describe_last_contact(snapshot, node, witness)}{loading}"
     state = NodeState(node.address, Condition.UNREACHABLE, cause)
     master = snapshot.node(snapshot.master_address)
     attached = _attached(snapshot, master, node.address)
