@@ -309,6 +309,7 @@ class SentinelAnswers:
                 },
                 **{"num-other-sentinels": len(sentinel.peers), "quorum": world.quorum},
                 **{"role-reported": sentinel.master_role},
+                **{"role-reported-time": int((world.now_s - sentinel.master_role_since_s) * 1000)},
                 **{"last-ping-sent": 0 if silent_ms < 1000 else silent_ms, "last-ok-ping-reply": 100 + silent_ms},
                 **{"info-refresh": int((world.now_s - sentinel.master_info_at_s) * 1000) + 1},
                 **{"failover-state": sentinel.state},

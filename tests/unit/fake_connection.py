@@ -95,7 +95,11 @@ class FakeConnection:
         elif self.lost or not world.server(self._address).alive:
             self.lost = True
         elif self._arrives(fault, commands):
-            self._ready_at_s = world.clock_s() + world.latency_s
+            if fault.kind == "split":
+                self._run(commands[: fault.head])
+                world.advance(fault.delay_s)
+                commands = [] if self.lost else commands[fault.head :]
+            self._ready_at_s = world.clock_s() + world.latency_s + world.distance_s.get(self._address, 0.0)
             self._run(commands, fault if fault.kind == "refuse" else None)
             self._strike_after(fault)
 
@@ -119,6 +123,8 @@ class FakeConnection:
     def _strike_after(self, fault: Fault) -> None:
         if fault.kind == "kill_after":
             self._world.kill_module()
+        if fault.kind == "stall_after":
+            self._world.advance(fault.delay_s)
         if fault.kind == "die_after":
             self._world.server(self._address).alive = False
         self.lost = self.lost or fault.kind in ("lose_after", "die_after")

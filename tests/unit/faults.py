@@ -32,6 +32,8 @@ class Fault:
     - ``die_before``, ``die_after``: the server dies,
     - ``kill_before``, ``kill_after``: the module is killed,
     - ``stall``: the module stalls for ``delay_s`` before it sends,
+    - ``stall_after``: the module stalls for ``delay_s`` before it reads the answer,
+    - ``split``: the first ``head`` commands are executed at once, and the rest ``delay_s`` later; all are answered,
     - ``run``: ``action`` is called before the exchange is executed; nothing is wrong by itself.
     """
 
@@ -44,6 +46,7 @@ class Fault:
     skip: int = 0
     times: int = 1
     delay_s: float = 0.0
+    head: int = 0
     error: str = "ERR refused by the test"
     action: Callable[[], object] | None = None
     struck: int = 0

@@ -14,6 +14,7 @@ A scene may allow more:
 - A message to a Sentinel is lost before or after it was executed, waits in the socket of a Sentinel that stalls, or
   comes twice.
 - The hellos of the Sentinels come at any time or never.
+- The module is far away, so that a poll is old when the module acts on it.
 - Each leader chooses any replica.
 - Somebody else tells the rival to fail over.
 
@@ -109,6 +110,8 @@ class Module(NamedTuple):
     """The epoch that all other Sentinels have learned before the demotion; 0 if one of them has not."""
     poll_age: int = 0
     call_failed: bool = False
+    saw_no_order: bool = False
+    """Whether the poll in front of the hello showed no order. The write may be split between the two."""
     first_run: bool = True
 
 
@@ -147,6 +150,8 @@ class Protocol:
     """Whether R is promoted only after the leader has accepted the hello."""
     reads_what_was_ordered: bool = True
     """Whether a replica whose promotion the leader had ordered before it accepted the hello becomes the master in place of R."""
+    trusts_first_poll: bool = False
+    """Whether the poll in front of the hello counts as proof that nothing was ordered, without the leader's events."""
     checks_leader: bool = True
     known_run_id: bool = True
     triggers_another: bool = False
@@ -171,6 +176,8 @@ class Scene:
     """Whether the leader begins a failover of another master right after this one."""
     leader_ahead: bool = False
     """Whether the leader has begun a failover of another master before this one, and no other Sentinel has heard of it."""
+    far: bool = False
+    """Whether the module is far away. Its polls may have any age, and it reserves a spare epoch together with the trigger."""
 
 
 # ---- small changes -------------------------------------------------------------------------------------------------
@@ -399,7 +406,14 @@ def trigger(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
         own = after.sentinels[LEADER].epoch
         if scene.other_master:
             after = with_sentinel(after, LEADER, current=own + 1)
-        yield at(after, "compare epochs", epoch=own)
+        yield at(after, "reserve spare" if scene.far else "compare epochs", epoch=own)
+
+
+def reserve_spare(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
+    epoch = next_epoch(start(scene)) + 1
+    message = Hello(epoch, 0, OM)
+    for after, answered in call(hear(state, THIRD, message), scene, CONCURRENT, message):
+        yield at(after, "compare epochs" if answered else "wait", reserved_ahead=epoch)
 
 
 def compare_epochs(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
@@ -437,8 +451,11 @@ def hello(state: State, protocol: Protocol) -> Hello:
 
 
 def tell_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
-    if state.module.poll_age > FRESH_TICKS and protocol.polls_before_hello and protocol.leader_first:
+    if state.module.poll_age > FRESH_TICKS and protocol.polls_before_hello and protocol.leader_first and not scene.far:
         yield at(state, "poll again")
+        return
+    if protocol.trusts_first_poll and not state.module.saw_no_order and state.sentinels[LEADER].stage in TIMED:
+        yield at(state, "tell leader", saw_no_order=True)
         return
     for after, answered in call(state, scene, LEADER, hello(state, protocol)):
         yield at(after, "check leader" if protocol.leader_first else "promote", call_failed=not answered)
@@ -459,7 +476,7 @@ def check_leader(state: State, scene: Scene, protocol: Protocol) -> Iterator[Sta
 def promote(state: State, scene: Scene, protocol: Protocol) -> Iterator[State]:
     """Promote R, unless the leader has ordered the promotion of C. The next run has no events, and goes by the roles."""
     ordered = state.sentinels[LEADER].ordered == C if state.module.first_run else state.nodes[C].master == MASTER
-    if ordered and protocol.reads_what_was_ordered and protocol.leader_first:
+    if ordered and not state.module.saw_no_order and protocol.reads_what_was_ordered and protocol.leader_first:
         yield at(state, "reserve next", epoch=state.module.epoch + 1, master=C)
     else:
         yield at(follow(state, R, MASTER), "tell concurrent" if protocol.leader_first else "check")
@@ -536,6 +553,7 @@ STEPS: dict[str, Step] = {
     "demote": demote,
     "reserve on leader": reserve_on_leader,
     "trigger": trigger,
+    "reserve spare": reserve_spare,
     "compare epochs": compare_epochs,
     "reserve on third": reserve(THIRD, "reserve on concurrent"),
     "reserve on concurrent": reserve(CONCURRENT, "poll again"),

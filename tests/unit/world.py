@@ -148,6 +148,8 @@ class World:
         """Whether there are direct clients, too. They write to every node that takes the write, as behind a proxy that looks at roles."""
         self.bytes_per_s = bytes_per_s
         self.latency_s = 0.0002
+        self.distance_s: dict[Address, float] = {}
+        """What distance adds to the module's round trip to a server. It delays answers and events, but nothing between the servers."""
         self.copy_of_replica_s = 5.0
         """How long a full synchronization takes that a replica serves. This is the default of repl-diskless-sync-delay."""
         self._behind_s: float | None = None
@@ -388,9 +390,15 @@ class World:
     # -- Sentinel --
 
     def publish(self, sentinel: FakeSentinel, channel: str, payload: str) -> None:
-        for address, on_event in self.listeners:
-            if address == sentinel.address and not self.killed:
-                on_event(address, self.now_s, parse_event(channel, payload))
+        def deliver() -> None:
+            for address, on_event in self.listeners:
+                if address == sentinel.address and not self.killed:
+                    on_event(address, self.now_s, parse_event(channel, payload))
+
+        if distance_s := self.distance_s.get(sentinel.address):
+            self.at(self.now_s + distance_s, deliver)
+        else:
+            deliver()
 
     def start_failover(self, sentinel: FakeSentinel) -> None:
         """Begin a failover as an operator does, with SENTINEL FAILOVER."""

@@ -24,7 +24,7 @@ from bench.chaos.writers import Writers, held_by
 from bench.strategies import MASTER
 from lab import LabError, Process
 from lab.faults.latency import LatencyProxy, Link, TrafficHook
-from lab.faults.write_commands import Transactions, mutating_commands, parse_commands
+from lab.faults.write_commands import Transactions, mutating_commands, offset_of_order, parse_commands
 
 _FENCES = ("CLIENT PAUSE", "CONFIG SET min-replicas-")
 _BETWEEN_STUTTERS_S = 0.25
@@ -119,7 +119,7 @@ class Saboteur(TrafficHook):
             getattr(self, f"_{fault.name}")(fault, link)
 
         # The module sends some messages without waiting for a reply. So it is hit at once.
-        if fault.delivered and not fault.name.endswith("_module"):
+        if fault.delivered and not fault.name.endswith("_module") and fault.name != "split":
             self._at_reply.setdefault(link, []).append(strike)
         else:
             strike()
@@ -157,6 +157,10 @@ class Saboteur(TrafficHook):
         way = link.to_client if fault.delivered else link.to_server
         way.held_until_s = time.monotonic() + fault.seconds
         self._held_until_s = max(self._held_until_s, way.held_until_s)
+
+    def _split(self, fault: Fault, link: Link) -> None:
+        link.split = (lambda data: offset_of_order(data, behind=fault.delivered), fault.seconds)
+        self._held_until_s = max(self._held_until_s, time.monotonic() + fault.seconds)
 
     def _stop(self, fault: Fault, link: Link) -> None:
         victim = self._victim(fault, link)

@@ -24,6 +24,7 @@ FAULTS = {
     "cut": "the connection is closed",
     "drop": "the connection goes silent",
     "delay": "the connection holds everything up",
+    "split": "the connection holds up a message from its first order on, or else what follows that order",
     "stop": "a server stands still",
     "kill": "a server is killed, and stays away until there is a master",
     "restart": "a server is killed, and starts again at once",
@@ -35,6 +36,7 @@ _STALLS = ("stop_module", "delay", "stop")
 _SHORT_S = (0.03, 0.08, 0.15, 0.4, 1.0, 1.5, 2.3)
 """Below half of ``down-after-milliseconds``. The last one sends a Sentinel into TILT."""
 _LONG_S = (3.0, 4.0, 7.0, 9.0)
+_ROUND_TRIPS_MS = (20, 40, 60, 80, 80, 150)
 _STUTTERS_S = (0.0, 0.05, 0.15, 0.4)
 
 
@@ -77,6 +79,8 @@ class Plan:
         promotion: The module's option.
         unattended: Whether the second run comes only when Sentinel alone has brought about a master.
         tilt: Whether a Sentinel goes into TILT after two seconds, as by default. If not, the lab's tolerance of a busy machine stays.
+        round_trip_ms: The module's distance from the servers.
+        far: The only server at that distance. Empty for all.
     """
 
     name: str
@@ -87,10 +91,13 @@ class Plan:
     unattended: bool = False
     down_after_ms: int = DOWN_AFTER_MS
     tilt: bool = True
+    round_trip_ms: int = 0
+    far: str = ""
 
     def __str__(self) -> str:
         words = [str(fault) for fault in self.faults]
         words += ["Sentinel promotes"] * (self.promotion == "sentinel") + ["unattended"] * self.unattended
+        words += [f"{self.round_trip_ms} ms to {self.far or 'all'}"] * bool(self.round_trip_ms)
         return f"{self.name} {self.server}: {', '.join(words)}"
 
     @property
@@ -114,9 +121,9 @@ class Plan:
 
 
 def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
-    """Return the plan of a seed. Every third seed goes beyond a single fault, and the servers take turns."""
+    """Return the plan of a seed. Every third seed goes beyond a single fault, every second is at a distance, and the servers take turns."""
     dice = random.Random(seed)
-    return Plan(
+    plan = Plan(
         name=str(seed),
         server=servers[seed // 3 % len(servers)],
         faults=(_single(dice),) if seed % 3 else _beyond(dice),
@@ -124,6 +131,12 @@ def plan_of(seed: int, servers: Sequence[str] = SERVERS) -> Plan:
         promotion="sentinel" if dice.random() < 0.1 else "auto",
         unattended=dice.random() < 0.4,
     )
+    faults = (replace(it, name="split") if it.name == "delay" and dice.random() < 0.5 else it for it in plan.faults)
+    plan = replace(plan, faults=tuple(faults))
+    if seed % 2:
+        return plan
+    far = dice.choice(SENTINELS) if dice.random() < 0.25 else ""
+    return replace(plan, round_trip_ms=dice.choice(_ROUND_TRIPS_MS), far=far)
 
 
 def kills(servers: Sequence[str]) -> list[Plan]:

@@ -92,8 +92,9 @@ def try_plan(plan: Plan, collections: Path, evidence: Path) -> Verdict:
 def _attempt_once(plan: Plan, collections: Path, evidence: Path) -> Verdict:
     with servers_of(plan) as servers:
         nodes = [node.address for node in servers.nodes]
+        far = [servers.by_name[plan.far].address] if plan.far else None
         with (
-            LatencyProxy([process.address for process in servers.by_name.values()], 0) as proxy,
+            LatencyProxy([process.address for process in servers.by_name.values()], plan.round_trip_ms, far) as proxy,
             Writers(nodes, servers.deployment.sentinel_addresses) as writers,
         ):
             trial = _Trial(plan, servers, proxy, writers, collections)

@@ -47,6 +47,8 @@ class Link:
         self.to_server, self.to_client = Direction(far), Direction(near)
         self.sources = {near: self.to_server, far: self.to_client}
         self.closed = False
+        self.split: tuple[Callable[[bytes], int], float] | None = None
+        """Finds where the client's next message is split, and how many seconds later its rest arrives."""
 
     def close(self) -> None:
         """Close both ends, and drop what is on its way."""
@@ -74,17 +76,18 @@ class LatencyProxy:
     Args:
         servers: The addresses of the servers, each as ``host:port``.
         round_trip_ms: How long a question and its answer take on the way, in milliseconds.
+        far: The servers at that distance, if not all.
 
     Attributes:
         address_map: For each server the address by which it is far away.
         tap: What sees the traffic.
     """
 
-    def __init__(self, servers: Iterable[str], round_trip_ms: float) -> None:
+    def __init__(self, servers: Iterable[str], round_trip_ms: float, far: Iterable[str] | None = None) -> None:
         self.address_map: dict[str, str] = {}
         self.tap = TrafficHook()
         self._servers = tuple(servers)
-        self._one_way_s = round_trip_ms / 2000
+        self._one_way_s = dict.fromkeys(self._servers if far is None else far, round_trip_ms / 2000)
         self._ports = PortReservation()
         self._listeners: dict[socket.socket, str] = {}
         self._links: list[Link] = []
@@ -172,14 +175,14 @@ class LatencyProxy:
             end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         link = Link(server, near, far)
         # On a network the handshake takes a round trip before the first message can leave.
-        link.to_server.held_until_s = time.monotonic() + 3 * self._one_way_s
+        link.to_server.held_until_s = time.monotonic() + 3 * self._one_way_s.get(server, 0.0)
         self._links.append(link)
 
     def _read(self, link: Link, source: socket.socket) -> None:
         way, data = link.sources[source], b""
         with contextlib.suppress(OSError):
             data = source.recv(_CHUNK_BYTES)
-        arrives_s = time.monotonic() + self._one_way_s
+        arrives_s = time.monotonic() + self._one_way_s.get(link.server, 0.0)
         if not data:
             del link.sources[source]
         elif way is link.to_client:
@@ -187,8 +190,16 @@ class LatencyProxy:
         elif not self.tap.request(link, data):
             return
         if not link.closed:
-            way.pieces.append((arrives_s, data))
+            way.pieces.extend(_pieces(link, data, arrives_s))
             _deliver(link)
+
+
+def _pieces(link: Link, data: bytes, arrives_s: float) -> list[tuple[float, bytes]]:
+    if link.split is None:
+        return [(arrives_s, data)]
+    (find, delay_s), link.split = link.split, None
+    offset = find(data)
+    return [piece for piece in ((arrives_s, data[:offset]), (arrives_s + delay_s, data[offset:])) if piece[1]]
 
 
 def _deliver(link: Link) -> None:

@@ -71,6 +71,22 @@ def _split(message: bytes) -> tuple[list[Command], bytes]:
     return commands, message
 
 
+def offset_of_order(message: bytes, behind: bool = False) -> int:
+    """Return where the first order of a message begins, or with `behind` where it ends. Without an order, that of the last command."""
+    begins = ends = 0
+    for command in parse_commands(message):
+        begins = ends
+        ends += len(f"*{len(command)}\r\n") + len(packed_words(command))
+        if _changes(command):
+            break
+    return ends if behind else begins
+
+
+def packed_words(words: Sequence[str]) -> bytes:
+    """Return words of a command as they are sent."""
+    return b"".join(b"$%d\r\n%b\r\n" % (len(word), word) for word in map(str.encode, words))
+
+
 def mutating_commands(commands: Sequence[Command]) -> list[Command]:
     """Return the commands that change something. A transaction that is discarded has none."""
     if commands and commands[-1][0].upper() == "DISCARD":

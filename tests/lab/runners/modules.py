@@ -23,6 +23,7 @@ from unittest import mock
 
 from lab.checkout import CHECKOUT, COLLECTIONS
 from lab.errors import LabError
+from lab.faults.stall import with_stall_hook
 
 MODULES = "ansible_collections.redis_ha.sentinel.plugins.modules"
 PYTHON = os.environ.get("REDIS_HA_LAB_PYTHON") or sys.executable
@@ -99,7 +100,7 @@ def _written(arguments: Mapping[str, Any], *, check_mode: bool, diff: bool) -> P
 def environment_of_modules(collections: Path, more: Mapping[str, str] | None = None) -> dict[str, str]:
     """Return the environment of this process, without variables that a module would take for options, such as a password."""
     inherited = {key: value for key, value in os.environ.items() if not key.startswith("REDIS_")}
-    return {**inherited, "PYTHONPATH": str(collections), **(more or {})}
+    return with_stall_hook({**inherited, "PYTHONPATH": str(collections), **(more or {})})
 
 
 def _read(output: str, errors: str) -> dict[str, Any]:

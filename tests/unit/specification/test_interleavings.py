@@ -34,6 +34,7 @@ def assert_harmless(found: Found) -> None:
         Scene(kills=1, other_master=True),
         Scene(kills=1, faults=1, leader_ahead=True),
         Scene(kills=1, faults=1, concurrent_leaders=1, concurrent_is_first=True),
+        Scene(kills=1, faults=1, far=True),
     ],
     ids=[
         "killed and faulty",
@@ -43,6 +44,7 @@ def assert_harmless(found: Found) -> None:
         "another master",
         "leader ahead",
         "concurrent first",
+        "far away",
     ],
 )
 def test_whatever_happens_nothing_is_lost_and_all_agree(scene: Scene) -> None:
@@ -58,6 +60,13 @@ def test_a_concurrent_failover_at_any_moment_does_no_harm_where_the_leaders_pref
 ) -> None:
     scene = Scene((preferred,), (preferred,), concurrent_leaders=1, kills=kills, faults=faults)
     found = search(scene, OURS)
+    assert_harmless(found)
+    assert {"switched", "joined"} <= found.ends
+
+
+@pytest.mark.parametrize("preferred", [R, C], ids=["R", "another than R"])
+def test_concurrent_failover_does_no_harm_with_a_far_module(preferred: int) -> None:
+    found = search(Scene((preferred,), (preferred,), concurrent_leaders=1, far=True), OURS)
     assert_harmless(found)
     assert {"switched", "joined"} <= found.ends
 
@@ -81,6 +90,7 @@ BOTH_PREFER_C_AND_LEADER_AHEAD = Scene((C,), (C,), concurrent_leaders=1, leader_
     [
         pytest.param(Protocol(promotes_last=False), Scene(), "loss", id="promoted before the leader has given in"),
         pytest.param(Protocol(reads_what_was_ordered=False), Scene(), "loss", id="a late acceptance taken for a proof"),
+        pytest.param(Protocol(trusts_first_poll=True), Scene(far=True), "loss", id="write split before the hello"),
         pytest.param(Protocol(leader_first=False), Scene(), "loss", id="others told first"),
         pytest.param(
             Protocol(checks_leader=False),
