@@ -51,8 +51,9 @@ options:
     type: str
   avoid:
     description:
-      - Hosts to move the master away from, by name or IP address. The master is moved only if it is on one of them. A
-        replica on one of them is never promoted.
+      - Hosts to move the master away from, by name or IP address. The master is moved only if it is on one of them.
+      - The module chooses no replica on these hosts. If the module's host stalls, Sentinel may promote one. The run
+        then makes a second switchover, so writes pause twice, or fails if it cannot.
     type: list
     elements: str
     default: []
@@ -264,7 +265,7 @@ plan:
       type: list
       elements: str
     lagging:
-      description: Replicas that Sentinel could choose, but that are too far behind to be waited for, each as
+      description: Replicas that Sentinel could choose, but that lag or would do harm as the master, each as
         C(host:port).
       type: list
       elements: str
@@ -304,7 +305,7 @@ plan:
       returned: when the master is to be moved
       type: int
     expected_write_stop_ms:
-      description: The usual write pause with this many connections, in milliseconds. Network latency is not included.
+      description: The usual write pause with this many connections and the measured round trips, in milliseconds.
       returned: when the master is to be moved
       type: int
     worst_case_write_stop_ms:

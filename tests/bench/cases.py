@@ -23,6 +23,8 @@ class Case:
         strategy: One of `strategies.STRATEGIES`.
         compared: Whether the baseline is measured, too, if the run has one.
         round_trip_ms: The round trip of a proxy between the module and the servers; `None` for no proxy.
+        one_sentinel_far: Whether only the last Sentinel is at that distance.
+        writers: How many processes write with redis-py.
         idle_clients: How many further clients are connected to the old master.
         idle_readers: How many further clients are connected to each replica.
         blocked_clients: How many further clients wait there in `BLPOP`.
@@ -41,6 +43,8 @@ class Case:
     strategy: str = "fenced"
     compared: bool = False
     round_trip_ms: float | None = None
+    one_sentinel_far: bool = False
+    writers: int = 4
     idle_clients: int = 0
     idle_readers: int = 0
     blocked_clients: int = 0
@@ -70,6 +74,22 @@ CASES = (
     Case("proxy-10", "round trip 10 ms", "redis-7.0", 7, compared=True, round_trip_ms=10),
     Case("cluster", "in a cluster: `CLUSTER FAILOVER`", "valkey-9.1", 12, "cluster"),
     Case("proxy-1", "round trip 1 ms", "redis-7.0", 5, compared=True, round_trip_ms=1),
+    *(
+        Case(
+            f"proxy-{ms}", f"round trip {ms} ms, one writer", "redis-8.2", 3, compared=True, round_trip_ms=ms, writers=1
+        )
+        for ms in (40, 80, 150)
+    ),
+    Case(
+        "far-sentinel",
+        "80 ms to one Sentinel, one writer",
+        "redis-8.2",
+        3,
+        compared=True,
+        round_trip_ms=80,
+        one_sentinel_far=True,
+        writers=1,
+    ),
     Case("idle", f"no proxy, {IDLE_CLIENTS:,} idle clients", "valkey-9.1", 5, compared=True, idle_clients=IDLE_CLIENTS),
     Case(
         "readers",

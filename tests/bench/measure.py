@@ -171,6 +171,7 @@ def _move(turn: Turn, staged: Stage, collections: Path) -> Move:
                 MASTER,
                 nodes=staged.nodes,
                 client=staged.client,
+                writers=turn.case.writers,
                 own_processes=True,
                 key_prefix=staged.key_prefix,
                 pause_ms=PAUSE_MS,

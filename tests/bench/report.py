@@ -17,6 +17,7 @@ from bench.measure import Move
 from bench.tables import markdown, seconds
 
 BEGIN, END = "<!-- make bench writes from here -->", "<!-- to here -->"
+_FAR = ("proxy-40", "proxy-80", "far-sentinel")
 
 
 @dataclass(frozen=True)
@@ -86,6 +87,7 @@ def aims(record: Record) -> list[str]:
     ratios = [
         ("pause against the baseline", record.ratio("direct"), 0, 1.0),
         ("pause with readers on the replicas against the baseline", record.ratio("readers"), 0, 1.5),
+        *((f"pause against the baseline, {name}", record.ratio(name), 0, 1.1) for name in (*_FAR, "proxy-150")),
         ("pause against a cluster", _ratio(median("direct"), median("cluster")), 0, 0.4),
         ("reported pause against the felt one", _ratio(median("direct", "reported_s"), median("direct")), 0.8, 1.2),
         ("pause of a crowd against `late`", _ratio(median("crowd"), median("crowd-late")), 0, 1.5),
@@ -96,8 +98,9 @@ def aims(record: Record) -> list[str]:
                 0.5,
                 2,
             )
-            for name in ("idle", "blocked", "crowd", "crowd-late")
+            for name in ("idle", "blocked", "crowd", "crowd-late", "proxy-10", *_FAR, "proxy-150")
         ),
+        *((f"failed writes, {name}", median(name, "errors"), 0, 3) for name in _FAR),
         ("time of the module", record.ratio("direct", "took_s"), 0, 1.1),
         ("memory of the module", record.ratio("direct", "peak_mb"), 0, 1.1),
     ]

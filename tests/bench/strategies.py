@@ -130,7 +130,8 @@ def _by_the_module(deployment: Deployment, case: Case, collections: Path) -> Res
         return result | {"took_s": time.monotonic() - began_s}
     if case.round_trip_ms is None:
         return _measured_run(options, collections)
-    with LatencyProxy([process.address for process in deployment.processes], case.round_trip_ms) as proxy:
+    far = deployment.sentinel_addresses[-1:] if case.one_sentinel_far else None
+    with LatencyProxy([process.address for process in deployment.processes], case.round_trip_ms, far) as proxy:
         return _measured_run(options | {"address_map": proxy.address_map}, collections)
 
 

@@ -95,13 +95,15 @@ class FakeConnection:
         elif self.lost or not world.server(self._address).alive:
             self.lost = True
         elif self._arrives(fault, commands):
-            if fault.kind == "split":
-                self._run(commands[: fault.head])
-                world.advance(fault.delay_s)
-                commands = [] if self.lost else commands[fault.head :]
+            commands = self._rest_after_split(fault, commands) if fault.kind == "split" else commands
             self._ready_at_s = world.clock_s() + world.latency_s + world.distance_s.get(self._address, 0.0)
             self._run(commands, fault if fault.kind == "refuse" else None)
             self._strike_after(fault)
+
+    def _rest_after_split(self, fault: Fault, commands: list[Command]) -> list[Command]:
+        self._run(commands[: fault.head])
+        self._world.advance(fault.delay_s)
+        return [] if self.lost else commands[fault.head :]
 
     def _arrives(self, fault: Fault, commands: list[Command]) -> bool:
         """Whether the server executes the commands now."""

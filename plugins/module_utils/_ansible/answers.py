@@ -13,7 +13,7 @@ from typing import Any, Callable, NamedTuple
 
 from .._model.abridged import abridged
 from .._model.address import Address
-from .._model.notes import has_only_saved_roles, warnings_of
+from .._model.notes import has_only_saved_roles, paused_for, warnings_of
 from .._model.wording import counted
 
 Result = Mapping[str, Any]
@@ -59,7 +59,8 @@ def _format_address(node: Result | None) -> str:
 
 
 def _pause(result: Result) -> str:
-    return "" if result["write_gap_ms"] is None else f"; writes paused for {result['write_gap_ms']:g} ms"
+    gap_ms = result["write_gap_ms"]
+    return "" if gap_ms is None else "; writes " + paused_for(f"{gap_ms:g} ms", result.get("notes", ()))
 
 
 def _describe_switchover(result: Result, params: Result) -> str:

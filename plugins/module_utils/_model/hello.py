@@ -25,6 +25,8 @@ FIRST_ORDER_MS = 104
 
 It does so on its third timer tick, and ticks are at least 52 ms apart (``sentinelTimer``).
 """
+LATEST_HELLO_MS = FIRST_ORDER_MS - 4.0
+"""How long after the trigger the hello may be sent. Both take the same way, so it arrives before the leader's order."""
 POLL_FRESH_MS = FIRST_ORDER_MS - 44.0
 """How old a poll of all Sentinels may be when the module acts on it.
 

@@ -28,6 +28,9 @@ That part has the commands that bring those nodes back into the deployment.
 ROLE_SAVED = "its role was saved with CONFIG REWRITE"
 """Ends an entry of ``repaired`` for a rewrite that was a precaution. The file may have been right already."""
 
+PAUSED_TWICE = "the run made a second move, so writes were paused twice"
+"""Begins the note that gives both pauses. ``write_gap_ms`` is only the longer one."""
+
 UNWRITABLE_REMEDY = (
     "Let the server's user write to the configuration file and to its folder (in a container, mount the folder instead"
     " of the single file), then send CONFIG REWRITE to each affected node. If the files are read-only on purpose, put"
@@ -38,6 +41,16 @@ UNWRITABLE_REMEDY = (
 def has_only_saved_roles(repaired: Collection[str]) -> bool:
     """Return whether a run has saved roles as a precaution, and found nothing else to repair."""
     return bool(repaired) and all(entry.endswith(ROLE_SAVED) for entry in repaired)
+
+
+def has_paused_twice(notes: Collection[str]) -> bool:
+    """Return whether the run with these notes paused writes for a second switchover."""
+    return any(note.startswith(PAUSED_TWICE) for note in notes)
+
+
+def paused_for(gap: str, notes: Collection[str]) -> str:
+    """Return how long writes were paused, in words. ``gap`` is the result's ``write_gap_ms`` with its unit."""
+    return f"paused twice, for up to {gap} each" if has_paused_twice(notes) else f"paused for {gap}"
 
 
 def roles_not_saved(errors: Mapping[Address, str]) -> str:

@@ -22,10 +22,12 @@ from .._client.timeline import Timeline
 from .._model.address import Address
 from .._model.entry_kinds import EntryKind
 from .._model.errors import failure
+from .._model.hello import LATEST_HELLO_MS
 from .._model.replies import ClientRow, Event
 from .._model.request import Request
 from .._model.snapshot import Snapshot
 from .._model.steps import Step
+from .._plan.write_pause import RoundTrips
 from .record import Record
 from .stranded import Stranded
 from .values import FenceSettings
@@ -75,6 +77,8 @@ class Run:
         record: What the result is made from.
         shared: What this run shares with runs that move other masters.
         unsubscribed: The Sentinels that send no events. ``None`` before the run has subscribed.
+        round_trips: How far this host is from the servers. Zero where that was not measured.
+        spare_epoch: The epoch to reserve together with the trigger. ``None`` if this host is near the servers.
         clients: The connections of the old master right before writes were stopped.
         checked_replid: The old master's replication id at that time. A restart or a promotion changes this id.
         prepared_orders: The promotion commands for each replica, built from its connections right before writes
@@ -101,6 +105,8 @@ class Run:
     record: Record = field(default_factory=Record)
     shared: Shared = field(default_factory=Shared)
     unsubscribed: tuple[Address, ...] | None = None
+    round_trips: RoundTrips = field(default_factory=RoundTrips)
+    spare_epoch: int | None = None
     clients: Sequence[ClientRow] = ()
     checked_replid: str = ""
     prepared_orders: dict[Address, PromotionOrder] = field(default_factory=dict)
@@ -187,6 +193,13 @@ class Run:
         known = self.snapshot.node(address)
         caught_up = (run_id for it, run_id in self.run_ids.items() if self.snapshot.same(it, address))
         return next(caught_up, known.run_id if known is not None else "")
+
+    def allowance_ms(self, round_trips: int) -> float:
+        """Return what to add to a limit against stalls for so many round trips.
+
+        There is a cap, because the measurement may itself have stalled.
+        """
+        return round_trips * min(max(self.round_trips), LATEST_HELLO_MS)
 
     @property
     def sentinels(self) -> list[Address]:

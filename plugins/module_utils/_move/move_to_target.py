@@ -86,7 +86,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
     second = result_of_move(further, lambda: _decided_anew(further))
     if _was_too_slow(run.record):
         # The plan of the second move would say that the caller had asked for that.
-        second["promotion_reason"] = "Sentinel was faster than this host in the first move, so it made the second one"
+        second["promotion_reason"] = "Sentinel promoted another replica first, so a second switchover was needed"
     moved_since = None
     if here is not None and second["error"] in MOVED_SINCE:
         # A failover without a fence leaves two masters, unless this run demotes the one that it replaces.

@@ -15,7 +15,7 @@ from typing import Any
 from .._model.command_line import Remedy
 from .._model.errors import FailoverError
 from .._model.former_keys import agree_ms, with_former_steps, with_what
-from .._model.notes import UNWRITABLE_REMEDY
+from .._model.notes import PAUSED_TWICE, UNWRITABLE_REMEDY
 from .._model.outcome import Outcome
 from .._model.text_enum import text_or_none
 from .._plan.plan import Action
@@ -178,7 +178,7 @@ def _gap_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> tuple[f
         return stops_ms[0], []
     pauses = " and ".join("an unknown time" if stop_ms is None else f"{stop_ms:g} ms" for stop_ms in stops_ms)
     longest_ms = None if None in stops_ms else max(stops_ms)
-    return longest_ms, [f"the run made a second move, so writes were paused twice: {pauses}"]
+    return longest_ms, [f"{PAUSED_TWICE}: {pauses}"]
 
 
 def _proof_of_both(first: Mapping[str, Any], second: Mapping[str, Any]) -> dict[str, Any]:

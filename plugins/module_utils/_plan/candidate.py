@@ -144,6 +144,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
     short = _short_of_replicas(snapshot, old_master, target, eligibility)
     by_aof, aof_warnings = _aof_notes(snapshot, request, target, eligibility)
     preference += by_aof
+    worse, worse_warnings = _more_harmful(snapshot, target, eligibility, compared)
     move = Move(
         snapshot,
         request,
@@ -158,6 +159,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
             *preference_notes(snapshot, request, target.address, eligibility, compared),
             *preference,
             *aof_warnings,
+            *worse_warnings,
             *_risks_to_data(snapshot, old_master, compared[target.address]),
             *_notes_on(compared[target.address]),
         ),
@@ -166,7 +168,9 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
             it.address
             for it in eligibility
             if not it.hidden
-            and (it.address in short or _is_unsuited(request, compared[it.address], compared[target.address]))
+            and (
+                it.address in (*short, *worse) or _is_unsuited(request, compared[it.address], compared[target.address])
+            )
         ),
         known_losses=tuple((address, it.loss) for address, it in compared.items() if it.loss),
     )
@@ -239,6 +243,31 @@ def _is_unsuited(request: Request, other: Comparison, target: Comparison) -> boo
     """
     needs_waiver = bool(other.at_least(Weight.CRITICAL)) and not target.at_least(Weight.CRITICAL)
     return needs_waiver or bool(obstacles(request, other))
+
+
+def _more_harmful(
+    snapshot: Snapshot, target: Eligibility, eligibility: list[Eligibility], compared: Mapping[Address, Comparison]
+) -> tuple[list[Address], list[str]]:
+    """Find the replicas that Sentinel could prefer to ``target``, although they would do more harm as the master.
+
+    Sentinel chooses whenever this host stalls. Return those that it can be kept from, and warnings about the others: a
+    priority that cannot be raised must not become a reason to refuse the switchover.
+    """
+    chosen = compared[target.address]
+    rivals = [it for it in eligibility if it.electable and it is not target and it.priority <= target.priority]
+    worse = [it for it in rivals if chosen.made and compared[it.address].harm > chosen.harm]
+    fixed = [it.address for it in rivals if not it.hidden and not may(snapshot.node(it.address), SETTING_COMMANDS)]
+    kept_out = [it.address for it in worse if not it.hidden and not fixed]
+    return kept_out, [
+        warning(
+            f"if the promotion is left to Sentinel, it may choose {it.address}, which {DIFFERS}"
+            f" {described(compared[it.address].at_least(Weight.HARMFUL))}. The run cannot prevent that, because "
+            + ("no Sentinel lists that replica." if it.hidden else f"it cannot send CONFIG SET to {joined(fixed)}."),
+            f"Remove the difference, or give {it.address} a replica-priority above {target.priority}.",
+        )
+        for it in worse
+        if it.address not in kept_out
+    ]
 
 
 def _short_of_replicas(

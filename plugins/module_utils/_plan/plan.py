@@ -115,6 +115,7 @@ class Plan:
             it may never do so.
         write_pause_ms: The expected write pause.
         disk_wait_ms: The part of the write pause that is spent waiting for slow disks.
+        network_wait_ms: The part that is spent on round trips between this host and the servers.
         release: When and how the old master's clients are disconnected.
         clients: Who is connected to the old master.
         repairs: What to repair after an interrupted run.
@@ -146,6 +147,7 @@ class Plan:
     self_recovery_ms: int | None = None
     write_pause_ms: int = 0
     disk_wait_ms: int = 0
+    network_wait_ms: int = 0
     release: Release = field(default_factory=Release)
     clients: tuple[ClientGroup, ...] = ()
     repairs: tuple[Repair, ...] = ()
@@ -198,7 +200,9 @@ class Plan:
                 fence=str(self.fence or ""),
                 lease_ms=self.lease_ms,
                 expected_write_stop_ms=self.write_pause_ms,
-                worst_case_write_stop_ms=self.fence_budget_ms + SENTINEL_WRITE_PAUSE_MS + 2 * self.disk_wait_ms
+                worst_case_write_stop_ms=self.fence_budget_ms
+                + SENTINEL_WRITE_PAUSE_MS
+                + 2 * (self.disk_wait_ms + self.network_wait_ms)
                 if self.strategy == Strategy.FENCED
                 else None,
                 # A fence by settings does not end by itself.

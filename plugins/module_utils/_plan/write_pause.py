@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Forecasts the write pause: from who promotes, from the master's connections, and from the speed of the disks.
+"""Forecasts the write pause: from who promotes, the master's connections, the round trips and the disks' speed.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from .._model.address import Address
 from .._model.notes import warning
@@ -22,6 +23,8 @@ from .plan import SENTINEL_WRITE_PAUSE_MS, Plan
 
 MODULE_WRITE_PAUSE_MS = 20
 """The typical write pause if the module promotes the replica itself (docs/internals/benchmarks.md)."""
+LOOPBACK_TRIPS_MS = 6
+"""The part of that pause that the round trips take even on loopback."""
 COORDINATED_WRITE_PAUSE_MS = 2_000
 PLAIN_WRITE_PAUSE_MS = 11_000
 NO_GOOD_REPLICA_YET_MS = 1_200
@@ -45,6 +48,42 @@ TOO_SLOW_TO_ANNOUNCE_MS = 150
 
 Sentinel then promotes the replica itself, which is slower.
 """
+NOTABLE_PAUSE_MS = 100
+"""A shorter pause is not worth running the module elsewhere."""
+
+
+class RoundTrips(NamedTuple):
+    """The round trips from this host to the leading Sentinel, both masters, and the farthest Sentinel."""
+
+    leader_ms: float = 0.0
+    old_master_ms: float = 0.0
+    new_master_ms: float = 0.0
+    sentinels_ms: float = 0.0
+
+    @property
+    def trigger_ms(self) -> float:
+        """Return the time from ``SENTINEL FAILOVER`` until the hello can be sent."""
+        return max(self.new_master_ms, self.sentinels_ms)
+
+    @property
+    def in_pause_ms(self) -> int:
+        """Return the sum for the six messages of the write pause (docs/internals/protocol.md)."""
+        demote_ms, announce_ms = (max(it, self.new_master_ms) for it in (self.old_master_ms, self.leader_ms))
+        return int(self.old_master_ms + max(self) + demote_ms + announce_ms + 2 * self.trigger_ms)
+
+
+def with_distance(plan: Plan, trips: RoundTrips, is_too_far_to_promote: bool = False) -> Plan:
+    """Add the round trips to the plan's expected write pause, with a note if they cause most of a notable pause."""
+    wait_ms = max(0, trips.in_pause_ms - LOOPBACK_TRIPS_MS)
+    pause_ms = plan.write_pause_ms + wait_ms
+    note = (
+        f"a round trip from this host to the servers takes up to {max(trips):.0f} ms, which causes most of the expected"
+        f" write pause of {pause_ms} ms. For a shorter pause, run the module on an idle host near the servers"
+        " (redis_ha_delegate_to, or delegate_to in your own task)"
+    )
+    is_notable = is_too_far_to_promote or NOTABLE_PAUSE_MS < pause_ms < 2 * wait_ms
+    notes = (*plan.notes, note) if is_notable else plan.notes
+    return replace(plan, write_pause_ms=pause_ms, network_wait_ms=wait_ms, notes=notes)
 
 
 def promotion_pause_ms(snapshot: Snapshot, candidate: Address, promotion: PromotedBy) -> int:

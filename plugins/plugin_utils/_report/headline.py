@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ...module_utils._model.notes import UNWRITABLE_REMEDY, has_only_saved_roles
+from ...module_utils._model.notes import UNWRITABLE_REMEDY, has_only_saved_roles, has_paused_twice, paused_for
 from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.role_changes import WOULD_SAVE
 from .lanes import Trace
@@ -113,7 +113,9 @@ def _switched(run: ParsedRun) -> tuple[str, str]:
         return ATTENTION, f"{moved}."
     if run.write_gap_ms is None:
         return GOOD, f"{moved}. No acknowledged write was lost."
-    return GOOD, f"{moved}. No acknowledged write was lost; the write pause was {duration(run.write_gap_ms)}."
+    gap = duration(run.write_gap_ms)
+    pause = f"writes {paused_for(gap, run.notes)}" if has_paused_twice(run.notes) else f"the write pause was {gap}"
+    return GOOD, f"{moved}. No acknowledged write was lost; {pause}."
 
 
 def _unchanged(run: ParsedRun) -> tuple[str, str]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ...module_utils._model.command_line import steps_of
-from ...module_utils._model.notes import ROLE_SAVED
+from ...module_utils._model.notes import ROLE_SAVED, has_paused_twice, paused_for
 from .._common.host_match import host_part
 from .._common.results import Result
 from .._records.drill import PARTS, Drill
@@ -55,7 +55,7 @@ def _write_loss_text(result: Switchover) -> str:
 
 def _write_pause_text(result: Switchover) -> str:
     gap_ms = result.write_gap_ms
-    return "" if gap_ms is None else f"paused for {gap_ms:g} ms"
+    return "" if gap_ms is None else paused_for(f"{gap_ms:g} ms", result.notes)
 
 
 def _timestamps_text(result: Switchover) -> str:
@@ -130,7 +130,8 @@ def master_lines(master: Move, action: str = "") -> list[str]:
 def _write_pause_and_loss_text(master: Move) -> str:
     kept = "nothing lost" if master.lossless else f"LOSS POSSIBLE: {master.lossless_reason}"
     gap_ms = master.write_gap_ms
-    return kept if gap_ms is None else f"write pause {gap_ms:g} ms, {kept}"
+    pause = "two write pauses of up to" if has_paused_twice(master.notes) else "write pause"
+    return kept if gap_ms is None else f"{pause} {gap_ms:g} ms, {kept}"
 
 
 def _host_master_count_line(host: Result, masters: Iterable[Move]) -> str:

@@ -34,8 +34,9 @@ argument_specs:
         type: str
       failover_avoid:
         description:
-          - Hosts to move the master away from. Accepts a comma-separated string. The master is moved only if it is on one of them, and a replica on one of
-            them is never promoted.
+          - Hosts to move the master away from. Accepts a comma-separated string. The master is moved only if it is on one of them.
+          - The run chooses no replica on these hosts. If the module's host stalls, Sentinel may promote one. The run then makes a second switchover, so
+            writes pause twice, or fails if it cannot.
         type: list
         elements: str
       failover_expected_master:

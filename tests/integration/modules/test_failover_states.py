@@ -307,7 +307,7 @@ def test_a_coordinated_failover_is_shown_by_a_flag_for_as_long_as_it_lasts() -> 
 def test_a_host_that_is_far_away_leaves_the_promotion_to_sentinel(deployment: Deployment) -> None:
     """It would promote too late, and Sentinel might choose another replica than the target. Then writes stood still twice."""
     target = max(replica.address for replica in deployment.replicas())
-    with LatencyProxy([process.address for process in deployment.processes], round_trip_ms=60) as distance:
+    with LatencyProxy([process.address for process in deployment.processes], round_trip_ms=110) as distance:
         far = distance.address_map
         sentinels = [far[address] for address in deployment.sentinel_addresses]
 

@@ -298,7 +298,6 @@ def test_a_replica_with_keys_of_its_own() -> None:
         moved(deployment, waivers=["takeover_data"])
 
 
-@pytest.mark.timed
 def test_a_replica_that_saves_nothing_is_passed_over_whatever_its_priority() -> None:
     with Deployment(node_config=by_node(["appendonly yes"], ["replica-priority 1"], ["appendonly yes"])) as deployment:
         _master, preferred, other = deployment.nodes()

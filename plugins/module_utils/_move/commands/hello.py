@@ -42,12 +42,7 @@ def reserve_epoch(run: Run, routes: Routes, epoch: int) -> SentinelPoll:
     Return their state, queried in the same round trip, which reveals any failover that began earlier. A Sentinel that
     may not have received the message is listed as unreachable.
     """
-    messages = {
-        address: _hello(run, address, route.epoch_hello(run.request.master_name, epoch), SENTINEL_ANSWER_S)
-        for address, route in routes.items()
-        if isinstance(route, Route)
-    }
-    poll, _nodes = poll_and_query(run, messages, {})
+    poll, _nodes = poll_and_query(run, reservations(run, routes, epoch), {})
     silent = {
         **{address: route.message for address, route in routes.items() if isinstance(route, NoRoute)},
         **poll.unreachable,
@@ -55,6 +50,15 @@ def reserve_epoch(run: Run, routes: Routes, epoch: int) -> SentinelPoll:
     for address, why in silent.items():
         run.timeline.add(EntryKind.ANNOUNCE_FAILED, address, why)
     return SentinelPoll(poll.sent_at_s, poll.replies, silent)
+
+
+def reservations(run: Run, routes: Routes, epoch: int) -> dict[Address, Message[SentinelReply]]:
+    """Build, without sending it, the message that reserves ``epoch`` on each Sentinel and then polls it."""
+    return {
+        address: _hello(run, address, route.epoch_hello(run.request.master_name, epoch), SENTINEL_ANSWER_S)
+        for address, route in routes.items()
+        if isinstance(route, Route)
+    }
 
 
 def _hello(run: Run, sentinel: Address, publish: tuple[object, ...], timeout_s: float) -> Message[SentinelReply]:

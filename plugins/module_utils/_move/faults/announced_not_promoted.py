@@ -24,8 +24,8 @@ from ..commands.hello import announce_anew, publish_hello
 from ..commands.promotion import make_master
 from ..context import Run
 from ..queries.crashes import has_crashed, has_restarted, has_sentinel_crashed
-from ..queries.nodes import FAST_ANSWER_S, replications
-from ..queries.sentinels import SENTINEL_ANSWER_S, poll_sentinels
+from ..queries.nodes import FAST_ANSWER_S, replica_roles, replications, role
+from ..queries.sentinels import SENTINEL_ANSWER_S, leader_events, may_soon_replace_master, poll_sentinels
 from ..values import Demotion, LedFailover, Promotion, SentinelPoll
 from .crash import keep_data_if_crashed
 
@@ -36,6 +36,8 @@ EVENTS_WAIT_S = 1.0
 Without them, the roles of the nodes decide.
 """
 MAX_REFUSALS = 2
+SILENT_REPLICA_S = 3.0
+"""How long to wait for a replica that nobody has told to become a master, before the hello is withdrawn."""
 
 
 @dataclass
@@ -85,16 +87,11 @@ def _ordered_by(run: Run, led: LedFailover) -> Address | None:
     Events arrive in order, so this first waits briefly for the ``+switch-master`` that ends the failover.
     """
     deadline_s = run.clock.now_s() + EVENTS_WAIT_S
-    while not _events(run, led, "+switch-master") and run.clock.now_s() < deadline_s:
+    while not leader_events(run, led, "+switch-master") and run.clock.now_s() < deadline_s:
         if has_sentinel_crashed(run, led.leader):
             break
         run.timeline.wait_for_event(POLL_S)
-    return next(iter(_events(run, led, "+failover-state-wait-promotion")), None)
-
-
-def _events(run: Run, led: LedFailover, channel: str) -> list[Address | None]:
-    events = run.timeline.events(led.sent_at_s, channel, run.request.master_name)
-    return [event.instance for sentinel, event in events if sentinel == led.leader]
+    return next(iter(leader_events(run, led, "+failover-state-wait-promotion")), None)
 
 
 def promote_announced(
@@ -105,6 +102,7 @@ def promote_announced(
     epoch: int,
     ordered: Address | None = None,
     tried: bool = False,
+    is_untouched: bool = False,
 ) -> Promotion | None:
     """Finish a promotion that was already announced, so that exactly one replica is master and Sentinel reports it.
 
@@ -116,6 +114,7 @@ def promote_announced(
         epoch: The epoch of that announcement.
         ordered: The replica to which ``leader`` had already sent ``REPLICAOF NO ONE``, if any.
         tried: Whether this run has already sent ``REPLICAOF NO ONE``.
+        is_untouched: Whether it is proven that neither ``leader`` nor a run has sent that.
 
     Returns:
         ``None`` if the replica cannot become a master. The Sentinels report the old master again then, which is still a
@@ -130,23 +129,63 @@ def promote_announced(
     for wait in run.polling_loop(POLL_S, run.request.timeout_s, strict=True):
         crashed = has_crashed(run, attempts.node) and not _is_followed(run, plan, demotion, attempts.node)
         if crashed or attempts.refusals >= MAX_REFUSALS:
-            _withdraw(run, plan, attempts, epoch, crashed)
+            _give_up(run, plan, attempts, epoch, crashed)
             return None
         poll = poll_sentinels(run)
         if (later := _later_master(run, plan, poll, epoch)) is not None:
             return Promotion(later, PromotedBy.SENTINEL, leader)
+        if _is_about_to_be_replaced(run, plan, attempts, poll) and (renewed := _announce_afresh(run, plan, epoch)):
+            epoch = renewed
+            continue
         master = None if poll.undecided() else _find_or_promote_master(run, plan, demotion, attempts)
         if master is not None:
-            if master != plan.replica_to_promote and not tried:
-                run.announced_not_promoted = plan.replica_to_promote
+            run.announced_not_promoted = None if tried or master == plan.replica_to_promote else plan.replica_to_promote
             by = PromotedBy.MODULE if ordered is None and master == plan.replica_to_promote else PromotedBy.SENTINEL
             return Promotion(master, by, leader, *_announce_to_all(run, plan, master, epoch, poll), for_leader=True)
+        if is_untouched and wait.waited_s > SILENT_REPLICA_S and _may_withdraw(attempts, poll):
+            _withdraw(run, plan, epoch, f"{attempts.node} stopped answering before its promotion was sent")
+            run.announced_not_promoted = attempts.node
+            return None
         wait.pending = f"a Sentinel reports {plan.replica_to_promote}, and no node is seen to be a master"
     raise failure(
         "promotion_timeout",
         f"a Sentinel reports {plan.replica_to_promote},"
         f" and {attempts.node} was not seen as a master within {run.request.timeout_s:g} s",
     )
+
+
+def _may_withdraw(attempts: _Attempts, poll: SentinelPoll) -> bool:
+    """Return whether this run has sent no promotion, and every Sentinel is seen not to be about to send one."""
+    return not (attempts.may_have_arrived or poll.unreachable or poll.undecided())
+
+
+def _is_about_to_be_replaced(run: Run, plan: Plan, attempts: _Attempts, poll: SentinelPoll) -> bool:
+    """Return whether Sentinel might fail over just after a promotion now, and there is still time to prevent that."""
+    is_overdue = any(may_soon_replace_master(reply.entry) for reply in poll.replies.values())
+    if not is_overdue or attempts.may_have_arrived or poll.undecided():
+        return False
+    roles = replica_roles(run, plan)
+    return roles[plan.replica_to_promote] == "replica" and "master" not in (*roles.values(), role(run, plan.old_master))
+
+
+def _announce_afresh(run: Run, plan: Plan, epoch: int) -> int | None:
+    """Make the Sentinels forget for how long their master has been a replica, which only a change of master does.
+
+    So announce the old master and then the replica again. Neither takes writes. Return the new epoch, or ``None`` if no
+    Sentinel has changed its master.
+
+    Raises:
+        UnknownOutcomeError: The Sentinels took only the first announcement.
+    """
+    epoch, accepted = announce_anew(run, plan.old_master, epoch)
+    if not accepted:
+        return None
+    epoch, accepted = announce_anew(run, plan.replica_to_promote, epoch)
+    if not accepted:
+        raise failure(
+            "promotion_in_doubt", f"no Sentinel accepted {plan.replica_to_promote} again, so it was not promoted"
+        )
+    return epoch
 
 
 def _as_planned(run: Run, plan: Plan, ordered: Address | None) -> Address:
@@ -255,13 +294,18 @@ def _announce_to_all(
     return epoch, accepted
 
 
-def _withdraw(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: bool) -> None:
+def _give_up(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: bool) -> None:
     """Point the Sentinels back to the old master, because the replica has crashed or refuses to be promoted."""
     keep_data_if_crashed(run, plan)
     node = attempts.node
     why = f"{node} has crashed as it was promoted" if crashed else f"{node} refuses to be promoted"
+    _withdraw(run, plan, epoch, why)
+    if crashed and attempts.may_have_arrived:
+        run.record.may_have_lost(f"{why}: if it took writes in that moment, they may be lost")
+
+
+def _withdraw(run: Run, plan: Plan, epoch: int, why: str) -> None:
+    """Replace the hello of ``epoch`` by one that names the old master."""
     if not announce_anew(run, plan.old_master, epoch)[1]:
         raise failure("promotion_in_doubt", f"{why}, and a Sentinel reports {plan.replica_to_promote}")
     run.record.note_failed_promotion(f"{why}, so the Sentinels were told of {plan.old_master} again")
-    if crashed and attempts.may_have_arrived:
-        run.record.may_have_lost(f"{why}: if it took writes in that moment, they may be lost")

@@ -156,8 +156,8 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     raise failure("new_master_restarted", f"{restarted}; {old_master} {state}", old_master=old_master, master=master)
 
 
-def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None:
-    """Repoint ``replica`` to the old master if it has restarted in the master role.
+def demote_if_restarted(run: Run, replica: Address, master: Address) -> None:
+    """Repoint ``replica`` to ``master`` if it has restarted in the master role.
 
     Otherwise Sentinel or a proxy would treat it as promoted, although it may have lost its data.
     """
@@ -166,9 +166,9 @@ def demote_if_restarted(run: Run, replica: Address, old_master: Address) -> None
             f"{replica} has restarted and was a master for a moment: writes that it accepted then are lost"
         )
         try:
-            run.pool.node(replica).execute_once("REPLICAOF", old_master.host, old_master.port)
+            run.pool.node(replica).execute_once("REPLICAOF", master.host, master.port)
         except ServerError as error:
-            run.note(f"{replica} did not confirm that it follows {old_master}: {error.message}")
+            run.note(f"{replica} did not confirm that it follows {master}: {error.message}")
 
 
 def has_certainly_crashed(run: Run, plan: Plan) -> bool:

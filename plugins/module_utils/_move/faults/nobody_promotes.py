@@ -55,8 +55,11 @@ def roll_back_if_safe(
     detail = "; ".join(run.record.promotion_failures) or "no Sentinel could be reached"
     if plan.strategy != Strategy.FENCED:
         return failure("trigger_refused", detail)
+    if dead:
+        demote_if_restarted(run, plan.replica_to_promote, plan.old_master)
     roll_back(run, plan, poll)
     if dead:
+        # It may have come back only now.
         demote_if_restarted(run, plan.replica_to_promote, plan.old_master)
     return failure("trigger_refused", f"{detail}; {plan.old_master} is the master again")
 

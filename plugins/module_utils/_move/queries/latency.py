@@ -8,45 +8,57 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from ..._model.address import Address
 from ..._model.errors import failure
-from ..._model.hello import POLL_FRESH_MS
+from ..._model.hello import LATEST_HELLO_MS
 from ..._model.replies import Replication
 from ..._plan.fence import SURE_PART_OF_LEASE
 from ..._plan.plan import Plan
+from ..._plan.write_pause import RoundTrips
 from ..context import Run
-from .nodes import FAST_ANSWER_S, replications
+from .nodes import replications, role
 from .sentinels import SENTINEL_ANSWER_S, poll_sentinels
 
-PROMOTION_BUDGET_MS = 120.0
-"""How long the promotion by the module may take (see :func:`is_near`).
-
-About then the leader orders the promotion of another replica.
-"""
+FARTHEST_MS = LATEST_HELLO_MS - 10.0
+"""The longest round trip at which the module promotes. The rest is for its own work, and for the Sentinels' disks."""
+NEGLIGIBLE_MS = 3.0
 MEASUREMENTS = 5
+USUAL_MEASUREMENTS = 3
 
 
-def is_near(run: Run, plan: Plan) -> bool:
-    """Return whether latency is low enough for the module to promote the replica before Sentinel promotes one.
+def is_near(trips: RoundTrips) -> bool:
+    """Return whether the hello can reach the leading Sentinel before that orders a promotion."""
+    return trips.trigger_ms <= FARTHEST_MS
 
-    The round trips from ``SENTINEL FAILOVER`` to announcing the new master must fit into ``PROMOTION_BUDGET_MS``, so
-    the same number of harmless queries is timed. A busy host can cause one slow reply, so the best of a few attempts
-    counts.
-    """
-    for _attempt in range(MEASUREMENTS):
-        began_s = run.clock.now_s()
-        poll_sentinels(run, of=plan.leaders[:1])
-        leader_s = run.clock.now_s() - began_s
-        replications(run, (plan.replica_to_promote,), FAST_ANSWER_S)
-        asked_s = run.clock.now_s()
-        poll_sentinels(run)
-        ended_s = run.clock.now_s()
-        needed_ms = 1000 * (ended_s - began_s + leader_s / 2)
-        if 1000 * (ended_s - asked_s) < POLL_FRESH_MS and needed_ms <= PROMOTION_BUDGET_MS:
-            return True
-    return False
+
+def measure_round_trips(run: Run, plan: Plan) -> RoundTrips:
+    """Time harmless queries. A busy host can cause slow replies, so the best of a few attempts counts."""
+    queries = (
+        lambda: poll_sentinels(run, of=plan.leaders[:1]),
+        lambda: role(run, plan.old_master),
+        lambda: role(run, plan.replica_to_promote),
+        lambda: poll_sentinels(run),
+    )
+    tries = []
+    for attempt in range(1, MEASUREMENTS + 1):
+        tries.append([_took_ms(run, query) for query in queries])
+        best = RoundTrips(*map(min, zip(*tries)))
+        if max(best) < NEGLIGIBLE_MS or (attempt >= USUAL_MEASUREMENTS and is_near(best)):
+            break
+    return best
+
+
+def measure_sentinels_once(run: Run) -> RoundTrips:
+    """Time one poll. This is for a run that must hurry, because writes are stopped already."""
+    return RoundTrips(sentinels_ms=_took_ms(run, lambda: poll_sentinels(run)))
+
+
+def _took_ms(run: Run, query: Callable[[], object]) -> float:
+    began_s = run.clock.now_s()
+    query()
+    return 1000 * (run.clock.now_s() - began_s)
 
 
 def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:

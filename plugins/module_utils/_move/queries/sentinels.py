@@ -50,6 +50,8 @@ It keeps that master for ever.
 """
 
 PROMOTION_POLL_S = 0.004
+SAFE_AS_REPLICA_MS = 8_000
+"""Sentinel's ``INFO`` period, less two seconds for the promotion."""
 
 
 def replicas_shown(run: Run, sentinels: Collection[Address]) -> dict[Address, tuple[ReplicaEntry, ...]]:
@@ -130,9 +132,12 @@ def poll_and_query(
     return SentinelPoll(sent_at_s, replies, silent), {address: answers[address] for address in to_nodes}
 
 
-def is_fresh(run: Run, poll: SentinelPoll) -> bool:
-    """Return whether ``poll`` is so recent that no failover started after it can have promoted a replica yet."""
-    return (run.clock.now_s() - poll.sent_at_s) * 1000 <= POLL_FRESH_MS
+def is_fresh(run: Run, poll: SentinelPoll, round_trips: int = 0) -> bool:
+    """Return whether ``poll`` is so recent that no failover started after it can have promoted a replica yet.
+
+    A caller that has another guard against such a failover can allow for the ``round_trips`` since the poll was sent.
+    """
+    return (run.clock.now_s() - poll.sent_at_s) * 1000 <= POLL_FRESH_MS + run.allowance_ms(round_trips)
 
 
 def concurrent_failovers(
@@ -216,10 +221,10 @@ def poll_until_fresh(run: Run, found: Callable[[SentinelPoll], str], since_s: fl
         poll = poll_sentinels(run)
         if words := found(poll):
             return words
-        if is_fresh(run, poll):
+        if is_fresh(run, poll, round_trips=1):
             return ""
         if run.clock.now_s() - since_s > FRESH_POLL_WAIT_S:
-            return f"each poll of all Sentinels took longer than {POLL_FRESH_MS:g} ms"
+            return f"each poll of all Sentinels took longer than {POLL_FRESH_MS + run.allowance_ms(1):.0f} ms"
 
 
 def is_third_master(run: Run, named: Address | None, master: Address) -> bool:
@@ -237,10 +242,24 @@ def stays(run: Run, entry: MasterEntry, epoch: int | None) -> bool:
     """
     before = max((view.master.config_epoch for view in run.snapshot.monitoring_sentinels if view.master), default=0)
     heard = epoch is not None and entry.config_epoch >= epoch and entry.config_epoch > before
-    return heard and not entry.failover_in_progress
+    return heard and not entry.failover_in_progress and not may_soon_replace_master(entry)
 
 
 def chosen_replica(run: Run, led: LedFailover) -> Address | None:
     """Return the replica in the leading Sentinel's last ``+selected-slave`` event, or ``None`` if there is none yet."""
-    events = run.timeline.events(led.sent_at_s, "+selected-slave", run.request.master_name)
-    return next((event.instance for sentinel, event in reversed(events) if sentinel == led.leader), None)
+    return next(reversed(leader_events(run, led, "+selected-slave")), None)
+
+
+def leader_events(run: Run, led: LedFailover, channel: str) -> list[Address | None]:
+    """Return the node in each event that the leading Sentinel has published on ``channel`` since the trigger."""
+    events = run.timeline.events(led.sent_at_s, channel, run.request.master_name)
+    return [event.instance for sentinel, event in events if sentinel == led.leader]
+
+
+def may_soon_replace_master(entry: MasterEntry) -> bool:
+    """Return whether a Sentinel may call its master down for being a replica, before it asks for the role again.
+
+    It does so two ``INFO`` periods after down-after has passed (``sentinelCheckSubjectivelyDown``), and sees a
+    promotion up to one period late.
+    """
+    return entry.role_reported == "slave" and entry.role_reported_ms > entry.down_after_ms + SAFE_AS_REPLICA_MS

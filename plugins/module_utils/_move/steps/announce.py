@@ -8,31 +8,42 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, replace
+from typing import Any
 
 from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import ServerError
-from ..._model.hello import FIRST_ORDER_MS, Routes, epoch_of, routes_to
-from ..._model.replies import parse_info
+from ..._model.hello import LATEST_HELLO_MS, Routes, epoch_of, routes_to
+from ..._model.replies import parse_info, parse_master_entry
 from ..._model.steps import ANNOUNCE
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..commands.hello import other_sentinels, poll_objections, publish_hello, reserve_epoch
+from ..commands.hello import (
+    accepted_by,
+    hellos,
+    other_sentinels,
+    poll_objections,
+    publish_hello,
+    reservations,
+    reserve_epoch,
+)
 from ..context import Run
 from ..queries.nodes import FAST_ANSWER_S, role
 from ..queries.old_master import require_replica
-from ..queries.sentinels import poll_and_query, poll_messages, poll_sentinels
-from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelPoll
+from ..queries.sentinels import leader_events, poll_and_query, poll_messages, poll_sentinels
+from ..values import Demotion, LedFailover, Promotion, ReservedEpoch, SentinelPoll, SentinelReply
 
-LATEST_PROMOTION_MS = FIRST_ORDER_MS - 4.0
-"""A leader that has accepted the hello within this time of the trigger has ordered no promotion."""
-EPOCH_WAIT_S = 0.05
+EVENT_WAIT_MS = 50.0
+"""How long an event of the leader may take, in addition to a round trip."""
+BEFORE_ORDER = ("wait_start", "select_slave", "send_slaveof_noone")
+"""The states of a failover whose leader has ordered no promotion yet."""
 
 
 @dataclass
 class TriggerChecks:
-    """The results of the safety checks that run while ``SENTINEL FAILOVER`` is in flight.
+    """The results of the safety checks that run while ``SENTINEL FAILOVER`` and the hello are in flight.
 
     Attributes:
         poll: The state of all Sentinels except the one that got the command.
@@ -46,19 +57,28 @@ class TriggerChecks:
 def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerChecks) -> None:
     """Poll the Sentinels other than ``leader``, and check that the replica to promote has not restarted.
 
-    This runs while ``SENTINEL FAILOVER`` is in flight, and stores its findings in ``checks``.
+    This runs while ``SENTINEL FAILOVER`` is in flight, and stores its findings in ``checks``. A distant host also
+    reserves its spare epoch now, because it has no time for another round trip before the hello.
     """
     replica = plan.replica_to_promote
-    question = Message(
+    if run.spare_epoch is None:
+        messages = poll_messages(run, (address for address in run.sentinels if address != leader))
+    else:
+        messages = reservations(run, other_sentinels(routes_to(run.snapshot, replica, leader), leader), run.spare_epoch)
+    checks.poll, answers = poll_and_query(run, messages, {replica: _run_id_question(run, replica)})
+    checks.ineligible = _why_ineligible(run, replica, answers[replica])
+
+
+def _run_id_question(run: Run, replica: Address) -> Message[str | None]:
+    return Message(
         run.pool.node(replica), [("INFO", "server")], lambda it: parse_info(it[0]).get("run_id"), FAST_ANSWER_S
     )
-    others = [address for address in run.sentinels if address != leader]
-    checks.poll, answers = poll_and_query(run, poll_messages(run, others), {replica: question})
-    run_id = answers[replica]
+
+
+def _why_ineligible(run: Run, replica: Address, run_id: str | ServerError | None) -> str:
     if isinstance(run_id, ServerError):
-        checks.ineligible = f"{replica} could not be queried before its promotion"
-    else:
-        checks.ineligible = f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
+        return f"{replica} could not be queried before its promotion"
+    return f"{replica} has restarted" if run_id != run.run_id_of(replica) else ""
 
 
 def announce_to_leader(
@@ -67,47 +87,97 @@ def announce_to_leader(
     """Announce the planned master to the Sentinel running the failover ``led``, so that it stops without promoting.
 
     The module can then promote the replica itself, which is faster. Return the updated ``led``, and the reason why the
-    module must not do so, or an empty string if it may.
+    leader may promote, or an empty string if it is proven to have stopped without an order.
 
-    ``checks`` has the results of the safety checks so far. ``reserved`` is the epoch that the other Sentinels already
-    know to be in use, if any.
+    ``checks`` has the results of the safety checks, and is updated. ``reserved`` is the epoch that the other Sentinels
+    already know to be in use, if any.
     """
     with run.step(ANNOUNCE):
         if not led.ours:
             return led, f"Sentinel {led.leader} leads a failover that somebody else may have started"
-        epoch = _epoch(run, led)
-        if epoch is None:
-            return led, f"Sentinel {led.leader} did not report its epoch within {EPOCH_WAIT_S * 1000:g} ms"
-        is_reserved = reserved is not None and reserved.leader == led.leader and epoch <= reserved.epoch
+        _wait_for_event(run, led, led.sent_at_s, lambda: _epoch(run, led))
+        if (epoch := _epoch(run, led)) is None:
+            return led, f"Sentinel {led.leader} did not report its epoch within {_event_wait_ms(run):.0f} ms"
+        ahead = reserved.epoch if reserved is not None and reserved.leader == led.leader else 0
+        is_reserved = epoch <= max(ahead, run.spare_epoch or 0)
         poll = checks.poll if is_reserved else reserve_epoch(run, other_sentinels(routes, led.leader), epoch)
-        if obstacle := poll_objections(run, plan, led.leader, epoch, poll) or checks.ineligible or _too_late(run, led):
+        if obstacle := poll_objections(run, plan, led.leader, epoch, poll) or checks.ineligible:
             return led, obstacle
-        led = replace(led, hello_epoch=epoch)
-        if not publish_hello(run, {led.leader: routes[led.leader]}, epoch, plan.replica_to_promote):
-            return led, f"Sentinel {led.leader} did not accept the announcement of the new master"
-        # A leader accepts a hello even after it has ordered the promotion of another replica.
-        return replace(led, accepted=True), _too_late(run, led)
+        if _since_trigger_ms(run, led) > LATEST_HELLO_MS:
+            # A late hello makes the leader forget a replica that it has promoted. Only this run could correct that, so
+            # writes would be lost if it died.
+            return led, f"this host did not promote within {LATEST_HELLO_MS:g} ms of the trigger"
+        return _end_failover(
+            run, plan, replace(led, hello_epoch=epoch), {led.leader: routes[led.leader]}, epoch, checks
+        )
 
 
-def _too_late(run: Run, led: LedFailover) -> str:
-    late = (run.clock.now_s() - led.sent_at_s) * 1000 > LATEST_PROMOTION_MS
-    return f"this host did not promote within {LATEST_PROMOTION_MS:g} ms of the trigger" if late else ""
+def _end_failover(
+    run: Run, plan: Plan, led: LedFailover, route: Routes, epoch: int, checks: TriggerChecks
+) -> tuple[LedFailover, str]:
+    """Send the leader the hello between two polls, and check the replica again. Return as ``announce_to_leader``."""
+    replica, hello = plan.replica_to_promote, hellos(run, route, epoch)[led.leader]
+    state_before = ""
+
+    def parse(replies: list[Any]) -> SentinelReply:
+        nonlocal state_before
+        state_before = parse_master_entry(replies[0]).failover_state
+        return hello.parse(replies[1:])
+
+    commands = [("SENTINEL", "MASTER", run.request.master_name), *hello.commands]
+    messages: dict[Address, Message[Any]] = {
+        led.leader: replace(hello, commands=commands, parse=parse),
+        replica: _run_id_question(run, replica),
+    }
+    answers = run.pool.exchange(messages)
+    checks.ineligible = _why_ineligible(run, replica, answers[replica])
+    if not accepted_by(run, route, answers, epoch, replica):
+        return led, f"Sentinel {led.leader} did not accept the announcement of the new master"
+    led = replace(led, accepted=True)
+    # A leader accepts a hello even after it has ordered the promotion of another replica.
+    if state_before in BEFORE_ORDER and _events_show_no_order(run, led):
+        return led, ""
+    return led, f"Sentinel {led.leader} did not accept the announcement in time, or its events did not show that"
+
+
+def _events_show_no_order(run: Run, led: LedFailover) -> bool:
+    """Return whether the leader's events reach up to the hello, and have no order to promote.
+
+    The first poll is no proof by itself: the network may split the write, and the leader may act in between.
+    """
+    is_complete = _wait_for_event(run, led, run.clock.now_s(), lambda: leader_events(run, led, "+switch-master"))
+    return is_complete and not leader_events(run, led, "+failover-state-wait-promotion")
+
+
+def has_stalled(run: Run, led: LedFailover) -> bool:
+    """Return whether more time has passed since the trigger than distance explains, so that the checks are outdated."""
+    return _since_trigger_ms(run, led) > LATEST_HELLO_MS + run.allowance_ms(2)
+
+
+def _since_trigger_ms(run: Run, led: LedFailover) -> float:
+    return 1000 * (run.clock.now_s() - led.sent_at_s)
 
 
 def _epoch(run: Run, led: LedFailover) -> int | None:
-    """Return the epoch of the failover that has just started, taken from the leading Sentinel's events.
+    """Return the epoch of the failover that has just started, if the leading Sentinel's events show it."""
+    return epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
 
-    Return ``None`` if the events do not come in time.
-    """
-    deadline_s = led.sent_at_s + EPOCH_WAIT_S
+
+def _event_wait_ms(run: Run) -> float:
+    return EVENT_WAIT_MS + run.allowance_ms(1)
+
+
+def _wait_for_event(run: Run, led: LedFailover, since_s: float, has_come: Callable[[], object]) -> bool:
+    """Read the leader's events until ``has_come``. Return whether that was in time, counted from ``since_s``."""
+    deadline_s = since_s + _event_wait_ms(run) / 1000
     run.pool.read_events(led.leader, 0)
-    while True:
-        epoch = epoch_of(run.timeline.events_of(led.leader, led.sent_at_s), run.request.master_name)
+    while not has_come():
         left_s = deadline_s - run.clock.now_s()
-        if epoch is not None or left_s <= 0:
-            return epoch
+        if left_s <= 0:
+            return False
         if not run.pool.read_events(led.leader, left_s):
             run.timeline.wait_for_event(left_s)
+    return True
 
 
 def announce_master(run: Run, plan: Plan, demotion: Demotion, routes: Routes, epoch: int) -> Promotion | None:

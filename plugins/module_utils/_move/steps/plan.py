@@ -17,8 +17,9 @@ from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.decide import decide
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Action, Plan
+from ..._plan.write_pause import with_distance
 from ..context import Run
-from ..queries.latency import PROMOTION_BUDGET_MS, is_near, refuse_if_too_far
+from ..queries.latency import FARTHEST_MS, is_near, measure_round_trips, refuse_if_too_far
 from ..queries.logins import check_logins
 
 
@@ -32,8 +33,10 @@ def make_plan(run: Run, began_s: float) -> Plan:
     """
     with run.step(PLAN):
         plan = decide(run.snapshot, run.request, run.unsubscribed or ())
-        if plan.action == Action.MOVE and plan.promotion == PromotedBy.MODULE and run.request.promotion == AUTO:
-            plan = _by_sentinel_if_far(run, plan)
+        if plan.action == Action.MOVE and plan.strategy == Strategy.FENCED:
+            run.round_trips = measure_round_trips(run, plan)
+            adapted = _by_sentinel_if_far(run, plan)
+            plan = with_distance(adapted, run.round_trips, adapted.promotion != plan.promotion)
         if plan.action == Action.MOVE and plan.strategy != Strategy.PLAIN:
             check_logins(run, plan)
         if plan.action == Action.MOVE and plan.fence == FenceKind.PAUSE:
@@ -47,9 +50,12 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
 
     The module can promote the replica itself only if it gets there before Sentinel's own failover does.
     """
-    if is_near(run, plan):
+    if plan.promotion != PromotedBy.MODULE or run.request.promotion != AUTO or is_near(run.round_trips):
         return plan
-    why = f"this host's latency is too high: it could not promote and tell the leader within {PROMOTION_BUDGET_MS:g} ms"
+    why = (
+        f"this host's latency is too high: a round trip takes {run.round_trips.trigger_ms:.0f} ms,"
+        f" and the module promotes only up to {FARTHEST_MS:g} ms"
+    )
     try:
         other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.unsubscribed or ())
     except RefusedError as refused:

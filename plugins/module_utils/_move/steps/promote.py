@@ -42,6 +42,12 @@ def promote_candidate(
         return promotion or promote_announced(run, plan, demotion, leader, epoch, tried=True)
 
 
+def promote_after_checks(run: Run, plan: Plan, demotion: Demotion, leader: Address, epoch: int) -> Promotion | None:
+    """Do the same as ``promote_candidate`` after a stall or a failed query, but first ask every server again."""
+    with run.step(PROMOTE):
+        return promote_announced(run, plan, demotion, leader, epoch, is_untouched=not demotion.candidate_is_master)
+
+
 def resume_promotion(run: Run, plan: Plan, demotion: Demotion, epoch: int) -> Promotion | None:
     """Promote the replica that an interrupted run announced to the Sentinels as master in ``epoch``.
 

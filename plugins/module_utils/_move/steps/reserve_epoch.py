@@ -10,14 +10,19 @@ from __future__ import annotations
 
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
-from ..._model.hello import Routes, routes_to
+from ..._model.errors import ServerError
+from ..._model.hello import LATEST_HELLO_MS, Routes, routes_to
+from ..._model.replies import parse_master_entry
 from ..._model.steps import RESERVE_EPOCH
 from ..._plan.plan import Plan
 from ..._plan.write_pause import with_slow_disk
 from ..commands.hello import other_sentinels, reserve_on_all
 from ..context import Run
-from ..queries.sentinels import poll_sentinels
+from ..queries.sentinels import SENTINEL_ANSWER_S, poll_sentinels
 from ..values import ReservedEpoch, SentinelPoll
+
+NEEDS_SPARE_EPOCH_MS = LATEST_HELLO_MS / 4
+"""From this round trip on, a second one between trigger and hello would leave little time for a busy host."""
 
 
 def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> ReservedEpoch | None:
@@ -46,6 +51,22 @@ def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> 
             run.record.planned(slow)
             run.timeline.add(EntryKind.SLOW_DISK, detail=slow.notes[-1])
         return ReservedEpoch(leader, epoch) if is_reserved else None
+
+
+def spare_epoch(run: Run, leader: Address) -> int | None:
+    """Return an epoch that ``leader`` is unlikely to exceed, or ``None`` if there is time to wait for the real one.
+
+    All masters share the counter, so the next epoch follows the highest of theirs. The leader takes one more if it has
+    heard of a reservation, by this run or the previous one.
+    """
+    if run.round_trips.trigger_ms < NEEDS_SPARE_EPOCH_MS:
+        return None
+    try:
+        rows = run.pool.sentinel(leader).query("SENTINEL", "MASTERS", timeout_s=SENTINEL_ANSWER_S)
+    except ServerError:
+        rows = []
+    entries = [*map(parse_master_entry, rows), *(it.master for it in run.snapshot.monitoring_sentinels if it.master)]
+    return 2 + max(entry.config_epoch for entry in entries)
 
 
 def reserve_next_epoch(run: Run, routes: Routes) -> int | None:

@@ -16,7 +16,7 @@ from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import LinkError, ReplyError, ServerError
 from ..._model.steps import TRIGGER
-from ..._model.strategy import Strategy
+from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Plan
 from ..context import Run
 from ..queries.nodes import role
@@ -41,7 +41,8 @@ def _fresh_poll(run: Run, plan: Plan, poll: SentinelPoll | None, demotion: Demot
     Raises:
         UnknownOutcomeError: The old master is a master again, or did not report its role.
     """
-    if poll is not None and is_fresh(run, poll):
+    # The poll and the demotion take a round trip each. If the module promotes, it polls again with the trigger.
+    if poll is not None and is_fresh(run, poll, round_trips=2 if plan.promotion == PromotedBy.MODULE else 0):
         return poll
     if demotion is None:
         return poll_sentinels(run)

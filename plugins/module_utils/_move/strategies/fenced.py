@@ -20,7 +20,7 @@ from ..context import Run
 from ..steps.override_priorities import override_priorities
 from ..steps.probe import probe, replicas_in_sync
 from ..steps.recheck import recheck
-from ..steps.reserve_epoch import reserve_ahead
+from ..steps.reserve_epoch import reserve_ahead, spare_epoch
 from ..values import ReservedEpoch, SentinelPoll
 from .completion import complete, establish
 from .demotion import stop_and_demote
@@ -32,6 +32,7 @@ def fenced(run: Run, plan: Plan) -> None:
     with priority_overrides(run) as raised:
         plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
         with _write_pause(run, plan):
+            run.spare_epoch = spare_epoch(run, leaders[0]) if plan.promotion == PromotedBy.MODULE else None
             poll = recheck(run, plan, leaders[0])
             reserved = _reserve_if_alone(run, plan, leaders[0], poll)
             attempt = 1

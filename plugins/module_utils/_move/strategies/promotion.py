@@ -26,14 +26,14 @@ from ..._plan.plan import Plan
 from ..commands.hello import other_sentinels
 from ..commands.promotion import make_master
 from ..context import Run
-from ..faults.crash import has_certainly_crashed
+from ..faults.crash import demote_if_restarted, has_certainly_crashed
 from ..faults.nobody_promotes import has_lost_data, roll_back_if_safe
 from ..faults.restart_fence import restart_fences_lifted_afterwards
 from ..queries.crashes import has_crashed, has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replications
 from ..steps.agree import wait_for_leaders_hello
-from ..steps.announce import TriggerChecks, announce_master, announce_to_leader, check_during_trigger
-from ..steps.promote import promote_candidate
+from ..steps.announce import TriggerChecks, announce_master, announce_to_leader, check_during_trigger, has_stalled
+from ..steps.promote import promote_after_checks, promote_candidate
 from ..steps.promote_by_sentinel import wait_for_promotion
 from ..steps.reserve_epoch import reserve_next_epoch
 from ..steps.trigger import trigger_failover
@@ -83,8 +83,14 @@ def by_module(
     if obstacle or led.hello_epoch is None:
         run.record.explain_promotion(f"it was left to Sentinel: {obstacle}")
         return by_sentinel(run, plan, leaders, None, demotion, led)
-    promotion = promote_candidate(run, plan, demotion, led.leader, led.hello_epoch, other_sentinels(routes, led.leader))
-    return promotion or recover_from_failed_promotion(run, plan, (led.leader,), demotion)
+    if checks.ineligible or has_stalled(run, led):
+        promotion = promote_after_checks(run, plan, demotion, led.leader, led.hello_epoch)
+    else:
+        others = other_sentinels(routes, led.leader)
+        promotion = promote_candidate(run, plan, demotion, led.leader, led.hello_epoch, others)
+    # If nobody has sent the replica its promotion, the trigger has had no effect.
+    triggered = () if run.announced_not_promoted else (led.leader,)
+    return promotion or recover_from_failed_promotion(run, plan, triggered, demotion)
 
 
 def by_sentinel(
@@ -188,6 +194,7 @@ def _promote_another_replica(run: Run, plan: Plan, demotion: Demotion) -> Promot
             f"{copied}, and no other replica was seen to have the writes before that: all data may be lost"
         )
         raise failure("promotion_in_doubt", run.record.loss)
+    demote_if_restarted(run, plan.replica_to_promote, have[0])
     make_master(run, have[0])
     run.timeline.add(EntryKind.PROMOTED, have[0], f"{have[0]} is a master")
     promotion = by_hello(run, replace(plan, new_master=have[0]), replace(demotion, candidate_is_master=True))

@@ -13,11 +13,13 @@ from dataclasses import replace
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run
+from ..queries.latency import measure_sentinels_once
 from ..queries.sentinels import poll_sentinels
 from ..steps.announce import announce_to_the_rest
 from ..steps.find_demotion import find_demotion
 from ..steps.promote import resume_promotion
 from ..steps.repair import repair
+from ..steps.reserve_epoch import spare_epoch
 from ..values import Demotion, Promotion
 from .completion import complete, establish
 from .promotion import by_hello, promote, recover_from_failed_promotion
@@ -27,6 +29,9 @@ def finish(run: Run, plan: Plan) -> None:
     """Complete a switchover that an earlier run left unfinished after demoting the old master."""
     # The interrupted run had stopped the writes.
     run.record.move_begun()
+    if plan.promotion == PromotedBy.MODULE and plan.epoch is None:
+        run.round_trips = measure_sentinels_once(run)
+        run.spare_epoch = spare_epoch(run, plan.leaders[0])
     demotion = find_demotion(run, plan)
     promotion = establish(run, _finish_promotion(run, plan, demotion), demotion)
     complete(run, plan, promotion, demotion)

@@ -2009,7 +2009,7 @@ def far_away(round_trip_s: float) -> World:
     return world
 
 
-@pytest.mark.parametrize(("round_trip_s", "promotion"), [(0.030, "program"), (0.045, "sentinel")])
+@pytest.mark.parametrize(("round_trip_s", "promotion"), [(0.085, "program"), (0.095, "sentinel")])
 def test_who_promotes_depends_on_how_far_away_the_sentinels_are(round_trip_s: float, promotion: str) -> None:
     world = far_away(round_trip_s)
     prefer(world, S)
@@ -2021,7 +2021,7 @@ def test_who_promotes_depends_on_how_far_away_the_sentinels_are(round_trip_s: fl
 
 
 def test_a_caller_who_wants_the_module_to_promote_gets_that_from_far_away_too() -> None:
-    assert run(far_away(0.045), check_mode=True, promotion="program")["promotion"] == "program"
+    assert run(far_away(0.095), check_mode=True, promotion="program")["promotion"] == "program"
 
 
 @pytest.mark.parametrize("lost_orders", [0, 1])
@@ -2056,7 +2056,7 @@ def test_no_replica_is_promoted_for_the_leader_while_the_old_master_may_be_a_mas
 
 def test_a_far_away_host_that_may_not_raise_priorities_promotes_all_the_same() -> None:
     """Sentinel could not be made to choose the target. The module may come too late, and then it is moved again."""
-    world = far_away(0.040)
+    world = far_away(0.095)
     world.faults.append(Fault("refuse", "CONFIG SET replica-priority", error="NOPERM no permission", times=99))
     result = run(world, target=R)
     assert (result["outcome"], result["lossless"], masters(world)) == ("switched", True, [R]), result

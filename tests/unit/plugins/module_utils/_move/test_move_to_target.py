@@ -86,7 +86,7 @@ def test_where_this_host_was_too_slow_sentinel_moves_it_on() -> None:
     result = run(world, target=R)
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", R.as_result(), True)
     assert result["promotion"] == "sentinel"
-    assert result["promotion_reason"].startswith("Sentinel was faster than this host"), "nobody has asked for that"
+    assert result["promotion_reason"].startswith("Sentinel promoted another replica first"), "nobody has asked for that"
     assert world.lost() == 0
     assert {str(address): node.settings["replica-priority"] for address, node in world.nodes.items()} == {
         str(OM): "100",

@@ -1,0 +1,178 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Switchovers from a far or stalled host, with direct clients and a leader that would promote another replica."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterable
+
+import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from unit.builders import L0, L2, NAME, OM, R, S
+from unit.faults import Fault, Killed, text
+from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, named, prefer, run
+from unit.world import World
+
+DEMOTE = "REPLICAOF 10."
+TRIGGER = f"SENTINEL FAILOVER {NAME}"
+HELLO = f",{NAME},{R.host},{R.port},"
+PROMOTE = "REPLICAOF NO ONE"
+
+
+def at_distance(round_trip_s: float, far: Iterable[Address] = (), seed: int = 1) -> World:
+    world = World(seed, priorities={R: 110, S: 100})
+    prefer(world, S)
+    world.distance_s = dict.fromkeys(far or (*world.nodes, *world.sentinels), round_trip_s)
+    return world
+
+
+def assert_unharmed(world: World) -> None:
+    assert_never_split(world)
+    assert world.lost() == 0
+
+
+@pytest.mark.parametrize(("round_trip_s", "far"), [(0.04, ()), (0.08, ()), (0.08, (L0,)), (0.08, (L2,))])
+def test_far_module_promotes_in_six_round_trips_each_time(round_trip_s: float, far: tuple[Address, ...]) -> None:
+    world = at_distance(round_trip_s, far)
+    for target in (R, OM, R, OM):
+        result = run(world, target=target)
+        assert (result["promotion"], result["lossless"], masters(world)) == ("program", True, [target]), result
+        assert result["write_gap_ms"] < 6500 * round_trip_s
+        assert_unharmed(world)
+
+
+def test_far_module_promotes_when_it_resumes() -> None:
+    world = at_distance(0.08)
+    world.faults.append(Fault("kill_after", DEMOTE, OM))
+    killed(world, target=R)
+    world.advance(3.0)
+    result = run(world, target=R)
+    assert (result["plan"]["action"], result["promotion"], result["lossless"]) == ("finish", "program", True)
+    assert_unharmed(world)
+
+
+def test_hello_is_not_sent_if_an_unforeseen_epoch_makes_it_late() -> None:
+    world = at_distance(0.08)
+    world.sentinels[L0].current_epoch += 5
+    result = run(world, target=R)
+    assert (result["lossless"], masters(world), world.sent(HELLO)) == (True, [R], [])
+    assert_unharmed(world)
+
+
+@pytest.mark.parametrize(
+    ("kind", "head"), [("kill_after", 0), ("lose_after", 0), ("stall_after", 0), ("late", 0), ("split", 1)]
+)
+def test_one_fault_after_the_demotion_loses_nothing_at_a_distance(kind: str, head: int) -> None:
+    pattern = at_distance(0.08)
+    run(pattern, target=R)
+    sent = ["; ".join(map(text, commands)) for _at_s, _to, commands in pattern.exchanges]
+    for number in range(sent.index(TRIGGER), sent.index(PROMOTE) + 3):
+        world = at_distance(0.08)
+        world.faults.append(Fault(kind, "", skip=number, delay_s=0.3, head=head))
+        with contextlib.suppress(Killed):
+            assert_truthful(world, run(world, target=R))
+        assert_unharmed(world)
+
+
+@pytest.mark.parametrize("has_events", [True, False])
+def test_order_between_first_poll_and_hello_is_noticed(has_events: bool) -> None:
+    """The delay is too short to look like a stall."""
+    second_switchovers = 0
+    for seed in range(6):
+        world = at_distance(0.08, seed=seed)
+        world.faults.append(Fault("split", HELLO, L0, head=1, delay_s=0.095))
+        if not has_events:
+            world.faults.append(
+                Fault("run", TRIGGER, action=lambda it=world: it.at(it.now_s + 0.09, it.listeners.clear))
+            )
+        second_switchovers += "goes_on" in kinds(run(world, target=R))
+        assert_unharmed(world)
+    assert second_switchovers
+
+
+@pytest.mark.parametrize("round_trip_s", [0.0, 0.08])
+def test_hello_is_withdrawn_if_the_replica_is_cut_off_before_its_promotion(round_trip_s: float) -> None:
+    world = at_distance(round_trip_s)
+    world.faults.append(Fault("run", HELLO, L0, action=lambda: world.cut_off.add(R)))
+    result = run(world, target=R)
+    assert (result["outcome"], masters(world), named(world)) == ("aborted", [OM], {OM}), result
+    assert world.writes_refused_s < 8
+    assert_unharmed(world)
+
+
+@pytest.mark.parametrize(
+    ("round_trip_s", "far", "has_note"),
+    [(0.01, (), False), (0.02, (), True), (0.08, (), True), (0.08, (L2,), True), (0.15, (), True)],
+)
+def test_forecast_counts_the_round_trips(round_trip_s: float, far: tuple[Address, ...], has_note: bool) -> None:
+    world = at_distance(round_trip_s, far)
+    planned, gap_ms = run(world, check_mode=True, target=R), run(world, target=R)["write_gap_ms"]
+    assert gap_ms / 2 < planned["plan"]["expected_write_stop_ms"] < 2 * gap_ms
+    assert any("near the servers" in note for note in planned["notes"]) == has_note
+
+
+def without_persistence_on_the_preferred_replica() -> World:
+    world = at_distance(0.0)
+    for address in (OM, R):
+        world.nodes[address].settings["appendonly"] = "yes"
+    world.nodes[S].settings["save"] = ""
+    world.faults.append(Fault("stall_after", TRIGGER, delay_s=0.3))
+    return world
+
+
+def test_stall_does_not_promote_a_replica_without_persistence() -> None:
+    world = without_persistence_on_the_preferred_replica()
+    result = run(world)
+    assert (result["outcome"], result["promotion"], masters(world)) == ("switched", "sentinel", [R])
+    assert world.nodes[S].settings["replica-priority"] == "100"
+    assert not [note for note in result["notes"] if note.startswith("warning")]
+
+
+def test_run_warns_if_sentinel_cannot_be_kept_from_a_harmful_replica() -> None:
+    for priority, master in (("100", S), ("111", R)):
+        world = without_persistence_on_the_preferred_replica()
+        world.faults.append(Fault("refuse", "CONFIG SET", S, error="NOPERM no permission", times=99))
+        world.nodes[S].settings["replica-priority"] = priority
+        world.advance(11.0)
+        result = run(world)
+        assert (result["outcome"], masters(world)) == ("switched", [master])
+        warnings = [note for note in result["notes"] if note.startswith("warning")]
+        assert [f"give {S} a replica-priority above 110" in it for it in warnings] == [True] * (master == S)
+
+
+@pytest.mark.parametrize("stall_s", [22.0, 26.0, 30.0, 34.0])
+@pytest.mark.parametrize("kind", ["stall_after", "kill_after"])
+def test_promotion_long_after_the_hello_is_not_undone_by_sentinel(kind: str, stall_s: float) -> None:
+    world = at_distance(0.0)
+    world.faults.append(Fault(kind, HELLO, L0, delay_s=stall_s))
+    if kind == "kill_after":
+        killed(world, target=R)
+        world.advance(stall_s)
+    run(world, target=R)
+    assert_unharmed(world)
+
+
+@pytest.mark.parametrize("stall_s", [22.0, 26.0, 30.0, 34.0])
+def test_result_is_true_if_the_promotion_itself_is_held_up(stall_s: float) -> None:
+    world = at_distance(0.0)
+    world.faults.append(Fault("stall", PROMOTE, R, alone=True, delay_s=stall_s))
+    result = run(world, target=R)
+    world.advance(45.0)
+    assert not (result["lossless"] and world.lost())
+
+
+@pytest.mark.parametrize("word", [HELLO, PROMOTE])
+def test_replica_that_restarts_as_an_empty_master_is_demoted_before_another_is_promoted(word: str) -> None:
+    world = at_distance(0.0)
+
+    def restart() -> None:
+        world.restart(world.nodes[R], None, [("history-x", 0.0)])
+        # A full sync takes time, so the other replica keeps its data.
+        world.nodes[S].stuck = True
+
+    world.faults.append(Fault("run", word, alone=word == PROMOTE, action=restart))
+    result = run(world, target=R, timeout_s=5.0)
+    assert (result["lossless"], world.violations) == (False, [])
+    assert any(f"{S}, which still had every write, became the master" in note for note in result["notes"])
