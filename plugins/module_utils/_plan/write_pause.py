@@ -13,6 +13,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from .._model.address import Address
+from .._model.hello import LATEST_HELLO_MS
 from .._model.notes import warning
 from .._model.release import Release
 from .._model.replies import ClientRow
@@ -53,9 +54,8 @@ NOTABLE_PAUSE_MS = 100
 
 
 class RoundTrips(NamedTuple):
-    """The round trips from this host to the leading Sentinel, both masters, and the farthest Sentinel."""
+    """The round trips from this host to both masters, and to the farthest Sentinel."""
 
-    leader_ms: float = 0.0
     old_master_ms: float = 0.0
     new_master_ms: float = 0.0
     sentinels_ms: float = 0.0
@@ -66,10 +66,15 @@ class RoundTrips(NamedTuple):
         return max(self.new_master_ms, self.sentinels_ms)
 
     @property
+    def is_distant(self) -> bool:
+        """Return whether two round trips take half the time in which a Sentinel can promote, or more."""
+        return self.trigger_ms >= LATEST_HELLO_MS / 4
+
+    @property
     def in_pause_ms(self) -> int:
         """Return the sum for the six messages of the write pause (docs/internals/protocol.md)."""
-        demote_ms, announce_ms = (max(it, self.new_master_ms) for it in (self.old_master_ms, self.leader_ms))
-        return int(self.old_master_ms + max(self) + demote_ms + announce_ms + 2 * self.trigger_ms)
+        demote_ms = max(self.old_master_ms, self.new_master_ms)
+        return int(self.old_master_ms + max(self) + demote_ms + 3 * self.trigger_ms)
 
 
 def with_distance(plan: Plan, trips: RoundTrips, is_too_far_to_promote: bool = False) -> Plan:

@@ -9,16 +9,17 @@ This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 
 from ..._model.address import Address
-from ..._model.errors import failure
+from ..._model.errors import ServerError, failure
 from ..._model.hello import LATEST_HELLO_MS
 from ..._model.replies import Replication
 from ..._plan.fence import SURE_PART_OF_LEASE
 from ..._plan.plan import Plan
 from ..._plan.write_pause import RoundTrips
 from ..context import Run
-from .nodes import replications, role
+from .nodes import FAST_ANSWER_S, replications
 from .sentinels import SENTINEL_ANSWER_S, poll_sentinels
 
 FARTHEST_MS = LATEST_HELLO_MS - 10.0
@@ -36,9 +37,8 @@ def is_near(trips: RoundTrips) -> bool:
 def measure_round_trips(run: Run, plan: Plan) -> RoundTrips:
     """Time harmless queries. A busy host can cause slow replies, so the best of a few attempts counts."""
     queries = (
-        lambda: poll_sentinels(run, of=plan.leaders[:1]),
-        lambda: role(run, plan.old_master),
-        lambda: role(run, plan.replica_to_promote),
+        lambda: _ask_briefly(run, plan.old_master),
+        lambda: _ask_briefly(run, plan.replica_to_promote),
         lambda: poll_sentinels(run),
     )
     tries = []
@@ -53,6 +53,12 @@ def measure_round_trips(run: Run, plan: Plan) -> RoundTrips:
 def measure_sentinels_once(run: Run) -> RoundTrips:
     """Time one poll. This is for a run that must hurry, because writes are stopped already."""
     return RoundTrips(sentinels_ms=_took_ms(run, lambda: poll_sentinels(run)))
+
+
+def _ask_briefly(run: Run, node: Address) -> None:
+    # A later step names a node that does not answer.
+    with suppress(ServerError):
+        run.pool.node(node).query("INFO", "cpu", timeout_s=FAST_ANSWER_S)
 
 
 def _took_ms(run: Run, query: Callable[[], object]) -> float:

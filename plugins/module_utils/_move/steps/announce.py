@@ -48,10 +48,12 @@ class TriggerChecks:
     Attributes:
         poll: The state of all Sentinels except the one that got the command.
         ineligible: Why the chosen replica must not be promoted. Empty if it is reachable and has not restarted.
+        has_rival: Whether another Sentinel was seen to begin a failover after ``poll``.
     """
 
     poll: SentinelPoll
     ineligible: str = ""
+    has_rival: bool = False
 
 
 def check_during_trigger(run: Run, plan: Plan, leader: Address, checks: TriggerChecks) -> None:
@@ -115,7 +117,7 @@ def announce_to_leader(
 def _end_failover(
     run: Run, plan: Plan, led: LedFailover, route: Routes, epoch: int, checks: TriggerChecks
 ) -> tuple[LedFailover, str]:
-    """Send the leader the hello between two polls, and check the replica again. Return as ``announce_to_leader``."""
+    """Send the leader the hello between two polls, and repeat the ``checks``. Return as ``announce_to_leader``."""
     replica, hello = plan.replica_to_promote, hellos(run, route, epoch)[led.leader]
     state_before = ""
 
@@ -129,7 +131,12 @@ def _end_failover(
         led.leader: replace(hello, commands=commands, parse=parse),
         replica: _run_id_question(run, replica),
     }
-    answers = run.pool.exchange(messages)
+    # From far away, a failover that began just after the last poll could promote before this run's hello ends it.
+    others = [it for it in run.sentinels if it != led.leader and run.round_trips.is_distant]
+    answers = run.pool.exchange({**messages, **poll_messages(run, others)})
+    checks.has_rival = any(
+        isinstance(it, SentinelReply) and it.entry.failover_in_progress for it in map(answers.get, others)
+    )
     checks.ineligible = _why_ineligible(run, replica, answers[replica])
     if not accepted_by(run, route, answers, epoch, replica):
         return led, f"Sentinel {led.leader} did not accept the announcement of the new master"

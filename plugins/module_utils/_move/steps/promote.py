@@ -43,7 +43,7 @@ def promote_candidate(
 
 
 def promote_after_checks(run: Run, plan: Plan, demotion: Demotion, leader: Address, epoch: int) -> Promotion | None:
-    """Do the same as ``promote_candidate`` after a stall or a failed query, but first ask every server again."""
+    """Do the same as ``promote_candidate`` after a stall or a failed check, but first ask every server again."""
     with run.step(PROMOTE):
         return promote_announced(run, plan, demotion, leader, epoch, is_untouched=not demotion.candidate_is_master)
 

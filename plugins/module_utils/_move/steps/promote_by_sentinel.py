@@ -18,7 +18,7 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run
 from ..faults.announced_not_promoted import after_late_hello, has_ended_by_hello
-from ..faults.crash import keep_data_if_crashed
+from ..faults.crash import demote_if_restarted, keep_data_if_crashed
 from ..faults.restart_fence import fence_if_restarted
 from ..faults.stalled_leader import (
     announce_for_leader,
@@ -78,7 +78,7 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
             if now == "master" and not by_polls and not has_restarted(run, plan.replica_to_promote):
                 return _promoted(run, plan.replica_to_promote, led, watch.helped)
             # A restart can be so quick that no query fails.
-            restarted = demotion is not None and _fence_restarted(run, plan, led, answers=now is not None)
+            restarted = demotion is not None and _fence_restarted(run, plan, led, now)
             may_have_crashed = restarted or (answered and now is None)
             if run.clock.now_s() >= poll_at_s or may_have_crashed:
                 poll_at_s = run.clock.now_s() + (SENTINEL_POLL_S if led.hello_epoch is None else HELLO_POLL_S)
@@ -95,13 +95,17 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
     )
 
 
-def _fence_restarted(run: Run, plan: Plan, led: LedFailover, answers: bool) -> bool:
+def _fence_restarted(run: Run, plan: Plan, led: LedFailover, planned_role: str | None) -> bool:
     """Block writes on the replica that Sentinel is promoting if it has just restarted. Return whether it has.
 
-    ``answers`` says whether the planned replica is reachable. If not, that replica is not queried again.
+    ``planned_role`` is the role of the planned replica, or ``None`` if it is unreachable and is not to be queried
+    again. If it has restarted as a master and Sentinel promotes another replica, it is demoted.
     """
     chosen = chosen_replica(run, led) or plan.replica_to_promote
-    return (answers or not run.same_now(chosen, plan.replica_to_promote)) and fence_if_restarted(run, chosen)
+    is_planned = run.same_now(chosen, plan.replica_to_promote)
+    if planned_role == "master" and not is_planned and keep_data_if_crashed(run, plan):
+        demote_if_restarted(run, plan.replica_to_promote, chosen)
+    return (planned_role is not None or not is_planned) and fence_if_restarted(run, chosen)
 
 
 def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, demotion: Demotion | None) -> None:

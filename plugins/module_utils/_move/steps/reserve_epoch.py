@@ -11,7 +11,7 @@ from __future__ import annotations
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
-from ..._model.hello import LATEST_HELLO_MS, Routes, routes_to
+from ..._model.hello import Routes, routes_to
 from ..._model.replies import parse_master_entry
 from ..._model.steps import RESERVE_EPOCH
 from ..._plan.plan import Plan
@@ -20,9 +20,6 @@ from ..commands.hello import other_sentinels, reserve_on_all
 from ..context import Run
 from ..queries.sentinels import SENTINEL_ANSWER_S, poll_sentinels
 from ..values import ReservedEpoch, SentinelPoll
-
-NEEDS_SPARE_EPOCH_MS = LATEST_HELLO_MS / 4
-"""From this round trip on, a second one between trigger and hello would leave little time for a busy host."""
 
 
 def reserve_ahead(run: Run, plan: Plan, leader: Address, poll: SentinelPoll) -> ReservedEpoch | None:
@@ -59,7 +56,7 @@ def spare_epoch(run: Run, leader: Address) -> int | None:
     All masters share the counter, so the next epoch follows the highest of theirs. The leader takes one more if it has
     heard of a reservation, by this run or the previous one.
     """
-    if run.round_trips.trigger_ms < NEEDS_SPARE_EPOCH_MS:
+    if not run.round_trips.is_distant:
         return None
     try:
         rows = run.pool.sentinel(leader).query("SENTINEL", "MASTERS", timeout_s=SENTINEL_ANSWER_S)

@@ -83,7 +83,7 @@ def by_module(
     if obstacle or led.hello_epoch is None:
         run.record.explain_promotion(f"it was left to Sentinel: {obstacle}")
         return by_sentinel(run, plan, leaders, None, demotion, led)
-    if checks.ineligible or has_stalled(run, led):
+    if checks.ineligible or checks.has_rival or has_stalled(run, led):
         promotion = promote_after_checks(run, plan, demotion, led.leader, led.hello_epoch)
     else:
         others = other_sentinels(routes, led.leader)

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
-from unit.builders import L0, L2, NAME, OM, R, S
+from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.faults import Fault, Killed, text
 from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, named, prefer, run
 from unit.world import World
@@ -90,6 +90,18 @@ def test_order_between_first_poll_and_hello_is_noticed(has_events: bool) -> None
         second_switchovers += "goes_on" in kinds(run(world, target=R))
         assert_unharmed(world)
     assert second_switchovers
+
+
+@pytest.mark.parametrize("after_s", [0.001, 0.04, 0.081, 0.12])
+def test_failover_that_begins_between_trigger_and_promotion_loses_nothing(after_s: float) -> None:
+    world = at_distance(0.08)
+
+    def begin_soon() -> None:
+        world.at(world.now_s + after_s, lambda: world.start_failover(world.sentinels[L1]))
+
+    world.faults.append(Fault("run", TRIGGER, action=begin_soon))
+    run(world, target=R)
+    assert_unharmed(world)
 
 
 @pytest.mark.parametrize("round_trip_s", [0.0, 0.08])
@@ -176,3 +188,12 @@ def test_replica_that_restarts_as_an_empty_master_is_demoted_before_another_is_p
     result = run(world, target=R, timeout_s=5.0)
     assert (result["lossless"], world.violations) == (False, [])
     assert any(f"{S}, which still had every write, became the master" in note for note in result["notes"])
+
+
+@pytest.mark.parametrize("round_trip_s", [0.0, 0.08])
+def test_writes_to_a_restarted_replica_are_reported_if_sentinel_promotes_another(round_trip_s: float) -> None:
+    world = at_distance(round_trip_s)
+    world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(world.nodes[R], None, [("history-x", 0.0)])))
+    result = run(world, target=R)
+    assert world.lost() > 0
+    assert result["lossless"] is False
