@@ -16,3 +16,5 @@ bugfixes:
   - failover, drain - a chosen replica that restarts as an empty master is demoted before another node is promoted.
   - failover, drain - if the chosen replica stops answering just before its promotion is sent, the switchover is rolled
     back within seconds instead of leaving no master until Sentinel fails over.
+  - failover, drain - before Redis 6.2.6, a switchover was aborted at a round trip of 150 ms, because a query during the
+    write pause had less time than that.

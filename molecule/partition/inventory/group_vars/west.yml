@@ -25,13 +25,14 @@ cases:
     outcome: unknown
     error: promotion_timeout
     # Sentinel fails over by itself about when the timeout ends. On a busy host the module has left the promotion to Sentinel from the start.
-    or: [[unknown, promotion_in_doubt], [incomplete, left_to_do]]
+    # Or it has stalled after the hello, asks the target before it sends the promotion, and so can roll back.
+    or: [[unknown, promotion_in_doubt], [incomplete, left_to_do], [aborted, trigger_refused]]
     gap_s: 40
   - case: {name: target lost before the hello, step: announce, cut: controller, host: target, options: {timeout: 6}}
     outcome: incomplete
     error: left_to_do
-    # If the cut is made so quickly that the leader still gets the hello in time, it ends as the case before.
-    or: [[unknown, promotion_timeout], [unknown, promotion_in_doubt]]
+    # If the cut is made so quickly that the leader still gets the hello in time, the run rolls back. After a late hello it ends as the case before.
+    or: [[aborted, trigger_refused], [unknown, promotion_timeout], [unknown, promotion_in_doubt]]
     gap_s: 40
   - case: {name: target lost while the others follow, step: follow, cut: controller, host: target, options: {timeout: 6}}
     outcome: incomplete

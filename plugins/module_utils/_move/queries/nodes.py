@@ -83,10 +83,12 @@ def wait_applied(
     behind = dict.fromkeys(addresses, NOT_ASKED)
     if not behind:
         return behind
+    # A query that has less than a round trip always fails, and costs the connection.
+    shortest_s = 2 * max(run.round_trips) / 1000
     for wait in run.polling_loop(FAST_POLL_S, deadline_s=deadline_s, strict=True):
         left_s = deadline_s - run.clock.now_s()
         meanwhile()
-        answers = replications(run, tuple(behind), min(left_s, FAST_ANSWER_S))
+        answers = replications(run, tuple(behind), min(max(left_s, shortest_s), FAST_ANSWER_S))
         # In the last round a node may not have enough time to answer. Then its earlier reason stays.
         cut_short = left_s < FAST_ANSWER_S
         behind = {

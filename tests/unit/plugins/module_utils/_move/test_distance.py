@@ -43,6 +43,17 @@ def test_far_module_promotes_in_six_round_trips_each_time(round_trip_s: float, f
         assert_unharmed(world)
 
 
+def test_fence_by_settings_keeps_its_connections_at_a_distance() -> None:
+    world = World(1, modern=False)
+    world.distance_s = dict.fromkeys((*world.nodes, *world.sentinels), 0.15)
+    seen = []
+    for word in ("min-replicas-to-write 2000", DEMOTE):
+        world.faults.append(Fault("run", word, OM, action=lambda: seen.append(list(world.nodes[R].connections))))
+    assert run(world, target=R)["outcome"] == "switched"
+    at_fence, at_demotion = seen
+    assert at_fence == at_demotion != []
+
+
 def test_far_module_promotes_when_it_resumes() -> None:
     world = at_distance(0.08)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
