@@ -4,7 +4,8 @@
 ---
 minor_changes:
   - failover, drain - the module now promotes the replica itself up to a round trip of 90 ms instead of 35 ms, which
-    shortens the write pause from a distant controller.
+    shortens the write pause from a distant controller. From 25 ms on it first raises the other replicas' priorities,
+    which takes up to 10 s.
   - failover - the forecast of the write pause includes the measured round trips, and a note says if they cause most of it.
 bugfixes:
   - failover, drain - if the controller stalled, Sentinel could promote a replica that does more harm than the chosen

@@ -229,6 +229,21 @@ def fenced_overrides(move: Move) -> tuple[PriorityOverride, ...]:
     return tuple(it for it in move.priority_overrides if it.address in move.lagging or not will_do)
 
 
+def with_single_choice(snapshot: Snapshot, plan: Plan) -> Plan:
+    """Return a fenced plan in which Sentinel, too, can choose only the planned replica, if priorities can ensure that.
+
+    A long link may hold the hello up until the leader has promoted, and then drop. If the hello names another replica
+    than the leader chose, nobody corrects that, and the writes to the promoted one are lost.
+    """
+    priorities = dict(plan.priorities)
+    rivals = [it for it in plan.other_candidates if priorities[it] <= priorities[plan.replica_to_promote]]
+    can_steer = all(any(snapshot.rows(it)) and may(snapshot.node(it), SETTING_COMMANDS) for it in rivals)
+    if plan.promotion != PromotedBy.MODULE or not can_steer:
+        return plan
+    overrides = (*plan.priority_overrides, *(PriorityOverride(it, priorities[it]) for it in rivals))
+    return replace(plan, priority_overrides=overrides, any_candidate=False)
+
+
 def _precautionary_overrides(move: Move) -> list[PriorityOverride]:
     """Return the priorities to raise on lagging replicas that Sentinel already ranks behind the replica to promote.
 

@@ -49,16 +49,19 @@ TOO_SLOW_TO_ANNOUNCE_MS = 150
 
 Sentinel then promotes the replica itself, which is slower.
 """
+SETTINGS_FENCE_TRIPS = 5
+"""The further round trips of a fence by settings, behind which the offset still moves."""
 NOTABLE_PAUSE_MS = 100
 """A shorter pause is not worth running the module elsewhere."""
 
 
 class RoundTrips(NamedTuple):
-    """The round trips from this host to both masters, and to the farthest Sentinel."""
+    """The round trips from this host to both masters, to the farthest Sentinel, and to the farthest other candidate."""
 
     old_master_ms: float = 0.0
     new_master_ms: float = 0.0
     sentinels_ms: float = 0.0
+    candidates_ms: float = 0.0
 
     @property
     def trigger_ms(self) -> float:
@@ -74,12 +77,15 @@ class RoundTrips(NamedTuple):
     def in_pause_ms(self) -> int:
         """Return the sum for the six messages of the write pause (docs/internals/protocol.md)."""
         demote_ms = max(self.old_master_ms, self.new_master_ms)
-        return int(self.old_master_ms + max(self) + demote_ms + 3 * self.trigger_ms)
+        # A replica that is farther away than its master has seldom caught up when it is first asked.
+        catch_up_ms = max(self) + max(0.0, self.candidates_ms - self.old_master_ms)
+        return int(self.old_master_ms + catch_up_ms + demote_ms + 3 * self.trigger_ms)
 
 
 def with_distance(plan: Plan, trips: RoundTrips, is_too_far_to_promote: bool = False) -> Plan:
     """Add the round trips to the plan's expected write pause, with a note if they cause most of a notable pause."""
-    wait_ms = max(0, trips.in_pause_ms - LOOPBACK_TRIPS_MS)
+    further_ms = int(SETTINGS_FENCE_TRIPS * trips.old_master_ms) if plan.fence == FenceKind.MIN_REPLICAS else 0
+    wait_ms = max(0, trips.in_pause_ms + further_ms - LOOPBACK_TRIPS_MS)
     pause_ms = plan.write_pause_ms + wait_ms
     note = (
         f"a round trip from this host to the servers takes up to {max(trips):.0f} ms, which causes most of the expected"

@@ -28,6 +28,7 @@ from ..queries.nodes import FAST_ANSWER_S, replica_roles, replications, role
 from ..queries.sentinels import SENTINEL_ANSWER_S, leader_events, may_soon_replace_master, poll_sentinels
 from ..values import Demotion, LedFailover, Promotion, SentinelPoll
 from .crash import keep_data_if_crashed
+from .cut_off import raise_if_cut_off
 
 POLL_S = 0.02
 EVENTS_WAIT_S = 1.0
@@ -147,6 +148,7 @@ def promote_announced(
             run.announced_not_promoted = attempts.node
             return None
         wait.pending = f"a Sentinel reports {plan.replica_to_promote}, and no node is seen to be a master"
+    raise_if_cut_off(run, plan, is_demoted=True)
     raise failure(
         "promotion_timeout",
         f"a Sentinel reports {plan.replica_to_promote},"

@@ -10,10 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from ..._model.address import Address
 from ..._model.errors import ServerError, failure
 from ..._model.hello import LATEST_HELLO_MS
+from ..._model.notes import warning
 from ..._model.replies import Replication
 from ..._plan.fence import SURE_PART_OF_LEASE
 from ..._plan.plan import Plan
@@ -24,14 +26,16 @@ from .sentinels import SENTINEL_ANSWER_S, poll_sentinels
 
 FARTHEST_MS = LATEST_HELLO_MS - 10.0
 """The longest round trip at which the module promotes. The rest is for its own work, and for the Sentinels' disks."""
+FARTHEST_UNSTEERED_MS = 35.0
+"""The same if Sentinel could choose another replica, so that a late hello can do harm."""
 NEGLIGIBLE_MS = 3.0
 MEASUREMENTS = 5
 USUAL_MEASUREMENTS = 3
 
 
-def is_near(trips: RoundTrips) -> bool:
-    """Return whether the hello can reach the leading Sentinel before that orders a promotion."""
-    return trips.trigger_ms <= FARTHEST_MS
+def farthest_ms(plan: Plan) -> float:
+    """Return the longest round trip at which the module promotes the replica of this plan."""
+    return FARTHEST_UNSTEERED_MS if plan.any_candidate else FARTHEST_MS
 
 
 def measure_round_trips(run: Run, plan: Plan) -> RoundTrips:
@@ -40,14 +44,27 @@ def measure_round_trips(run: Run, plan: Plan) -> RoundTrips:
         lambda: _ask_briefly(run, plan.old_master),
         lambda: _ask_briefly(run, plan.replica_to_promote),
         lambda: poll_sentinels(run),
+        lambda: run.pool.gather(plan.other_candidates, lambda it: _ask_briefly(run, it)),
     )
     tries = []
     for attempt in range(1, MEASUREMENTS + 1):
         tries.append([_took_ms(run, query) for query in queries])
         best = RoundTrips(*map(min, zip(*tries)))
-        if max(best) < NEGLIGIBLE_MS or (attempt >= USUAL_MEASUREMENTS and is_near(best)):
+        if max(best) < NEGLIGIBLE_MS or (attempt >= USUAL_MEASUREMENTS and best.trigger_ms <= FARTHEST_MS):
             break
     return best
+
+
+def warn_of_slow_replicas(plan: Plan, trips: RoundTrips) -> Plan:
+    """Return ``plan``, with a warning if the replica to promote never answered as quickly as the write pause needs."""
+    if round(trips.new_master_ms) < 1000 * FAST_ANSWER_S:
+        return plan
+    text = warning(
+        f"{plan.replica_to_promote} did not answer this host within {1000 * FAST_ANSWER_S:g} ms, so a switchover from"
+        " here is likely to be refused as if that replica lagged. This host may be too far away, or the replica busy.",
+        "Run the module on a host near the servers.",
+    )
+    return replace(plan, notes=(*plan.notes, text))
 
 
 def measure_sentinels_once(run: Run) -> RoundTrips:

@@ -12,6 +12,7 @@ from ..._client.connection import Client
 from ..._client.lock import earlier_holder
 from ..._model.errors import failure
 from ..._model.replies import ClientRow, parse_client_list
+from ..._plan.plan import Action
 from ..context import Run
 
 
@@ -28,10 +29,15 @@ def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
     own = int(client.query("CLIENT", "ID"))
     rows = parse_client_list(client.query("CLIENT", "LIST"))
     if other := earlier_holder(rows, own):
+        is_unfinished = run.record.plan is not None and run.record.plan.action == Action.FINISH
+        urgent = (
+            ". Its switchover is unfinished, so writes may be failing. If that run has ended, as after a dropped VPN,"
+            f" do not wait: send CLIENT KILL ID {other.id} to {client.address}, and run again"
+        )
         raise failure(
             "another_run",
             f"another run of the module is moving {run.request.master_name}: its connection to {client.address}"
-            f" comes from {other.address} and is {other.age_s} s old",
+            f" comes from {other.address} and is {other.age_s} s old{urgent if is_unfinished else ''}",
             connection=other.id,
             node=client.address,
         )

@@ -17,9 +17,10 @@ from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.decide import decide
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Action, Plan
+from ..._plan.strategies import with_single_choice
 from ..._plan.write_pause import with_distance
 from ..context import Run
-from ..queries.latency import FARTHEST_MS, is_near, measure_round_trips, refuse_if_too_far
+from ..queries.latency import farthest_ms, measure_round_trips, refuse_if_too_far, warn_of_slow_replicas
 from ..queries.logins import check_logins
 
 
@@ -35,8 +36,10 @@ def make_plan(run: Run, began_s: float) -> Plan:
         plan = decide(run.snapshot, run.request, run.unsubscribed or ())
         if plan.action == Action.MOVE and plan.strategy == Strategy.FENCED:
             run.round_trips = measure_round_trips(run, plan)
+            plan = with_single_choice(run.snapshot, plan) if run.round_trips.is_distant else plan
             adapted = _by_sentinel_if_far(run, plan)
             plan = with_distance(adapted, run.round_trips, adapted.promotion != plan.promotion)
+            plan = warn_of_slow_replicas(plan, run.round_trips)
         if plan.action == Action.MOVE and plan.strategy != Strategy.PLAIN:
             check_logins(run, plan)
         if plan.action == Action.MOVE and plan.fence == FenceKind.PAUSE:
@@ -50,11 +53,13 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
 
     The module can promote the replica itself only if it gets there before Sentinel's own failover does.
     """
-    if plan.promotion != PromotedBy.MODULE or run.request.promotion != AUTO or is_near(run.round_trips):
+    is_near = run.round_trips.trigger_ms <= farthest_ms(plan)
+    if plan.promotion != PromotedBy.MODULE or run.request.promotion != AUTO or is_near:
         return plan
     why = (
         f"this host's latency is too high: a round trip takes {run.round_trips.trigger_ms:.0f} ms,"
-        f" and the module promotes only up to {FARTHEST_MS:g} ms"
+        f" and the module promotes only up to {farthest_ms(plan):g} ms"
+        + (" where it cannot steer Sentinel by replica-priority" if plan.any_candidate else "")
     )
     try:
         other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.unsubscribed or ())

@@ -18,6 +18,7 @@ from ..._model.steps import PROBE
 from ..._model.strategy import PromotedBy
 from ..._plan.decide import decide
 from ..._plan.plan import Plan, PriorityOverride
+from ..._plan.strategies import with_single_choice
 from ..._plan.write_pause import with_distance
 from ..._state.markers import OVERRIDE_PRIORITY
 from ..context import Run
@@ -69,6 +70,7 @@ def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | No
         return None  # The error that is known already names the replica that would suit best.
     if other.strategy != plan.strategy:
         return None
+    other = with_single_choice(snapshot, other) if run.round_trips.is_distant else other
     other = with_distance(other, run.round_trips)
     run.snapshot, run.request = snapshot, request
     run.note(f"{other.new_master} is promoted in place of {plan.new_master}: {refused.message}")

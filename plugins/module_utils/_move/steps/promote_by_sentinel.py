@@ -19,6 +19,7 @@ from ..._plan.plan import Plan
 from ..context import Run
 from ..faults.announced_not_promoted import after_late_hello, has_ended_by_hello
 from ..faults.crash import demote_if_restarted, keep_data_if_crashed
+from ..faults.cut_off import raise_if_cut_off
 from ..faults.restart_fence import fence_if_restarted
 from ..faults.stalled_leader import (
     announce_for_leader,
@@ -71,7 +72,7 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
     by_polls = led.hello_epoch is not None or (demotion is not None and demotion.candidate_is_master)
     watch = _PromotionWait(led, run.clock.now_s() + LEADER_SILENCE_S)
     poll_at_s = run.clock.now_s() + (0.0 if by_polls else 2 * SENTINEL_POLL_S)
-    answered = True
+    answered = is_heard = True
     with run.step(PROMOTE):
         for wait in run.polling_loop(PROMOTION_POLL_S, run.request.timeout_s, strict=True):
             now = role(run, plan.replica_to_promote)
@@ -83,11 +84,17 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
             if run.clock.now_s() >= poll_at_s or may_have_crashed:
                 poll_at_s = run.clock.now_s() + (SENTINEL_POLL_S if led.hello_epoch is None else HELLO_POLL_S)
                 poll = _poll_during_promotion(run, plan, guard=may_have_crashed and demotion is not None)
+                is_heard = bool(poll.replies)
                 _act_on(run, plan, watch, poll, demotion)
                 if watch.is_over:
                     return watch.promotion
             answered = now is not None
-            wait.pending = f"Sentinel {led.leader} leads the failover, and no Sentinel reports a new master yet"
+            wait.pending = (
+                f"Sentinel {led.leader} leads the failover, and no Sentinel reports a new master yet"
+                if is_heard
+                else "no Sentinel answers this host"
+            )
+    raise_if_cut_off(run, plan, is_demoted=demotion is not None)
     raise failure(
         "promotion_timeout",
         f"no Sentinel reported a new master within {run.request.timeout_s:g} s,"

@@ -82,6 +82,8 @@ def by_module(
     led, obstacle = announce_to_leader(run, plan, led, routes, checks, reserved)
     if obstacle or led.hello_epoch is None:
         run.record.explain_promotion(f"it was left to Sentinel: {obstacle}")
+        if run.round_trips.is_distant:
+            run.note(f"the write pause may exceed its forecast, because the run had to wait for Sentinel: {obstacle}")
         return by_sentinel(run, plan, leaders, None, demotion, led)
     if checks.ineligible or checks.has_rival or has_stalled(run, led):
         promotion = promote_after_checks(run, plan, demotion, led.leader, led.hello_epoch)

@@ -6,11 +6,14 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Iterable
 
 import pytest
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.lock import LOCK_NAME
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from unit.builders import L0, L1, L2, NAME, OM, R, S
+from unit.fake_connection import FakePool
 from unit.faults import Fault, Killed, text
 from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, named, prefer, run
 from unit.world import World
@@ -25,6 +28,13 @@ def at_distance(round_trip_s: float, far: Iterable[Address] = (), seed: int = 1)
     world = World(seed, priorities={R: 110, S: 100})
     prefer(world, S)
     world.distance_s = dict.fromkeys(far or (*world.nodes, *world.sentinels), round_trip_s)
+    return world
+
+
+def unsteered(seed: int = 1) -> World:
+    """At 80 ms, with a user that cannot keep Sentinel from the other replica. With a target, the module still promotes."""
+    world = at_distance(0.08, seed=seed)
+    world.faults.append(Fault("refuse", "CONFIG SET replica-priority", S, error="NOPERM no permission", times=99))
     return world
 
 
@@ -54,6 +64,27 @@ def test_fence_by_settings_keeps_its_connections_at_a_distance() -> None:
     assert at_fence == at_demotion != []
 
 
+@pytest.mark.parametrize("round_trip_s", [0.03, 0.08])
+def test_link_that_delays_the_hello_and_then_drops_loses_nothing(round_trip_s: float) -> None:
+    world = at_distance(round_trip_s)
+    world.faults.append(Fault("split", HELLO, L0, delay_s=0.5))
+    world.faults.append(
+        Fault(
+            "run", TRIGGER, action=lambda: world.at(world.now_s + 0.4, lambda: world.cut_off.update(world.distance_s))
+        )
+    )
+    assert run(world, target=R, timeout_s=5.0)["failed"]
+    world.advance(45.0)
+    assert_unharmed(world)
+
+
+def test_far_module_leaves_the_promotion_to_a_sentinel_that_it_cannot_steer() -> None:
+    world = unsteered()
+    world.nodes[R].settings["replica-priority"] = "100"
+    world.advance(11.0)
+    assert run(world, check_mode=True)["promotion"] == "sentinel"
+
+
 def test_far_module_promotes_when_it_resumes() -> None:
     world = at_distance(0.08)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -69,6 +100,7 @@ def test_hello_is_not_sent_if_an_unforeseen_epoch_makes_it_late() -> None:
     world.sentinels[L0].current_epoch += 5
     result = run(world, target=R)
     assert (result["lossless"], masters(world), world.sent(HELLO)) == (True, [R], [])
+    assert any("may exceed its forecast" in note for note in result["notes"])
     assert_unharmed(world)
 
 
@@ -76,12 +108,12 @@ def test_hello_is_not_sent_if_an_unforeseen_epoch_makes_it_late() -> None:
     ("kind", "head"), [("kill_after", 0), ("lose_after", 0), ("stall_after", 0), ("late", 0), ("split", 1)]
 )
 def test_one_fault_after_the_demotion_loses_nothing_at_a_distance(kind: str, head: int) -> None:
-    pattern = at_distance(0.08)
+    pattern = unsteered()
     run(pattern, target=R)
     sent = ["; ".join(map(text, commands)) for _at_s, _to, commands in pattern.exchanges]
     for number in range(sent.index(TRIGGER), sent.index(PROMOTE) + 3):
-        world = at_distance(0.08)
-        world.faults.append(Fault(kind, "", skip=number, delay_s=0.3, head=head))
+        world = unsteered()
+        world.faults.insert(0, Fault(kind, "", skip=number, delay_s=0.3, head=head))
         with contextlib.suppress(Killed):
             assert_truthful(world, run(world, target=R))
         assert_unharmed(world)
@@ -92,7 +124,7 @@ def test_order_between_first_poll_and_hello_is_noticed(has_events: bool) -> None
     """The delay is too short to look like a stall."""
     second_switchovers = 0
     for seed in range(6):
-        world = at_distance(0.08, seed=seed)
+        world = unsteered(seed)
         world.faults.append(Fault("split", HELLO, L0, head=1, delay_s=0.095))
         if not has_events:
             world.faults.append(
@@ -105,7 +137,7 @@ def test_order_between_first_poll_and_hello_is_noticed(has_events: bool) -> None
 
 @pytest.mark.parametrize("after_s", [0.001, 0.04, 0.081, 0.12])
 def test_failover_that_begins_between_trigger_and_promotion_loses_nothing(after_s: float) -> None:
-    world = at_distance(0.08)
+    world = unsteered()
 
     def begin_soon() -> None:
         world.at(world.now_s + after_s, lambda: world.start_failover(world.sentinels[L1]))
@@ -127,13 +159,35 @@ def test_hello_is_withdrawn_if_the_replica_is_cut_off_before_its_promotion(round
 
 @pytest.mark.parametrize(
     ("round_trip_s", "far", "has_note"),
-    [(0.01, (), False), (0.02, (), True), (0.08, (), True), (0.08, (L2,), True), (0.15, (), True)],
+    [(0.01, (), False), (0.02, (), True), (0.08, (), True), (0.08, (L2,), True), (0.15, (), True), (0.15, (S,), True)],
 )
 def test_forecast_counts_the_round_trips(round_trip_s: float, far: tuple[Address, ...], has_note: bool) -> None:
     world = at_distance(round_trip_s, far)
     planned, gap_ms = run(world, check_mode=True, target=R), run(world, target=R)["write_gap_ms"]
     assert gap_ms / 2 < planned["plan"]["expected_write_stop_ms"] < 2 * gap_ms
     assert any("near the servers" in note for note in planned["notes"]) == has_note
+
+
+def test_dry_run_warns_if_the_replica_is_too_far_for_a_switchover() -> None:
+    world = at_distance(0.3, (R,))
+    assert any("likely to be refused" in note for note in run(world, check_mode=True, target=R)["notes"])
+    assert run(world, target=R)["outcome"] == "refused"
+
+
+@pytest.mark.parametrize("word", [HELLO, PROMOTE])
+def test_run_that_loses_its_network_says_so_and_the_next_one_gets_past_its_lock(word: str) -> None:
+    world = at_distance(0.04)
+    world.faults.append(
+        Fault("run", word, alone=word == PROMOTE, action=lambda: world.cut_off.update(world.distance_s))
+    )
+    assert f"may have lost its network; {OM} was demoted" in run(world, target=R, timeout_s=5.0)["msg"]
+    world.cut_off.clear()
+    if word == PROMOTE:
+        FakePool(world).lock(OM).set_name(LOCK_NAME)
+        (command,) = re.findall(f"do not wait: send (.*?) to {OM}", run(world, target=R)["msg"])
+        FakePool(world).node(OM).query(*command.split())
+    assert run(world, target=R)["outcome"] == ("switched" if word == PROMOTE else "unchanged")
+    assert_unharmed(world)
 
 
 def without_persistence_on_the_preferred_replica() -> World:
