@@ -390,7 +390,7 @@ SECTIONS = (
                 "Another run is working on this master. Its lock is an open connection to a node.",
                 "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`, unless that is 0; `remedy` "
                 "ends it at once.",
-                "Wait until that run has ended, and check with topology_info before you run again. If the host of "
+                "If that run is alive, wait for it, and check with topology_info before you rerun. If the host of "
                 "that run is gone, the node closes the connection by itself after twice tcp-keepalive (600 s unless "
                 "it is set; never if it is 0). To close it at once, send CLIENT KILL ID {connection} to {node}.",
             ),

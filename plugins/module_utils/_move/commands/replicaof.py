@@ -39,7 +39,7 @@ def repoint_if_safe(run: Run, plan: Plan, address: Address, master: Address) -> 
     ``REPLICAOF`` succeeded.
     """
     try:
-        now = replication(run, address, timeout_s=FAST_ANSWER_S)
+        now = replication(run, address, timeout_s=FAST_ANSWER_S + 2 * max(run.round_trips) / 1000)
     except ServerError as error:
         run.note(
             f"{address} could not be told to follow {master} ({error.message}); Sentinel will reconfigure it later"

@@ -168,6 +168,11 @@ def test_forecast_counts_the_round_trips(round_trip_s: float, far: tuple[Address
     assert any("near the servers" in note for note in planned["notes"]) == has_note
 
 
+def test_very_distant_replica_is_told_to_follow() -> None:
+    world = at_distance(0.3, (S,))
+    assert (run(world, target=R)["outcome"], world.nodes[S].master) == ("switched", R)
+
+
 def test_dry_run_warns_if_the_replica_is_too_far_for_a_switchover() -> None:
     world = at_distance(0.3, (R,))
     assert any("likely to be refused" in note for note in run(world, check_mode=True, target=R)["notes"])
