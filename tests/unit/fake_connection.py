@@ -95,9 +95,15 @@ class FakeConnection:
         elif self.lost or not world.server(self._address).alive:
             self.lost = True
         elif self._arrives(fault, commands):
-            self._ready_at_s = world.clock_s() + world.latency_s
+            commands = self._rest_after_split(fault, commands) if fault.kind == "split" else commands
+            self._ready_at_s = world.clock_s() + world.latency_s + world.distance_s.get(self._address, 0.0)
             self._run(commands, fault if fault.kind == "refuse" else None)
             self._strike_after(fault)
+
+    def _rest_after_split(self, fault: Fault, commands: list[Command]) -> list[Command]:
+        self._run(commands[: fault.head])
+        self._world.advance(fault.delay_s)
+        return [] if self.lost else commands[fault.head :]
 
     def _arrives(self, fault: Fault, commands: list[Command]) -> bool:
         """Whether the server executes the commands now."""
@@ -119,6 +125,8 @@ class FakeConnection:
     def _strike_after(self, fault: Fault) -> None:
         if fault.kind == "kill_after":
             self._world.kill_module()
+        if fault.kind == "stall_after":
+            self._world.advance(fault.delay_s)
         if fault.kind == "die_after":
             self._world.server(self._address).alive = False
         self.lost = self.lost or fault.kind in ("lose_after", "die_after")

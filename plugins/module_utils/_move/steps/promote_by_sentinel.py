@@ -18,7 +18,8 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run
 from ..faults.announced_not_promoted import after_late_hello, has_ended_by_hello
-from ..faults.crash import keep_data_if_crashed
+from ..faults.crash import demote_if_restarted, keep_data_if_crashed
+from ..faults.cut_off import raise_if_cut_off
 from ..faults.restart_fence import fence_if_restarted
 from ..faults.stalled_leader import (
     announce_for_leader,
@@ -71,23 +72,29 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
     by_polls = led.hello_epoch is not None or (demotion is not None and demotion.candidate_is_master)
     watch = _PromotionWait(led, run.clock.now_s() + LEADER_SILENCE_S)
     poll_at_s = run.clock.now_s() + (0.0 if by_polls else 2 * SENTINEL_POLL_S)
-    answered = True
+    answered = is_heard = True
     with run.step(PROMOTE):
         for wait in run.polling_loop(PROMOTION_POLL_S, run.request.timeout_s, strict=True):
             now = role(run, plan.replica_to_promote)
             if now == "master" and not by_polls and not has_restarted(run, plan.replica_to_promote):
                 return _promoted(run, plan.replica_to_promote, led, watch.helped)
             # A restart can be so quick that no query fails.
-            restarted = demotion is not None and _fence_restarted(run, plan, led, answers=now is not None)
+            restarted = demotion is not None and _fence_restarted(run, plan, led, now)
             may_have_crashed = restarted or (answered and now is None)
             if run.clock.now_s() >= poll_at_s or may_have_crashed:
                 poll_at_s = run.clock.now_s() + (SENTINEL_POLL_S if led.hello_epoch is None else HELLO_POLL_S)
                 poll = _poll_during_promotion(run, plan, guard=may_have_crashed and demotion is not None)
+                is_heard = bool(poll.replies)
                 _act_on(run, plan, watch, poll, demotion)
                 if watch.is_over:
                     return watch.promotion
             answered = now is not None
-            wait.pending = f"Sentinel {led.leader} leads the failover, and no Sentinel reports a new master yet"
+            wait.pending = (
+                f"Sentinel {led.leader} leads the failover, and no Sentinel reports a new master yet"
+                if is_heard
+                else "no Sentinel answers this host"
+            )
+    raise_if_cut_off(run, plan, is_demoted=demotion is not None)
     raise failure(
         "promotion_timeout",
         f"no Sentinel reported a new master within {run.request.timeout_s:g} s,"
@@ -95,13 +102,17 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
     )
 
 
-def _fence_restarted(run: Run, plan: Plan, led: LedFailover, answers: bool) -> bool:
+def _fence_restarted(run: Run, plan: Plan, led: LedFailover, planned_role: str | None) -> bool:
     """Block writes on the replica that Sentinel is promoting if it has just restarted. Return whether it has.
 
-    ``answers`` says whether the planned replica is reachable. If not, that replica is not queried again.
+    ``planned_role`` is the role of the planned replica, or ``None`` if it is unreachable and is not to be queried
+    again. If it has restarted as a master and Sentinel promotes another replica, it is demoted.
     """
     chosen = chosen_replica(run, led) or plan.replica_to_promote
-    return (answers or not run.same_now(chosen, plan.replica_to_promote)) and fence_if_restarted(run, chosen)
+    is_planned = run.same_now(chosen, plan.replica_to_promote)
+    if planned_role == "master" and not is_planned and keep_data_if_crashed(run, plan):
+        demote_if_restarted(run, plan.replica_to_promote, chosen)
+    return (planned_role is not None or not is_planned) and fence_if_restarted(run, chosen)
 
 
 def _act_on(run: Run, plan: Plan, watch: _PromotionWait, poll: SentinelPoll, demotion: Demotion | None) -> None:
