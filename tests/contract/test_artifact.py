@@ -76,7 +76,7 @@ def built(folder: Path, environment: Mapping[str, str], without: str, **galaxy: 
         pytest.param("", ["database"], QUICK_CERTIFICATION, "", id="certification, nothing wrong"),
     ],
 )
-def test_each_of_galaxy_s_rules_is_applied(
+def test_archive_check_applies_galaxy_community_and_certification_rules(
     tmp_path: Path, environment: Mapping[str, str], without: str, tags: list[str], rules: Rules, said: str
 ) -> None:
     archive = built(tmp_path, environment, without, tags=tags)
@@ -96,7 +96,7 @@ def test_each_of_galaxy_s_rules_is_applied(
         pytest.param("galaxy: ", "Galaxy: ", ">=2.16.0", "ended with 1", id="a word that it does not know"),
     ],
 )
-def test_the_definition_for_awx_is_held_against_the_collection(
+def test_awx_execution_environment_check_rejects_faulty_definitions(
     tmp_path: Path, environment: Mapping[str, str], line: str, instead: str, floor: str, said: str
 ) -> None:
     awx = shutil.copytree(CHECKOUT / "awx", tmp_path / "awx")
@@ -111,7 +111,7 @@ def test_the_definition_for_awx_is_held_against_the_collection(
         judge_awx_environment(awx, floor, environment, tmp_path / "context")
 
 
-def test_all_that_is_wrong_is_told(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_archive_check_reports_all_failures_not_only_first(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def wrong(*_words: object) -> None:
         raise ArtifactError("use")
 

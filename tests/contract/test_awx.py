@@ -28,19 +28,19 @@ FIELD = {"id": "word", "label": "Word"}
 
 
 @pytest.mark.parametrize("name", SURVEYS)
-def test_awx_stores_the_survey(name: str) -> None:
+def test_survey_passes_awx_validation_rules(name: str) -> None:
     assert survey_errors(SURVEYS[name]) == []
 
 
 @pytest.mark.parametrize("kind", CREDENTIAL_TYPES, ids=lambda kind: str(kind["name"]))
-def test_awx_stores_the_credential_type(kind: dict[str, Any]) -> None:
+def test_credential_type_passes_awx_validation_rules(kind: dict[str, Any]) -> None:
     (play,) = DataLoader().load_from_file(str(AWX / "setup.yml"))
     (task,) = (task["awx.awx.credential_type"] for task in play["tasks"] if "awx.awx.credential_type" in task)
     assert credential_type_errors({**kind, "kind": task["kind"]}) == []
 
 
 @pytest.mark.parametrize("name", SURVEYS)
-def test_a_question_without_an_answer_leaves_the_value_of_the_inventory(name: str) -> None:
+def test_unanswered_survey_question_keeps_inventory_value_except_for_risky_options(name: str) -> None:
     """AWX gives the default to the job as an extra variable, even an empty text. That would override the inventory."""
     given = {key: value for key, value in survey_answers(name).items() if not key.startswith(("awx_", "tower_"))}
     asked = {question["variable"] for question in SURVEYS[name]["spec"]}
@@ -48,7 +48,7 @@ def test_a_question_without_an_answer_leaves_the_value_of_the_inventory(name: st
 
 
 @pytest.mark.parametrize("name", [*CHANGING, "workflow"])
-def test_a_playbook_that_moves_follows_every_answer_and_is_asked_what_a_window_needs(name: str) -> None:
+def test_surveys_ask_only_supported_variables_and_include_report_deadline_and_waivers(name: str) -> None:
     asked = {question["variable"] for question in SURVEYS[name]["spec"]}
     playbook = "failover" if name == "workflow" else name
     assert asked <= {variable for role in ("failover", "drain") for variable in followed(playbook, role) or ()}
@@ -58,7 +58,7 @@ def test_a_playbook_that_moves_follows_every_answer_and_is_asked_what_a_window_n
 
 
 @pytest.mark.parametrize("name", WORKFLOWS)
-def test_a_workflow_plans_the_job_that_it_runs_after_the_approval(name: str) -> None:
+def test_workflow_runs_plan_then_approval_then_same_playbook(name: str) -> None:
     plan, approval, job, *_report = WORKFLOWS[name]["nodes"]
     assert (plan.get("after"), approval["after"], job["after"]) == (None, plan["identifier"], approval["identifier"])
     assert not {"link"} & {*approval, *job}, "neither may follow a failure"
@@ -73,7 +73,7 @@ def test_a_workflow_plans_the_job_that_it_runs_after_the_approval(name: str) -> 
         assert planning["check"], "otherwise AWX ignores the node's job type"
 
 
-def test_a_launch_needs_no_answer_that_has_a_default_and_drops_what_is_not_asked() -> None:
+def test_api_launch_applies_survey_defaults_and_drops_unknown_variables() -> None:
     asked = {"sentinels": "192.0.2.11", "master_name": "mymaster"}
     variables = api_launch_variables("failover", **asked, expected_mastr="192.0.2.21:6379")
     assert (variables["accept_loss"], "expected_mastr" in variables) == ("false", False)
@@ -86,7 +86,7 @@ def test_a_launch_needs_no_answer_that_has_a_default_and_drops_what_is_not_asked
 
 
 @pytest.mark.parametrize("name", SURVEYS)
-def test_no_survey_demands_what_a_limit_selects(name: str) -> None:
+def test_no_survey_requires_sentinels_or_master_name(name: str) -> None:
     required = {question["variable"] for question in SURVEYS[name]["spec"] if question["required"]}
     assert not required & {"sentinels", "master_name", "drill_master_name"}
 
@@ -141,11 +141,11 @@ def test_extra_variables_are_written_as_awx_writes_them() -> None:
         ({**CHOICE, "default": "a\nb"}, "there are several defaults"),
     ],
 )
-def test_the_rules_find_a_wrong_question(change: dict[str, Any], fault: str) -> None:
+def test_survey_validator_rejects_invalid_question(change: dict[str, Any], fault: str) -> None:
     assert survey_errors({"name": "", "description": "", "spec": [{**QUESTION, **change}]}) == [f"wait: {fault}"]
 
 
-def test_the_rules_find_a_wrong_survey() -> None:
+def test_survey_validator_rejects_missing_description_and_empty_or_duplicate_questions() -> None:
     assert survey_errors({"name": "", "spec": [QUESTION]}) == ["description is missing or has the wrong type"]
     assert survey_errors({"name": "", "description": "", "spec": []}) == ["there is no question"]
     assert survey_errors({"name": "", "description": "", "spec": [QUESTION] * 2}) == ["wait is there twice"]
@@ -161,7 +161,9 @@ def test_the_rules_find_a_wrong_survey() -> None:
         ({**CHOICE, "type": "multiselect"}, ["a"], "a"),
     ],
 )
-def test_the_rules_tell_answers_apart(change: dict[str, Any], good: object, bad: object) -> None:
+def test_survey_validator_accepts_valid_and_rejects_invalid_answers(
+    change: dict[str, Any], good: object, bad: object
+) -> None:
     assert [accepts_answer({**QUESTION, **change}, answer) for answer in (good, bad)] == [True, False]
 
 
@@ -184,6 +186,8 @@ def test_the_rules_tell_answers_apart(change: dict[str, Any], good: object, bad:
         ({}, {"file": {"ca": ""}}, "ca is no name of a file"),
     ],
 )
-def test_the_rules_find_a_wrong_credential_type(field: dict[str, Any], injectors: dict[str, Any], fault: str) -> None:
+def test_validator_rejects_invalid_credential_type(
+    field: dict[str, Any], injectors: dict[str, Any], fault: str
+) -> None:
     kind = {"kind": "cloud", "inputs": {"fields": [{**FIELD, **field}]}, "injectors": injectors}
     assert credential_type_errors(kind) == [fault]

@@ -14,7 +14,7 @@ from lab.errors import LabError
 from lab.runners.playbooks import fail_on_deprecations
 
 
-def test_a_deprecation_fails_a_playbook_in_the_matrix(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_ansible_deprecation_warning_fails_playbook_in_version_matrix(monkeypatch: pytest.MonkeyPatch) -> None:
     for name, value in variables(Path("tests"), Path("modules")).items():
         monkeypatch.setenv(name, value)
     fail_on_deprecations(

@@ -14,7 +14,7 @@ from tools.manual_menu import parse_index
 pytestmark = pytest.mark.tooling
 
 
-def test_dead_links_are_found_and_others_are_not(tmp_path: Path) -> None:
+def test_link_checker_flags_only_dead_links(tmp_path: Path) -> None:
     (tmp_path / "docs").mkdir()
     (tmp_path / "picture.svg").touch()
     (tmp_path / "docs/other.html").write_text('<h1 id="here">x</h1><a href="../index.html">x</a>')
@@ -39,6 +39,6 @@ def test_the_menu_has_the_pages_that_the_index_lists() -> None:
     assert menu("Start", found["Start"]) == "\n```{toctree}\n:hidden:\n:caption: Start\nA page </docs/a>\n```\n"
 
 
-def test_only_links_to_the_top_readme_lead_to_the_first_page() -> None:
+def test_only_links_to_top_level_readme_are_rewritten_to_site_index() -> None:
     text = "[manual](../README.md) [top](../../README.md#install)"
     assert for_the_site(Path("docs/guides/a.md"), text) == "[manual](../README.md) [top](../../index.md#install)"

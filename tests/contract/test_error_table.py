@@ -59,22 +59,22 @@ def codes_in(tree: ast.AST, path: Path) -> Iterator[str]:
             yield from (code for value in values for code in texts(value))
 
 
-def test_every_code_of_the_source_has_a_row() -> None:
+def test_every_raised_error_code_is_in_error_table() -> None:
     raised = {code for path, tree in SOURCES.items() for code in codes_in(tree, path)} | COMPOSED
     assert {"too_late", "no_quorum", "drill_failed", "name_unknown", "target_down"} <= raised
     assert raised - set(ERRORS) == set(), f"add a row to {TABLE}, and run `make generate`"
 
 
-def test_every_row_has_its_code_in_the_source() -> None:
+def test_every_error_table_code_appears_in_source() -> None:
     words = {word for tree in SOURCES.values() for node in ast.walk(tree) for word in texts(node)}
     assert {row.code for row in ERRORS.values()} - words - COMPOSED == set()
 
 
-def test_no_row_hides_another() -> None:
+def test_error_table_has_no_duplicate_keys() -> None:
     assert len(ERRORS) == sum(len(section.rows) for section in SECTIONS)
 
 
-def test_every_row_is_complete() -> None:
+def test_every_error_has_meaning_advice_and_valid_outcome() -> None:
     for key, row in ERRORS.items():
         assert row.meaning, key
         assert row.advice, key

@@ -20,7 +20,7 @@ from lab.servers import binaries
 pytestmark = pytest.mark.tooling
 
 
-def test_tools_that_two_want_at_once_are_made_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_concurrent_callers_install_pip_tools_only_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     made: list[Path] = []
     both_want_it, both_make_it = Barrier(2), Barrier(2)
 
@@ -45,7 +45,7 @@ def test_tools_that_two_want_at_once_are_made_once(tmp_path: Path, monkeypatch: 
 
 
 @pytest.mark.parametrize(("version", "of_debian"), [("3.12", "Debian has no Python 3.12"), ("3.13", "needs apt-get")])
-def test_a_python_of_the_machine_is_not_taken_and_both_sources_are_named(
+def test_python_lookup_ignores_system_python_and_error_names_debian_and_conda_forge(
     version: str, of_debian: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / f"python{version}").symlink_to(sys.executable)

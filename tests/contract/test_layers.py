@@ -124,30 +124,30 @@ def loaded(name: str) -> tuple[set[str], set[str]]:
     return before, after
 
 
-def test_every_file_is_in_a_package_of_the_table() -> None:
+def test_package_table_in_contributing_guide_matches_source_packages() -> None:
     assert {package_of(name) for name in FILES} == set(BELOW)
 
 
 @pytest.mark.parametrize("name", PURE)
-def test_a_pure_file_loads_nothing_that_asks(name: str) -> None:
+def test_pure_logic_module_loads_no_io_library_or_ansible(name: str) -> None:
     before, after = loaded(name)
     assert not before & FORBIDDEN, "the interpreter itself has loaded it: nothing can be told"
     assert "ansible_collections" in after
     assert not after & FORBIDDEN
 
 
-def test_a_file_that_asks_is_seen_to_load_what_a_pure_one_must_not() -> None:
+def test_import_check_detects_network_libraries_in_connection_module() -> None:
     assert {"redis", "socket", "ssl"} <= loaded("module_utils._client.connection")[1]
 
 
 @pytest.mark.parametrize("name", PURE)
-def test_a_pure_file_does_not_know_the_time(name: str) -> None:
+def test_pure_logic_module_imports_only_pure_modules_and_allowed_stdlib(name: str) -> None:
     assert {module.partition(".")[0] for module in imports(name) - set(FILES)} <= HARMLESS
     assert imports(name) & set(FILES) <= set(PURE)
 
 
 @pytest.mark.parametrize("name", FILES)
-def test_no_import_leads_upward(name: str) -> None:
+def test_no_package_imports_from_higher_layer(name: str) -> None:
     assert {package_of(other) for other in imports(name) & set(FILES)} <= reachable(package_of(name))
 
 
@@ -155,7 +155,7 @@ def test_the_files_of_the_collection_import_each_other_relatively() -> None:
     assert [path.name for path in PLUGINS.rglob("*.py") if f"from {PREFIX}" in path.read_text()] == []
 
 
-def test_there_is_no_circle() -> None:
+def test_no_circular_imports() -> None:
     graph = {name: imports(name) & set(FILES) for name in FILES}
     assert set(TopologicalSorter(graph).static_order()) == set(FILES)
 
@@ -172,5 +172,5 @@ def test_plugins_print_nothing() -> None:
     assert [path.name for path in paths if prints(path.read_text())] == []
 
 
-def test_a_print_is_seen() -> None:
+def test_print_detector_finds_print_call() -> None:
     assert prints("def run():\n    print('here')\n")

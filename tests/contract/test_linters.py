@@ -31,7 +31,7 @@ def test_sanity_takes_the_oldest_core_that_is_promised_and_the_newest_that_is_su
     assert newest.version == CASES[-1].core
 
 
-def test_versions_are_numbers() -> None:
+def test_ansible_core_versions_are_sorted_numerically() -> None:
     cases = (Case("3.9", "2.9"), Case("3.12", "2.21"), Case("3.13", "2.21"), Case("3.13", "2.20"))
     assert ends(cases) == (
         Core("2.9", ("3.9",)),
@@ -46,17 +46,17 @@ def test_versions_are_numbers() -> None:
         pytest.param("3.11", "3.14", id="the newest that Debian has"),
     ],
 )
-def test_a_core_runs_with_the_python_in_use_if_it_may(in_use: str, taken: str) -> None:
+def test_sanity_prefers_current_python_if_ansible_core_supports_that_version(in_use: str, taken: str) -> None:
     assert Core("2.21", ("3.12", "3.13", "3.14", "3.15")).python(in_use) == taken
 
 
-def test_modules_are_also_compiled_and_imported_with_the_oldest_python_that_is_promised() -> None:
+def test_oldest_python_for_sanity_matches_declared_python_requires() -> None:
     promised = yaml.safe_load((ROOT / "tests/config.yml").read_text())["modules"]["python_requires"]
     assert promised == f">={FLOOR}"
 
 
 @pytest.mark.parametrize("ci", [False, True], ids=["elsewhere", "in CI"])
-def test_a_core_that_cannot_be_had_is_skipped_in_words_and_fails_in_ci(
+def test_unavailable_ansible_core_is_skipped_with_reason_locally_and_fails_in_ci(
     ci: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("CI", "true" if ci else "")
@@ -68,7 +68,7 @@ def test_a_core_that_cannot_be_had_is_skipped_in_words_and_fails_in_ci(
     assert noted.read_text() == ("" if ci else f"ansible-core 2.21: {MISSING}\n")
 
 
-def test_every_script_of_bash_is_linted() -> None:
+def test_every_shell_script_is_linted() -> None:
     listed = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, check=True, capture_output=True, text=True).stdout
     scripts = {
         name
@@ -85,7 +85,7 @@ def _runs_in_a_shell(path: Path) -> bool:
     return first.startswith(b"#!") and first.rstrip().endswith(b"sh")
 
 
-def test_the_words_for_ansible_test_reach_it(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_sanity_wrapper_forwards_extra_arguments_to_ansible_test(monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[tuple[str, list[str]]] = []
 
     def judge(core: Core, archive: Path, words: list[str]) -> int:

@@ -104,7 +104,9 @@ def program_of(call: list[str]) -> tuple[str, ...]:
 
 
 @pytest.mark.parametrize("command", COMMANDS)
-def test_it_reaches_a_program_that_understands_it(command: str, typed: Mapping[str, list[list[str]]]) -> None:
+def test_documented_make_command_calls_existing_program_with_valid_arguments(
+    command: str, typed: Mapping[str, list[list[str]]]
+) -> None:
     if command == "make help":
         assert typed[command] == []
         return
@@ -134,11 +136,11 @@ def understood(call: list[str]) -> None:
         assert any((CHECKOUT / file).exists() for file in (program[-1], path, path.with_suffix(".py"))), call
 
 
-def test_killed_is_chaos_with_kills(typed: Mapping[str, list[list[str]]]) -> None:
+def test_make_killed_runs_chaos_benchmark_with_kills_option(typed: Mapping[str, list[list[str]]]) -> None:
     assert typed["make killed"][1:] == [["python", "-m", "bench.chaos", "--kills"]]
 
 
-def test_the_demonstration_needs_no_more_than_what_runs_it(typed: Mapping[str, list[list[str]]]) -> None:
+def test_make_demo_and_make_lab_install_only_runtime_dependencies(typed: Mapping[str, list[list[str]]]) -> None:
     for command in ("make demo", 'make lab ARGS="--base-port 7000"'):
         assert typed[command][0] == ["setup.sh", "run"]
 
@@ -172,7 +174,7 @@ def sessions_in(calls: list[list[str]]) -> list[str]:
     return [name for call in calls for name in " ".join(call).partition(" -s ")[2].partition(" --")[0].split()]
 
 
-def test_ci_installs_everything_and_runs_each_linter_and_both_halves_of_every_suite(tmp_path: Path) -> None:
+def test_ci_runs_full_setup_all_linters_and_all_test_suites(tmp_path: Path) -> None:
     code, calls = run_ci(tmp_path)
     stages = [f"{stage}-{scope}" for stage in STAGES for scope in ("smoke", "ci")]
     assert (code, calls[0]) == (0, ["setup.sh", "dev"])
@@ -210,5 +212,5 @@ def test_green_ci_reports_a_restarted_lab_in_its_last_lines(tmp_path: Path) -> N
     assert line in (tmp_path / "output").read_text().splitlines()[-5:]
 
 
-def test_what_the_quick_tests_leave_out_is_there() -> None:
+def test_paths_excluded_from_quick_tests_exist() -> None:
     assert [path for path in NOT_QUICK if not (CHECKOUT / path).exists()] == []

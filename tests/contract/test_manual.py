@@ -50,7 +50,7 @@ def test_no_link_is_dead(page: str) -> None:
     assert dead(links(page, read(page))) == []
 
 
-def test_a_dead_link_is_found() -> None:
+def test_link_checker_detects_missing_pages_and_anchors() -> None:
     text = "[a](gone.md) [b](../../README.md#gone) [c](#gone) [d](#shared) [e](../../COPYING) [f](https://example.org/gone.md)"
     page = "docs/reference/variables.md"
     assert dead(links(page, text)) == [("docs/reference/gone.md", ""), ("README.md", "gone"), (page, "gone")]
@@ -63,14 +63,14 @@ def test_the_menu_has_every_page_once() -> None:
     assert {page for page in PAGES if not page.startswith("roles/")} - set(listed) == {"README.md", INDEX}
 
 
-def test_every_page_that_a_message_or_a_comment_names_is_there() -> None:
+def test_doc_pages_referenced_in_messages_and_comments_exist() -> None:
     files = [file for folder in ("plugins", "roles", "playbooks", "awx") for file in tracked_files(CHECKOUT, folder)]
     named = {found for file in files for found in re.findall(r"\b(docs/[\w/.-]+\.md)(?:#([\w-]+))?", file.read_text())}
     assert named
     assert dead(iter(sorted(named))) == []
 
 
-def test_every_file_that_the_map_of_the_code_names_is_there() -> None:
+def test_paths_mentioned_in_contributing_guide_exist() -> None:
     named = re.findall(r"`((?:_[a-z]+|plugins|tests)/[a-z_/.]+)`", read("CONTRIBUTING.md"))
     assert named
     folders = (CHECKOUT, CHECKOUT / "plugins/module_utils")

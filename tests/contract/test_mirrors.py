@@ -19,7 +19,7 @@ def uris(*suites: str) -> str:
     return "\n".join(f"'http://example.org/{suite}/InRelease' file 0" for suite in suites)
 
 
-def test_the_archive_of_debian_comes_before_those_of_other_makers() -> None:
+def test_debian_mirror_is_listed_before_third_party_repositories() -> None:
     printed = uris("browser/dists/stable", "security/dists/bookworm-security", "debian/dists/bookworm")
     assert parse_apt_mirrors(printed, "VERSION_CODENAME=bookworm") == [
         "http://example.org/debian",
@@ -31,13 +31,13 @@ def test_a_mirror_of_ubuntu_is_none_of_debian() -> None:
     assert parse_apt_mirrors(uris("ubuntu/dists/noble"), "VERSION_CODENAME=noble\nUBUNTU_CODENAME=noble") == []
 
 
-def test_a_mirror_can_be_named(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_debian_mirror_can_be_set_by_environment_variable(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv(MIRROR_VARIABLE, "http://example.org/debian")
     assert debian_mirrors() == ["http://example.org/debian"]
 
 
 @pytest.mark.skipif(not shutil.which("apt-get"), reason="needs apt")
-def test_an_archived_suite_is_found_beside_the_mirror(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_old_debian_release_falls_back_to_archive_mirror(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for folder in ("debian/dists/new", "debian-archive/debian/dists/old"):
         (tmp_path / folder).mkdir(parents=True)
         (tmp_path / folder / "InRelease").write_text("a release")

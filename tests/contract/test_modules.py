@@ -126,19 +126,19 @@ def _comparable(options: dict[str, Any]) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_documented_options_are_the_options(name: str, argument_spec: Any) -> None:
+def test_documented_options_match_argument_spec(name: str, argument_spec: Any) -> None:
     documented = {**shared_options(name), **documentation(name)["options"]}
     assert _comparable(documented) == _comparable(argument_spec(name)["argument_spec"])
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_only_secrets_are_hidden(name: str, argument_spec: Any) -> None:
+def test_only_secret_options_have_no_log(name: str, argument_spec: Any) -> None:
     spec = argument_spec(name)["argument_spec"]
     assert {option for option, rules in spec.items() if rules.get("no_log")} == SECRET
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_each_says_what_it_does_in_check_mode(name: str, argument_spec: Any) -> None:
+def test_every_module_supports_and_documents_check_mode(name: str, argument_spec: Any) -> None:
     assert argument_spec(name)["supports_check_mode"] is True
     own = documentation(name).get("attributes", {}).get("check_mode", {})
     attribute = {**shared(name, "attributes").get("check_mode", {}), **own}
@@ -147,7 +147,7 @@ def test_each_says_what_it_does_in_check_mode(name: str, argument_spec: Any) -> 
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_each_shares_the_fragment_and_repeats_none_of_it(name: str) -> None:
+def test_every_module_extends_doc_fragments_without_repeating_options(name: str) -> None:
     read = documentation(name)
     assert read["module"] == name
     assert "redis_ha.sentinel.connection" in read["extends_documentation_fragment"]
@@ -156,11 +156,11 @@ def test_each_shares_the_fragment_and_repeats_none_of_it(name: str) -> None:
 
 
 @pytest.mark.parametrize("fragment", FRAGMENTS)
-def test_the_fragment_is_the_group(fragment: str) -> None:
+def test_doc_fragment_matches_shared_argument_spec(fragment: str) -> None:
     assert _comparable(FRAGMENTS[fragment]["options"]) == _comparable(GROUPS[fragment])
 
 
-def test_the_fragment_names_the_oldest_library() -> None:
+def test_doc_fragment_states_minimum_python_and_redis_py_versions() -> None:
     oldest, oldest_since_3_12 = redis_py_to_install((3, 11)), redis_py_to_install((3, 12))
     python, named = FRAGMENTS["connection"]["requirements"]
     assert python == "Python 3.9 or later"
@@ -168,14 +168,14 @@ def test_the_fragment_names_the_oldest_library() -> None:
 
 
 @pytest.mark.parametrize("option", CONNECTION)
-def test_the_environment_variable_is_named(option: str) -> None:
+def test_connection_option_documents_its_environment_variable(option: str) -> None:
     text = " ".join(FRAGMENTS["connection"]["options"][option]["description"])
     fallback = CONNECTION[option].get("fallback")
     assert re.findall(r"E\((\w+)\)", text)[:1] == (fallback[1] if fallback else [])
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_ranges_are_documented(name: str) -> None:
+def test_numeric_option_ranges_are_documented(name: str) -> None:
     options = {**shared_options(name), **documentation(name)["options"]}
     for option in set(options) & set(RANGES):
         least, most = RANGES[option]
@@ -185,12 +185,12 @@ def test_ranges_are_documented(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_each_is_in_the_group_of_module_defaults(name: str) -> None:
+def test_every_module_is_in_module_defaults_action_group(name: str) -> None:
     groups = yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["action_groups"]
     assert name in groups["all"]
 
 
-def test_the_group_names_nothing_else() -> None:
+def test_action_group_lists_only_public_modules() -> None:
     assert sorted(yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["action_groups"]["all"]) == MODULES
 
 
@@ -309,7 +309,7 @@ def test_results_are_as_documented(name: str, deployment: Deployment) -> None:
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_each_takes_brief_and_still_says_what_it_found(name: str, deployment: Deployment) -> None:
+def test_every_module_returns_short_result_with_message_when_brief_is_set(name: str, deployment: Deployment) -> None:
     result = ask(deployment, name, check_mode=True, brief=True)
     assert not result.get("failed"), result
     assert result["msg"]
@@ -360,7 +360,7 @@ def test_results_of_a_drain_are_as_documented(deployment: Deployment) -> None:
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_an_option_that_cannot_be_used_is_refused_by_each(name: str) -> None:
+def test_every_module_refuses_invalid_sentinel_address(name: str) -> None:
     result = run_module(name, sentinels=["127.0.0.1:0"], **own_arguments(name))
     assert result["failed"]
     assert (result["error"], result["changed"]) == ("option_invalid", False)
@@ -368,7 +368,7 @@ def test_an_option_that_cannot_be_used_is_refused_by_each(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_a_refusal_before_the_run_returns_what_is_always_returned(name: str) -> None:
+def test_invalid_option_result_has_all_fields_documented_as_always_returned(name: str) -> None:
     result = run_module(name, sentinels=["127.0.0.1:0"], **own_arguments(name))
     always = {key for key, rules in returned(name).items() if rules["returned"] == "always"}
     assert always <= set(result)

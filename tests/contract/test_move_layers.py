@@ -66,30 +66,30 @@ def changes_of_the_record(source: str) -> list[int]:
     return lines
 
 
-def test_every_file_is_in_a_layer() -> None:
+def test_every_switchover_source_file_belongs_to_declared_layer() -> None:
     assert {layer(name) for name in FILES} == set(LAYERS)
 
 
-def test_imports_are_seen() -> None:
+def test_import_scanner_finds_known_imports() -> None:
     assert {"context", "steps.probe", "strategies.promotion"} <= imports("strategies.fenced")
 
 
-def test_no_import_leads_upward() -> None:
+def test_no_switchover_module_imports_from_higher_layer() -> None:
     pairs = [(name, other) for name in FILES for other in imports(name)]
     assert [pair for pair in pairs if LAYERS.index(layer(pair[0])) < LAYERS.index(layer(pair[1]))] == []
 
 
-def test_no_step_imports_a_step() -> None:
+def test_switchover_step_modules_do_not_import_each_other() -> None:
     pairs = [(name, other) for name in FILES for other in imports(name)]
     assert [pair for pair in pairs if layer(pair[0]) == layer(pair[1]) == "steps"] == []
 
 
-def test_the_steps_of_the_timeline_are_the_files_of_steps() -> None:
+def test_only_step_modules_and_move_to_target_start_timeline_steps() -> None:
     """The second move waits for the Sentinels before its own discovery, and counts that time as part of it."""
     assert set(filter(opens_a_step, FILES)) == {name for name in FILES if layer(name) == "steps"} | {"move_to_target"}
 
 
-def test_only_the_record_changes_its_fields() -> None:
+def test_switchover_record_fields_are_not_mutated_outside_record_class() -> None:
     paths = [*FILES.values(), *(MOVE.parent / "_drain").glob("*.py"), MOVE.parents[1] / "modules/failover.py"]
     assert {str(path): lines for path in paths if (lines := changes_of_the_record(path.read_text()))} == {}
 
@@ -105,5 +105,5 @@ def test_only_the_record_changes_its_fields() -> None:
         "del run.record.left[0]",
     ],
 )
-def test_a_change_of_the_record_is_seen(line: str) -> None:
+def test_source_scanner_detects_mutation_of_record_fields(line: str) -> None:
     assert changes_of_the_record(line) == [1]

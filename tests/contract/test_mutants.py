@@ -44,7 +44,9 @@ EACH_DECIDES = [*ORDINARY, ((False, True, False), False), ((True, False, True), 
         pytest.param([((True, True, True), False)], 2, [], "fail without a mutant", id="a test fails anyway"),
     ],
 )
-def test_survivors_are_named(rows: list[object], code: int, survivors: list[str], said: str, tmp_path: Path) -> None:
+def test_mutation_tool_lists_surviving_mutants(
+    rows: list[object], code: int, survivors: list[str], said: str, tmp_path: Path
+) -> None:
     collection, file = tmp_path / "ansible_collections/redis_ha/sentinel", "plugins/module_utils/_rules/rule.py"
     for path, text in ((file, RULE), ("tests/unit/plugins/module_utils/_rules/test_rule.py", TEST.format(rows=rows))):
         (collection / path).parent.mkdir(parents=True)
@@ -56,5 +58,5 @@ def test_survivors_are_named(rows: list[object], code: int, survivors: list[str]
     assert (ran.returncode, named, said in ran.stdout) == (code, survivors, True), ran.stdout + ran.stderr
 
 
-def test_the_listed_files_exist() -> None:
+def test_files_listed_for_mutation_testing_exist() -> None:
     assert [file for file in mutants.FILES if not (CHECKOUT / file).is_file()] == []

@@ -81,13 +81,13 @@ def of_language(language: str) -> list[CodeBlock]:
     return [block for block in BLOCKS if block.language == language]
 
 
-def test_every_page_is_read() -> None:
+def test_docs_scan_includes_readmes_and_tutorial() -> None:
     assert {"README.md", "docs/getting-started.md", "roles/failover/README.md"} <= set(PAGES)
     assert set(RUN_AS_A_WHOLE) <= set(PAGES)
     assert all((CHECKOUT / test).exists() for test in RUN_AS_A_WHOLE.values())
 
 
-def test_every_block_says_what_it_is() -> None:
+def test_every_code_block_declares_known_language() -> None:
     unknown = [
         f"{block}: {block.language}" for block in BLOCKS if block.language not in LANGUAGES and block.page != CLIENTS
     ]
@@ -95,13 +95,13 @@ def test_every_block_says_what_it_is() -> None:
 
 
 @pytest.mark.parametrize("block", of_language("python"), ids=str)
-def test_python_can_be_read(block: CodeBlock) -> None:
+def test_python_examples_have_valid_syntax(block: CodeBlock) -> None:
     """tests/integration/pages runs the blocks that are whole programs."""
     assert ast.parse(block.text).body
 
 
 @pytest.mark.parametrize("block", of_language("python"), ids=str)
-def test_python_uses_no_name_that_nobody_gives_it(block: CodeBlock) -> None:
+def test_python_examples_use_no_undefined_names(block: CodeBlock) -> None:
     assert not free_names(ast.parse(block.text)) - GIVEN
 
 
@@ -123,27 +123,27 @@ def free_names(program: ast.Module) -> set[str]:
 # ---- commands ------------------------------------------------------------------------------------------------------
 
 
-def test_what_is_not_run_is_on_a_page_and_names_what_there_is() -> None:
+def test_list_of_untested_doc_commands_has_no_stale_entries() -> None:
     for beginning, reason in NOT_RUN.items():
         assert any(begins_with(command, beginning) for _block, command in COMMANDS), beginning
         for file in re.findall(r"(?:tests|molecule)/[\w/.]+\w", reason):
             assert (CHECKOUT / file).exists(), file
 
 
-def test_every_command_of_the_readme_and_the_guides_is_run() -> None:
+def test_every_command_in_readme_and_guides_is_covered_by_tests() -> None:
     """`.ci/run` runs `make test`. The other page says how to run the tests."""
     pages = {block.page for block, command in COMMANDS if why_not_run(command) and command != "make test"}
     assert pages == {"CONTRIBUTING.md"}
 
 
-def test_what_a_test_of_its_own_runs_is_on_a_page() -> None:
+def test_command_with_dedicated_test_appears_in_docs_and_in_test_file() -> None:
     for beginning, test in RUN_ELSEWHERE.items():
         assert begins_with(documented_command(beginning), beginning), "it is one command, and no other begins so"
         text = (CHECKOUT / test).read_text()
         assert all(word in text for word in beginning.split()), f"{test} does not run {beginning}"
 
 
-def test_every_command_is_run_by_a_test_or_named_among_those_that_are_not_run() -> None:
+def test_every_documented_command_is_tested_or_explicitly_exempt() -> None:
     unknown = [
         (str(block), command)
         for block, command in COMMANDS
@@ -177,7 +177,7 @@ def tasks_within(value: Any) -> Iterator[dict[str, Any]]:
         yield from tasks_within(inner)
 
 
-def test_modules_are_called_with_options_that_they_have() -> None:
+def test_documented_module_calls_use_valid_options() -> None:
     calls = list(module_calls())
     assert len(calls) > 20
     for where, name, options in calls:
@@ -189,7 +189,7 @@ def test_modules_are_called_with_options_that_they_have() -> None:
             assert value in known[option].get("choices", [value]), (where, option)
 
 
-def test_a_command_shows_every_module() -> None:
+def test_every_standalone_module_has_ad_hoc_command_example() -> None:
     shown = {name for _block, command in COMMANDS for name in re.findall(r" -m redis_ha\.sentinel\.(\w+)", command)}
     assert shown == MODULES - WITH_A_ROLE_ALONE
 
@@ -207,7 +207,7 @@ def playbook_names(playbook: str) -> set[str]:
     return role_variables() | set(short_names(playbook).values())
 
 
-def test_playbooks_are_given_names_that_they_know() -> None:
+def test_documented_playbook_commands_use_known_variables() -> None:
     seen = 0
     for block, command in COMMANDS:
         words = shlex.split(command)
@@ -222,7 +222,7 @@ def test_playbooks_are_given_names_that_they_know() -> None:
     assert seen > 15
 
 
-def test_playbooks_and_files_that_are_named_are_shown_on_a_page() -> None:
+def test_yaml_files_in_documented_commands_exist_or_are_shown_in_docs() -> None:
     text = "".join((CHECKOUT / page).read_text() for page in PAGES)
     for block, command in COMMANDS:
         for file in re.findall(r"(?:^|[ @])([\w/]+\.yml)\b", command):
@@ -240,7 +240,7 @@ def plays(block: CodeBlock) -> Any:
     return value if "hosts" in value[0] else [{"hosts": "all", "gather_facts": False, "tasks": value}]
 
 
-def test_examples_are_understood_by_ansible(tmp_path: Path) -> None:
+def test_yaml_examples_pass_ansible_syntax_check(tmp_path: Path) -> None:
     files = []
     for number, block in enumerate(of_language("yaml")):
         if (example := plays(block)) is not None:
@@ -262,7 +262,7 @@ def test_examples_are_understood_by_ansible(tmp_path: Path) -> None:
     assert ran.stdout.count("playbook: ") == len(files)
 
 
-def test_no_example_takes_the_address_of_the_host_to_which_a_task_is_delegated() -> None:
+def test_no_example_templates_ansible_host_directly() -> None:
     """In a task that is delegated to localhost, `ansible_host` is `localhost` if the host of the play has no such variable."""
     modules = sorted((CHECKOUT / "plugins" / "modules").glob("*.py"))
     texts = {path: path.read_text() for path in [*modules, *(CHECKOUT / page for page in PAGES)]}
@@ -270,7 +270,7 @@ def test_no_example_takes_the_address_of_the_host_to_which_a_task_is_delegated()
 
 
 @pytest.mark.parametrize("block", of_language("yaml"), ids=str)
-def test_variables_of_examples_are_known(block: CodeBlock) -> None:
+def test_yaml_examples_use_only_existing_role_variables(block: CodeBlock) -> None:
     """Every name with the prefix of a role is a variable that a role has."""
     known = role_variables() | SHARED | HANDED_ON
     prefixes = ("redis_ha_", *(f"{role.name}_" for role in (CHECKOUT / "roles").iterdir()))
@@ -294,7 +294,7 @@ def test_the_table_of_environment_variables_is_complete() -> None:
     } == read
 
 
-def test_inventory_sources_have_options_that_the_plugin_has() -> None:
+def test_inventory_examples_use_only_existing_plugin_options() -> None:
     documented = yaml.safe_load(inventory.DOCUMENTATION)["options"]
     shared = yaml.safe_load(ModuleDocFragment.DOCUMENTATION)["options"]
     ansibles = {"cache", "cache_plugin", "cache_connection", "cache_timeout", "compose", "groups", "keyed_groups"}

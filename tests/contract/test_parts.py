@@ -36,7 +36,7 @@ def workflow(name: str) -> dict[str, Any]:
     return yaml.load((CHECKOUT / ".github/workflows" / name).read_text(), yaml.BaseLoader)
 
 
-def test_every_test_is_in_one_part() -> None:
+def test_every_test_file_runs_in_exactly_one_nightly_job() -> None:
     files = [str(path.relative_to(CHECKOUT)) for path in tracked_files(CHECKOUT, "tests/*.py")]
     files = [file for file in files if file.rpartition("/")[2].startswith("test_")]
     plays = "".join(path.read_text() for path in tracked_files(CHECKOUT, "molecule/*/converge.yml"))
@@ -52,13 +52,13 @@ def test_no_part_of_the_integration_tests_is_empty() -> None:
     assert [name for name, files in parts.FILES.items() if not files] == []
 
 
-def test_every_scenario_is_in_one_part() -> None:
+def test_every_molecule_scenario_runs_in_exactly_one_nightly_job() -> None:
     named = [name for step in STEPS for name in scenarios.scenarios_of(step.words()[2:] or ["none"])]
     by_option = [value for step in STEPS for word, value in pairwise(step.words()) if word == "-s"]
     assert sorted([*named, *by_option]) == sorted(scenarios.scenarios_of(["all"]))
 
 
-def test_every_case_of_the_matrix_is_in_a_part() -> None:
+def test_nightly_jobs_cover_whole_version_matrix() -> None:
     assert set(CASES) <= {step.case for step in STEPS}
 
 
@@ -75,18 +75,18 @@ def test_the_unit_tests_that_run_once_for_each_python_do_not_import_ansible() ->
 
 
 @pytest.mark.parametrize("end", [case.name for case in ENDS])
-def test_both_ends_of_the_matrix_run_the_tests_of_all_roles(end: str) -> None:
+def test_oldest_and_newest_matrix_versions_run_role_tests(end: str) -> None:
     files = [str(path.relative_to(CHECKOUT)) for path in CHECKOUT.glob("tests/integration/roles/test_*.py")]
     left_out = [file for file in files if run_with("not timed", file, f"versions-{end}") != 1]
     assert left_out == ["tests/integration/roles/test_floor.py"]
 
 
-def test_the_linters_and_the_campaigns_are_in_parts() -> None:
+def test_nightly_jobs_include_linters_and_fault_injection_runs() -> None:
     assert [step for steps in (*LINTERS.values(), SUITES["servers"]) for step in steps if step not in STEPS] == []
     assert {"bench.chaos", "--kills", "bench.outages"} <= {word for step in STEPS for word in step.words()}
 
 
-def test_all_parts_run_every_night() -> None:
+def test_nightly_workflow_schedules_all_test_jobs() -> None:
     nightly = workflow("nightly.yml")
     job = nightly["jobs"]["part"]
     assert nightly["on"]["schedule"][0]["cron"].endswith(" * * *")
@@ -95,7 +95,7 @@ def test_all_parts_run_every_night() -> None:
     assert job["steps"][-1]["env"]["CI"] == "true", "nothing may be skipped"
 
 
-def test_publishing_waits_for_ci_and_for_all_parts() -> None:
+def test_publishing_waits_for_ci_and_nightly_workflows() -> None:
     jobs = workflow("publish.yml")["jobs"]
     called = [jobs[name]["uses"].rpartition("/")[2] for name in jobs["publish"]["needs"]]
     assert called == ["test.yml", "nightly.yml"]

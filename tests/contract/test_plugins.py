@@ -47,7 +47,7 @@ def documentation(kind: str, name: str = "") -> dict[str, Any]:
         ("lookup", ["master"]),
     ],
 )
-def test_what_only_the_roles_use_is_marked_and_nothing_else(kind: str, public: list[str]) -> None:
+def test_exactly_non_public_plugins_are_documented_as_internal(kind: str, public: list[str]) -> None:
     """docs/reference/compatibility.md tells the two kinds apart by this mark."""
     folder = ROOT / "plugins" / kind
     read = {path.stem: yaml.safe_load(path.read_text())["DOCUMENTATION"] for path in folder.glob("*.yml")}
@@ -68,7 +68,7 @@ def test_plugins_read_the_environment_that_modules_read() -> None:
 
 
 @pytest.mark.parametrize("kind", PLUGINS)
-def test_each_shares_the_fragment_and_repeats_none_of_it(kind: str) -> None:
+def test_plugins_extend_connection_doc_fragment_without_repeating_options(kind: str) -> None:
     read = documentation(kind)
     assert read["name"] == PLUGINS[kind]
     assert read["extends_documentation_fragment"][:2] == [
@@ -79,7 +79,7 @@ def test_each_shares_the_fragment_and_repeats_none_of_it(kind: str) -> None:
 
 
 @pytest.mark.parametrize("kind", PLUGINS)
-def test_each_option_has_its_type_its_default_and_its_variable(kind: str) -> None:
+def test_ansible_doc_shows_type_default_and_env_variable_of_connection_options(kind: str) -> None:
     """ansible-doc shows the options as Ansible reads them, put together from both parts of the fragment."""
     full_name = f"redis_ha.sentinel.{PLUGINS[kind]}"
     command = [str(Path(sys.executable).parent / "ansible-doc"), "--json", "-t", kind, full_name]
@@ -96,16 +96,16 @@ def test_each_option_has_its_type_its_default_and_its_variable(kind: str) -> Non
         assert [entry["name"] for entry in option.get("env", [])] == wanted.get("fallback", (None, []))[1]
 
 
-def test_the_choices_are_those_that_the_code_knows() -> None:
+def test_documented_host_for_choices_match_inventory_plugin_code() -> None:
     assert documentation("inventory")["options"]["host_for"]["choices"] == [_hosts.MACHINE, _hosts.SERVER]
 
 
-def test_the_choices_of_decide_are_its_decisions() -> None:
+def test_documented_role_choices_of_decide_filter_match_code() -> None:
     read = yaml.safe_load((ROOT / "plugins/filter/decide.yml").read_text())["DOCUMENTATION"]
     assert sorted(read["options"]["role"]["choices"]) == sorted(DECISIONS)
 
 
-def test_every_variable_of_a_host_is_documented_and_no_other() -> None:
+def test_documented_inventory_host_variables_match_generated_variables() -> None:
     rows = server_rows("shop", {NAME: snapshot()}, ConnectionOptions((L0,)))
     (host, *_others) = _hosts.inventory_of(rows, _hosts.MACHINE, "redis_").hosts
     notes = " ".join(documentation("inventory")["notes"])
@@ -114,14 +114,14 @@ def test_every_variable_of_a_host_is_documented_and_no_other() -> None:
     assert set(re.findall(r"C\((\w+)\)", inner)) == set(host.variables["redis_ha_servers"][0])
 
 
-def test_every_group_is_documented() -> None:
+def test_every_inventory_group_is_documented() -> None:
     text = " ".join(documentation("inventory")["description"])
     named = set(re.findall(r"C\((redis_\w+)\)", text)) - {"redis_ha_sentinel"}
     parts = {f"redis_{part}NAME" for part in PARTS.values()}
     assert named == {*FIXED_GROUPS.values(), "redis_NAME", *parts}
 
 
-def test_what_comes_first_in_every_role_has_loaded_all_filters() -> None:
+def test_guard_action_plugin_preloads_all_filter_plugins() -> None:
     """Ansible starts a process for each task. Each of them would otherwise compile the filters and their imports again."""
     code = (
         "import sys, ansible_collections.redis_ha.sentinel.plugins.action.guard\n"

@@ -51,13 +51,13 @@ def files_with_tests(tests: list[str], markers: str) -> set[str]:
     return set(re.findall(r"^(tests/\S+\.py): \d+$", collected.stdout, re.MULTILINE))
 
 
-def test_every_proof_exists() -> None:
+def test_tests_cited_for_documented_guarantees_exist() -> None:
     named = [path for row in ROWS for cell in row for path in paths(cell)]
     assert len(named) > len(ROWS) > 30
     assert [path for path in named if not (ROOT / path).exists()] == []
 
 
-def test_ci_proves_every_promise(selected: set[str]) -> None:
+def test_ci_runs_tests_for_every_documented_guarantee(selected: set[str]) -> None:
     folders = {str(Path(file).parent) for file in selected}
     in_ci, others = (scenarios.scenarios_of(SUITES[f"molecule-{it}"][0].words()[2:]) for it in ("smoke", "rest"))
     assert sorted([*in_ci, *others]) == sorted(scenarios.MAIN)

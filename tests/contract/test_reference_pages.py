@@ -34,12 +34,12 @@ def described(*pages: str) -> set[str]:
 
 
 @pytest.mark.parametrize("path", PAGES)
-def test_the_page_is_current(path: str) -> None:
+def test_generated_reference_page_is_up_to_date(path: str) -> None:
     is_current = (ROOT / path).read_text() == PAGES[path]()
     assert is_current, f"{path} is stale: run `make generate`"
 
 
-def test_everything_public_has_a_page_and_nothing_else_has() -> None:
+def test_reference_pages_match_public_modules_roles_playbooks_and_plugins() -> None:
     def pages(folder: str) -> set[str]:
         return {path.stem for path in (REFERENCE / folder).iterdir()}
 
@@ -65,12 +65,12 @@ def test_every_variable_is_described() -> None:
     assert (catalog.role_variables() | ROLE_RESULTS) - found == {"redis_ha_playbook"}
 
 
-def test_every_artifact_and_inventory_variable_is_named() -> None:
+def test_reference_mentions_every_awx_artifact_and_inventory_variable() -> None:
     named = {name for path in PAGES for name in re.findall(r"`(\w+)`", (ROOT / path).read_text())}
     assert (ARTIFACTS | INVENTORY_VARIABLES) - named == set()
 
 
-def test_every_short_name_is_described() -> None:
+def test_every_unprefixed_playbook_variable_is_described() -> None:
     found = described("connection-options.md", *(page_of("playbook", name) for name in catalog.PLAYBOOKS))
     assert set(catalog.short_names().values()) - found == set()
 
@@ -82,7 +82,7 @@ def test_the_readme_of_a_role_describes_its_variables(role: str) -> None:
 
 
 @pytest.mark.parametrize("name", catalog.PLAYBOOKS)
-def test_the_page_of_a_playbook_has_only_variables_that_it_accepts(name: str) -> None:
+def test_playbook_page_lists_only_accepted_variables(name: str) -> None:
     header = playbook(name)
     assert header.paragraphs[1:]
     assert {command.split()[1] for command in header.commands} == {COLLECTION + name}
@@ -91,7 +91,7 @@ def test_the_page_of_a_playbook_has_only_variables_that_it_accepts(name: str) ->
     assert shown - accepted == set()
 
 
-def test_a_missing_description_is_noticed() -> None:
+def test_description_check_detects_option_without_description() -> None:
     fields = {
         "good": {"description": "Text.", "type": "str"},
         "empty": {"description": ""},
@@ -110,5 +110,5 @@ def test_a_missing_description_is_noticed() -> None:
         ("O(redis_ha.sentinel.recover#module:timeout)", "[`timeout`](../modules/recover.md)"),
     ],
 )
-def test_markup_becomes_markdown(markup: str, markdown: str) -> None:
+def test_ansible_doc_markup_is_converted_to_markdown(markup: str, markdown: str) -> None:
     assert NESTED.text(markup) == markdown

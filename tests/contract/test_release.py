@@ -76,7 +76,7 @@ def asked_by_awx(checkout: Path) -> dict[str, str]:
     return asked
 
 
-def test_the_project_for_awx_asks_for_this_version() -> None:
+def test_awx_requirements_pin_current_collection_version() -> None:
     """Until the first release names the repository and makes a tag, only the branch has this version."""
     asked, version = asked_by_awx(CHECKOUT), yaml.safe_load((CHECKOUT / "galaxy.yml").read_text())["version"]
     assert asked["version"] == ("main" if "git.example" in asked["name"] else version)
@@ -87,7 +87,7 @@ def test_the_release_notes_announce_no_internal_plugin() -> None:
 
 
 @pytest.mark.exhaustive
-def test_notes_need_no_address_and_are_not_committed(checkout: Path) -> None:
+def test_notes_only_updates_changelog_without_repository_url_commit_or_tag(checkout: Path) -> None:
     head = git(checkout, "rev-parse", "HEAD")
     assert main([VERSION, "--notes-only", "--checkout", str(checkout)]) == 0
     assert "something is mended" in (checkout / "CHANGELOG.md").read_text()
@@ -96,7 +96,7 @@ def test_notes_need_no_address_and_are_not_committed(checkout: Path) -> None:
     assert (git(checkout, "rev-parse", "HEAD"), git(checkout, "tag", "--list", VERSION)) == (head, "")
 
 
-def test_a_release_is_committed_tagged_built_and_told(checkout: Path) -> None:
+def test_release_commits_tags_builds_archive_and_updates_changelog(checkout: Path) -> None:
     add_lookup(checkout, "public", like="master")
     add_lookup(checkout, "internal", like="delegate")
     readme = (checkout / "README.md").read_text()
@@ -133,7 +133,7 @@ def test_a_release_is_committed_tagged_built_and_told(checkout: Path) -> None:
         release(checkout, VERSION, THERE, take_it)
 
 
-def test_links_to_files_become_links_that_work_everywhere() -> None:
+def test_relative_readme_links_become_absolute_urls() -> None:
     """Galaxy shows README.md under an address of its own."""
     text = "[A](docs/a.md#x), [`b`](B) ![c](docs/c.png). [Here](#here), [there](https://example.org/d)"
     assert with_absolute_links(text, "1.0.0", Addresses("https://example.org/it.git")) == (
@@ -143,7 +143,7 @@ def test_links_to_files_become_links_that_work_everywhere() -> None:
 
 
 @pytest.mark.parametrize("repository", [REPOSITORY, "https://github.com/team/redis_ha.sentinel"])
-def test_the_reference_on_the_site_of_ansible_links_to_pages(repository: str, tmp_path: Path) -> None:
+def test_ansible_docsite_links_file_is_valid_and_points_to_existing_pages(repository: str, tmp_path: Path) -> None:
     (tmp_path / LINKS).parent.mkdir(parents=True)
     (tmp_path / LINKS).write_text(links_of_the_reference(VERSION, Addresses(repository)))
     assert lint_collection_links(str(tmp_path)) == []
@@ -155,7 +155,7 @@ def test_the_reference_on_the_site_of_ansible_links_to_pages(repository: str, tm
     assert on_github == ("team/redis_ha.sentinel" if "github.com" in repository else None)
 
 
-def test_every_playbook_is_announced() -> None:
+def test_every_playbook_is_listed_in_changelog() -> None:
     """The release notes list new modules, plugins and roles by themselves, but not playbooks."""
     told = [yaml.safe_load(file.read_text()) for file in (CHECKOUT / "changelogs/fragments").glob("*.yml")]
     names = {entry["name"] for fragment in told for entry in fragment.get("add object.playbook", ())}
@@ -165,7 +165,7 @@ def test_every_playbook_is_announced() -> None:
     assert names >= {path.stem for path in (CHECKOUT / "playbooks").glob("*.yml")}
 
 
-def test_what_is_not_where_github_has_it_is_given() -> None:
+def test_issue_and_documentation_urls_can_override_github_style_defaults() -> None:
     elsewhere = Addresses("https://example.org/it.git", "https://faults.example.org/it", "https://docs.example.org/it")
     assert elsewhere.fields(VERSION) == {
         "repository": "https://example.org/it.git",
@@ -184,7 +184,7 @@ def _tell_nothing(checkout: Path) -> None:
     git(checkout, "commit", "--quiet", "--message", "Nothing to tell")
 
 
-def test_a_version_whose_notes_are_written_needs_no_fragment(checkout: Path) -> None:
+def test_release_needs_no_changelog_fragment_if_notes_already_exist(checkout: Path) -> None:
     _tell_nothing(checkout)
     version = yaml.safe_load((checkout / "galaxy.yml").read_text())["version"]
     notes = (checkout / "CHANGELOG.md").read_text()
@@ -214,7 +214,7 @@ def _spoil_a_fragment(checkout: Path) -> None:
         pytest.param(VERSION, THERE, _spoil_a_fragment, "no_such_section", id="fragment that cannot be read"),
     ],
 )
-def test_what_may_not_be_released_leaves_no_trace(
+def test_refused_release_leaves_checkout_unchanged(
     checkout: Path, version: str, addresses: Addresses, before: Callable[[Path], None] | None, why: str
 ) -> None:
     if before:

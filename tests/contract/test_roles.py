@@ -205,13 +205,13 @@ def test_defaults_are_as_documented(role: str) -> None:
 
 
 @pytest.mark.parametrize("role", catalog.ROLES)
-def test_no_specification_has_an_empty_default(role: str) -> None:
+def test_no_role_argument_spec_has_empty_default(role: str) -> None:
     """With a default, Ansible's validation refuses null, which is how ansible-core 2.19 and later read a blank answer of AWX."""
     assert [name for name, rules in specs(role).items() if rules.get("default") in ("", [], {})] == []
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_variables_mean_what_the_modules_say(role: str) -> None:
+def test_role_variables_match_module_option_types_choices_and_defaults(role: str) -> None:
     for name, rules in own_specs(role).items():
         option = module_option(role, name)
         if option is None:
@@ -245,7 +245,7 @@ def calls(path: Path) -> list[tuple[str, dict[str, Any]]]:
     return found
 
 
-def test_roles_pass_on_every_option() -> None:
+def test_failover_drain_and_check_roles_forward_module_options() -> None:
     passed = {name: set(options) for name, options in calls(ROOT / "roles/failover/tasks/move.yml")}
     assert passed == {"failover": set(FAILOVER) - {"align", *MOVE}}, "align has no effect"
     passed = {name: set(options) for name, options in calls(ROOT / "roles/drain/tasks/module.yml")}
@@ -261,7 +261,7 @@ def test_roles_pass_on_every_option() -> None:
 
 
 @pytest.mark.parametrize("role", catalog.ROLES)
-def test_every_task_that_moves_a_master_passes_the_options_of_a_move(role: str) -> None:
+def test_every_failover_and_drain_task_receives_switchover_options(role: str) -> None:
     tasks = [task for path in ROOT.glob(f"roles/{role}/tasks/*.yml") for task in all_tasks(load(path))]
     modules = ("redis_ha.sentinel.failover", "redis_ha.sentinel.drain")
     moves = [(task, task[module]) for task in tasks for module in modules if module in task]
@@ -274,7 +274,7 @@ def test_every_task_that_moves_a_master_passes_the_options_of_a_move(role: str) 
 
 
 @pytest.mark.parametrize("role", MOVING)
-def test_no_role_drops_an_option_of_a_move(role: str) -> None:
+def test_roles_forward_all_applicable_switchover_options(role: str) -> None:
     """A role that chooses the new master has no `prefer`; a rolling maintenance checks its deadline between hosts."""
     decided = {"failover": set(), "drain": set(), "rolling": {"prefer", "not_after"}}.get(role, {"prefer"})
     passed = catalog.move_options(role, {option: option for option in own_specs(role)})
@@ -282,7 +282,7 @@ def test_no_role_drops_an_option_of_a_move(role: str) -> None:
     assert all(source in (option, f"move_{option}") for option, source in passed.items())
 
 
-def test_what_is_shared_is_the_connection_and_the_same_everywhere() -> None:
+def test_all_roles_share_identical_connection_variables() -> None:
     first = shared_specs(ROLES[0])
     assert all(shared_specs(role) == first for role in ROLES[1:])
     assert {name.removeprefix("redis_ha_") for name in first} == set(CONNECTION)
@@ -295,7 +295,7 @@ def test_what_is_shared_is_the_connection_and_the_same_everywhere() -> None:
         assert named == option.get("fallback", (None, []))[1], name
 
 
-def test_what_is_generated_of_the_connection_is_up_to_date() -> None:
+def test_generated_role_argument_specs_are_up_to_date() -> None:
     """If this fails, run `make generate`."""
     wanted = generated()
     assert {ROOT / f"roles/{role}/meta/argument_specs.yml" for role in ROLES} < set(wanted)
@@ -315,7 +315,7 @@ def test_the_options_of_the_connection_reach_the_modules(path: str) -> None:
     assert given["group/redis_ha.sentinel.all"].startswith("{{ lookup('redis_ha.sentinel.connection_options') ")
 
 
-def test_a_run_that_did_not_come_as_far_returns_what_the_module_returns() -> None:
+def test_placeholder_failover_result_has_same_keys_as_module_result() -> None:
     returned = yaml.safe_load(failover_module.RETURN)
     assert set(EMPTY_RESULT) - {"changed"} == set(returned)
     for name, rules in returned.items():
@@ -332,7 +332,7 @@ def test_the_readme_names_no_variable_that_the_role_lacks(role: str) -> None:
     )
 
 
-def test_what_the_roles_leave_is_known_to_the_guard() -> None:
+def test_variables_set_by_roles_match_declared_result_variables() -> None:
     names = {
         name
         for role in (*ROLES, "report", "fleet", "window")
@@ -349,7 +349,7 @@ def test_every_check_can_be_waived_by_the_name_that_the_documentation_has() -> N
 
 
 @pytest.mark.parametrize("role", ROLES)
-def test_every_role_can_be_told_what_is_somebody_elses(role: str) -> None:
+def test_every_role_accepts_redis_ha_other_variables(role: str) -> None:
     assert specs(role)[OTHERS] == specs("failover")[OTHERS]
 
 
@@ -365,7 +365,7 @@ def all_tasks(found: Any) -> Iterator[dict[str, Any]]:
 FILES = sorted((*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")))
 
 
-def test_no_task_becomes_root_elsewhere_because_the_play_does() -> None:
+def test_every_delegated_task_sets_become_explicitly() -> None:
     """With `ansible-playbook -b`, Ansible would run a task that is delegated to the controller as root."""
     tasks = [(path, task) for path in FILES for task in all_tasks(load(path))]
     # The import of a role delegates only its hooks, which are the user's.
@@ -373,20 +373,20 @@ def test_no_task_becomes_root_elsewhere_because_the_play_does() -> None:
     assert not [(path, task["name"]) for path, task in tasks if "delegate_to" in task and "become" not in task]
 
 
-def test_no_task_chooses_its_delegate_or_interpreter_by_itself() -> None:
+def test_tasks_get_delegate_host_and_interpreter_only_from_delegate_lookup() -> None:
     """`ROLE_delegate_to` may be a group or a list."""
     own_choice = re.compile(r" delegate_to: .*_delegate_to|ansible_python_interpreter:(?!.*sentinel.delegate)")
     assert not [path for path in FILES if own_choice.search(path.read_text())]
 
 
-def test_files_on_the_controller_belong_to_the_user_who_has_started_ansible() -> None:
+def test_no_copy_or_command_task_is_delegated_to_localhost() -> None:
     """The inventory may set `ansible_become` and another Python for all hosts. These variables go before the keywords of a task."""
     tasks = [task for path in FILES for task in all_tasks(load(path)) if task.get("delegate_to") == "localhost"]
     writing = [task for task in tasks if {"ansible.builtin.copy", "ansible.builtin.command"} & set(task)]
     assert writing == [], "the action plugins of the collection write them"
 
 
-def test_a_relative_path_begins_where_ansible_was_started() -> None:
+def test_every_expanduser_filter_is_followed_by_realpath() -> None:
     """Ansible itself looks for a relative path beside the playbook, which is in the installed collection."""
     text = "".join(path.read_text() for path in (*FILES, *ROOT.glob("roles/*/vars/*.yml")))
     assert text.count("| ansible.builtin.expanduser") == text.count(
@@ -398,7 +398,7 @@ def test_a_relative_path_begins_where_ansible_was_started() -> None:
 
 
 @pytest.mark.parametrize("role", [role for role in ROLES if role != "rolling"])
-def test_every_role_is_entered_in_the_same_way(role: str) -> None:
+def test_roles_have_same_entry_tasks_as_failover_role(role: str) -> None:
     """What plays prove of the way into the role failover then holds for all. A role may register results for a play that skips it."""
 
     def entry(name: str) -> str:
@@ -412,7 +412,7 @@ def test_every_role_is_entered_in_the_same_way(role: str) -> None:
     assert entry(role) == entry("failover")
 
 
-def test_plays_on_many_hosts_name_their_strategy() -> None:
+def test_multi_host_plays_set_linear_strategy() -> None:
     """`run_once` and `max_fail_percentage` mean nothing to the strategies `free` and `host_pinned`, which ansible.cfg may set."""
     plays = [
         play
@@ -432,7 +432,7 @@ def playbook_names() -> dict[str, tuple[dict[str, Any], Any]]:
     }
 
 
-def test_every_playbook_is_in_the_table_and_gives_its_name() -> None:
+def test_playbooks_are_in_catalog_and_set_redis_ha_playbook() -> None:
     assert set(catalog.PLAYBOOKS) == {path.stem for path in ROOT.glob("playbooks/*.yml")}
     for name in catalog.PLAYBOOKS.keys() - {"fleet_report"}:
         for play in load(ROOT / f"playbooks/{name}.yml"):
@@ -440,7 +440,7 @@ def test_every_playbook_is_in_the_table_and_gives_its_name() -> None:
             assert set(play["vars"]) >= set(catalog.short_names(name))
 
 
-def test_the_design_lists_every_private_attribute_of_ansible_that_the_controller_reads() -> None:
+def test_design_doc_lists_every_private_ansible_attribute_used_by_plugins() -> None:
     """Those that Ansible gives to a plugin, such as `self._task`, are its interface, and a named tuple's are public."""
     rows = (ROOT / "docs/internals/design.md").read_text().splitlines()
     used = {
@@ -456,11 +456,11 @@ def test_the_design_lists_every_private_attribute_of_ansible_that_the_controller
     assert [pair for pair in sorted(used) if not any(all(f"`{it}`" in row for it in pair) for row in rows)] == []
 
 
-def test_playbooks_take_every_option_by_its_own_name() -> None:
+def test_playbooks_accept_module_options_without_role_prefix() -> None:
     assert set(playbook_names()) == (set(CONNECTION) | set(FAILOVER) | {"confirm", "history_file"}) - RESERVED
 
 
-def test_a_drain_takes_the_options_of_a_move_by_their_own_names() -> None:
+def test_drain_playbook_accepts_switchover_options_without_role_prefix() -> None:
     taken = set(catalog.short_names("drain").values()) - set(CONNECTION)
     assert taken == {*MOVE, "master_name", "avoid", "confirm", "history_file"} - RESERVED
 
@@ -474,7 +474,7 @@ def test_playbooks_have_the_defaults_of_the_modules() -> None:
 
 
 @pytest.mark.parametrize("playbook", PLAYBOOKS)
-def test_awx_reaches_every_playbook(playbook: str) -> None:
+def test_every_playbook_has_awx_wrapper(playbook: str) -> None:
     (play,) = load(AWX / f"{playbook}.yml")
     assert play["ansible.builtin.import_playbook"] == f"redis_ha.sentinel.{playbook}"
     plays = load(ROOT / f"playbooks/{playbook}.yml")
@@ -507,7 +507,7 @@ def variable_of(name: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("name", SURVEYS)
-def test_questions_are_flat_and_asked_once(name: str) -> None:
+def test_survey_questions_are_unique_simply_typed_and_ask_no_secrets(name: str) -> None:
     questions = survey(name)
     variables = [question["variable"] for question in questions]
     assert len(set(variables)) == len(variables)
@@ -521,7 +521,7 @@ def test_questions_are_flat_and_asked_once(name: str) -> None:
     [(name, question) for name in SURVEYS for question in survey(name)],
     ids=lambda it: it if isinstance(it, str) else it["variable"],
 )
-def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -> None:
+def test_survey_question_matches_variable_type_default_and_range(name: str, question: dict[str, Any]) -> None:
     option = variable_of(question["variable"])
     kinds = {
         "str": {"text"},
@@ -559,16 +559,16 @@ def test_a_question_is_as_the_variable_is(name: str, question: dict[str, Any]) -
             assert int(least) == int(smallest) or option.get("default") in (None, 0)
 
 
-def test_the_workflow_asks_what_the_failover_asks() -> None:
+def test_workflow_survey_equals_failover_survey() -> None:
     assert survey("workflow") == survey("failover")
 
 
-def test_the_everyday_survey_is_a_short_selection() -> None:
+def test_switchover_survey_is_short_subset_of_failover_survey() -> None:
     assert len(survey("switchover")) <= 8
     assert [question for question in survey("switchover") if question not in survey("failover")] == []
 
 
-def test_what_is_exported_can_be_no_variable_of_a_role() -> None:
+def test_awx_artifact_names_do_not_collide_with_role_variables() -> None:
     """AWX hands it to the next node of a workflow as an extra variable. Nothing can override an extra variable."""
     names = set(ARTIFACTS)
     for role in (*ROLES, "report"):
@@ -582,7 +582,7 @@ def test_what_is_exported_can_be_no_variable_of_a_role() -> None:
 # ---- what AWX is set up with ---------------------------------------------------------------------------------------
 
 
-def test_credentials_inject_what_the_modules_read() -> None:
+def test_awx_credentials_inject_environment_variables_read_by_modules() -> None:
     types = load(AWX / "vars/credential_types.yml")["awx_setup_credential_types"]
     read = {option["fallback"][1][0]: name for name, option in CONNECTION.items() if "fallback" in option}
     injected: set[str] = set()
@@ -608,7 +608,7 @@ def test_credentials_inject_what_the_modules_read() -> None:
     assert wanted <= injected
 
 
-def test_set_up_uses_what_is_there() -> None:
+def test_awx_setup_has_job_template_and_survey_for_every_playbook() -> None:
     (play,) = load(AWX / "setup.yml")
     templates = play["vars"]["awx_setup_job_templates"]
     assert {template["playbook"] for template in templates} == {f"{name}.yml" for name in TEMPLATES}
@@ -622,7 +622,7 @@ def test_set_up_uses_what_is_there() -> None:
     assert [template["survey"] for template in on_deployments] == list(DEPLOYMENTS)
 
 
-def test_the_execution_environment_has_what_the_collection_asks_for() -> None:
+def test_execution_environment_includes_collection_dependencies() -> None:
     definition = load(AWX / "execution-environment.yml")
     assert definition["version"] == 3
     galaxy = load(AWX / definition["dependencies"]["galaxy"])

@@ -14,7 +14,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SCENARIO = ROOT / "molecule/rolling_maintenance"
 
 
-def test_the_documented_playbooks_are_those_of_the_scenario() -> None:
+def test_upgrade_guide_and_molecule_scenario_run_same_playbooks() -> None:
     section = (ROOT / "docs/guides/rolling-maintenance.md").read_text().split("## Upgrade the servers", 1)[1]
     plays = yaml.safe_load((SCENARIO / "converge.yml").read_text())
     (upgrade,) = (play for play in plays if play["name"] == "Upgrade every server of each host")

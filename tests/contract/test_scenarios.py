@@ -28,13 +28,13 @@ pytestmark = pytest.mark.tooling
 INVENTORIES = sorted(Path(__file__).resolve().parents[2].glob("molecule/*/inventory/hosts.yml"))
 
 
-def test_no_two_scenarios_have_a_host_of_one_name() -> None:
+def test_host_names_are_unique_across_molecule_scenarios() -> None:
     hosts = [name for file in INVENTORIES for name in re.findall(r"^ +([a-z_]+-\d+):", file.read_text(), re.MULTILINE)]
     assert len(hosts) > 30
     assert [name for name, count in Counter(hosts).items() if count > 1] == []
 
 
-def test_each_scenario_has_a_number_of_its_own() -> None:
+def test_molecule_scenario_numbers_are_unique() -> None:
     groups = [
         yaml.safe_load(file.read_text())["all"] for file in INVENTORIES if file.parts[-3] not in ("default", "shared")
     ]
@@ -43,7 +43,7 @@ def test_each_scenario_has_a_number_of_its_own() -> None:
     assert set(numbers) <= set(range(SCENARIO_NUMBERS))
 
 
-def test_each_scenario_has_an_inner_network_of_its_own() -> None:
+def test_inner_network_names_are_unique_across_molecule_scenarios() -> None:
     shared = yaml.safe_load((INVENTORIES[0].parents[2] / "shared/inventory/group_vars/all.yml").read_text())
     name = jinja2.Template(shared["inner_network"])
     assert (
@@ -51,7 +51,7 @@ def test_each_scenario_has_an_inner_network_of_its_own() -> None:
     )
 
 
-def test_the_scenario_failover_knows_a_slow_machine_by_the_same_words_as_other_tests() -> None:
+def test_failover_scenario_uses_shared_host_too_slow_pattern() -> None:
     (inventory,) = (file for file in INVENTORIES if file.parts[-3] == "failover")
     assert yaml.safe_load(inventory.read_text())["all"]["vars"]["host_too_slow"] == f"^{HOST_TOO_SLOW.pattern}"
 
@@ -65,7 +65,7 @@ def test_the_scenario_failover_knows_a_slow_machine_by_the_same_words_as_other_t
         (["test", "-s", "site"], [], [["site"]], ""),
     ],
 )
-def test_the_words_choose_images_scenarios_and_markers(
+def test_molecule_wrapper_arguments_select_images_scenarios_and_markers(
     words: list[str], images: list[str], run: list[list[str]], markers: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """No names of images mean all of them, and no names of scenarios mean the default one."""

@@ -39,7 +39,7 @@ SKIPS = "from lab.errors import NotAvailableError, may_skip\nexit(not may_skip(N
         ("'python SKIPS'", "true", "failed", ""),
     ],
 )
-def test_a_session_reports_how_its_steps_ended(line, ci, result, reason, tmp_path):
+def test_nox_session_reports_success_failure_or_skip_of_its_steps(line, ci, result, reason, tmp_path):
     (tmp_path / "skips.py").write_text(SKIPS)
     (tmp_path / "noxfile.py").write_text(NOXFILE.format(line=line.replace("SKIPS", str(tmp_path / "skips.py"))))
     command = [sys.executable, "-m", "nox", "-s", "first", "next"]
@@ -50,7 +50,7 @@ def test_a_session_reports_how_its_steps_ended(line, ci, result, reason, tmp_pat
     assert (ran.returncode, ran.stdout) == (int(result == "failed"), "second step\n")
 
 
-def test_an_ordinary_user_is_not_told_that_dockerd_is_missing(monkeypatch):
+def test_non_root_user_without_docker_is_advised_to_join_docker_group(monkeypatch):
     """Debian has it in /usr/sbin, which is only in the PATH of root."""
     monkeypatch.setenv("DOCKER_HOST", "unix://missing.sock")
     monkeypatch.setenv("PATH", "/usr/bin:/bin")

@@ -103,7 +103,7 @@ def silenced() -> list[Silenced]:
     return [*in_code(), *in_commands(), *in_pyproject(settings), *in_lint(lint)]
 
 
-def test_each_has_its_reason_beside_it() -> None:
+def test_every_linter_suppression_has_explanatory_comment() -> None:
     assert [one.where for one in silenced() if not one.has_reason] == []
 
 
@@ -126,7 +126,7 @@ def test_nothing_is_ignored_by_ansible_test() -> None:
         pytest.param('[tool.pytest.ini_options]\nfilterwarnings = ["error", "ignore:old"]', 1, id="a warning"),
     ],
 )
-def test_what_silences_is_counted_and_wants_a_reason(paragraph: str, count: int) -> None:
+def test_scanner_finds_pyproject_suppressions_with_and_without_reason(paragraph: str, count: int) -> None:
     first, *more = paragraph.splitlines()
     with_reason = "\n".join([first, "# Why.", *more])
     assert [one.has_reason for one in in_pyproject(paragraph)] == [False] * count
@@ -135,6 +135,6 @@ def test_what_silences_is_counted_and_wants_a_reason(paragraph: str, count: int)
     assert len(list(in_pyproject(f"[tool.black]\nline = 1\n\n{paragraph}"))) == count
 
 
-def test_what_ansible_lint_leaves_out_is_counted_entry_by_entry() -> None:
+def test_scanner_checks_each_ansible_lint_exclusion_for_reason() -> None:
     text = "---\nprofile: production\nexclude_paths:\n  - a/ # Why.\n  - b/\nmock_modules:\n  - c.d.e\n"
     assert [one.has_reason for one in in_lint(text)] == [True, False, False]

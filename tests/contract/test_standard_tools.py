@@ -55,7 +55,7 @@ def run(clone: Path, command: str) -> tuple[int, str]:
         pytest.param("ansible-lint awx/setup.yml molecule/default/converge.yml", marks=pytest.mark.exhaustive),
     ],
 )
-def test_the_command_passes(clone: Path, command: str) -> None:
+def test_pytest_mypy_and_ansible_lint_pass_in_fresh_clone(clone: Path, command: str) -> None:
     code, output = run(clone, command)
     assert code == 0, output
 
@@ -65,7 +65,7 @@ def test_the_command_passes(clone: Path, command: str) -> None:
     ("command", "advice"),
     [("molecule test", "Install and start Docker"), ("molecule test -s tls", 'make molecule ARGS="test -s tls"')],
 )
-def test_molecule_says_what_is_missing(clone: Path, command: str, advice: str) -> None:
+def test_molecule_without_prerequisites_fails_with_setup_advice(clone: Path, command: str, advice: str) -> None:
     code, output = run(clone, command)
     assert code != 0
     assert advice in " ".join(output.split()), output
@@ -80,7 +80,7 @@ def test_ansible_lint_has_a_mock_for_each_module_of_another_collection() -> None
     assert used == set(yaml.safe_load((CHECKOUT / ".ansible-lint").read_text())["mock_modules"])
 
 
-def test_ansible_lint_accepts_the_set_up_of_awx_in_the_archive_without_awx_awx(clone: Path) -> None:
+def test_packaged_awx_setup_passes_ansible_lint_without_awx_collection(clone: Path) -> None:
     """Galaxy lints the archive, and has no other collection at hand."""
     unpacked = clone.parent / "ansible_collections/redis_ha/sentinel"
     assert run(clone, "ansible-galaxy collection build")[0] == 0

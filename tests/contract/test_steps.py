@@ -73,17 +73,17 @@ def step_of(line: str) -> str:
     return found.pop()
 
 
-def test_every_step_is_a_row_of_the_page_and_no_other_is() -> None:
+def test_step_table_in_protocol_doc_matches_code() -> None:
     assert rows(PAGE) == [[step.name, step.purpose, step.effect, step.if_killed] for step in STEPS]
 
 
-def test_every_step_that_the_code_knows_stands_in_the_table() -> None:
+def test_every_defined_switchover_step_is_in_step_list_once() -> None:
     known = [value for value in vars(_steps).values() if isinstance(value, Step)]
     assert sorted(step.name for step in known) == sorted(step.name for step in STEPS)
     assert len({step.name for step in STEPS}) == len(STEPS)
 
 
-def test_what_the_page_says_that_a_step_sends_is_about_a_step() -> None:
+def test_protocol_doc_describes_only_existing_steps_in_execution_order() -> None:
     named = re.findall(r"^- \*\*(\w+)\*\* ", PAGE, re.MULTILINE)
     order = [step.name for step in STEPS]
     assert named
@@ -122,7 +122,7 @@ CASES: dict[str, tuple[Callable[[], World], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_a_run_goes_through_the_steps_of_its_plan_in_their_order(case: str) -> None:
+def test_switchover_executes_planned_steps_in_order(case: str) -> None:
     build, wishes = CASES[case]
     order = [step.name for step in STEPS]
     world = build()
@@ -154,7 +154,7 @@ def run_of(world: World, wishes: dict[str, Any]) -> Run:
     return Run(FakePool(world), replace(Request(NAME), **wishes), clock, Timeline(clock))
 
 
-def test_a_line_of_a_plan_that_belongs_to_no_step_is_noticed() -> None:
+def test_plan_line_matching_no_step_fails_consistency_check() -> None:
     with pytest.raises(AssertionError, match="no step"):
         step_of("dance with the replicas")
     assert step_of(f"make {Address('10.0.0.1', 6379)} a replica of {R}") == "demote"

@@ -36,7 +36,7 @@ STORED: dict[str, tuple[Reader, dict[str, Any], int]] = {
 
 
 @pytest.mark.parametrize("release", releases_with_file("history.jsonl"))
-def test_a_history_is_shown_and_today_s_records_have_its_keys(release: str) -> None:
+def test_history_of_earlier_release_is_readable_and_new_records_keep_all_keys(release: str) -> None:
     history = read_recorded_file(release, "history.jsonl")
     moved = json.loads(history.splitlines()[0])
     _header, refused, unchanged, switched = (line.split() for line in table(history))
@@ -48,7 +48,7 @@ def test_a_history_is_shown_and_today_s_records_have_its_keys(release: str) -> N
 
 
 @pytest.mark.parametrize("release", releases_with_file("pending.json"))
-def test_the_move_of_a_killed_run_is_completed(release, tmp_path):
+def test_pending_file_of_earlier_release_yields_record_of_interrupted_switchover(release, tmp_path):
     written = json.loads(read_recorded_file(release, "pending.json"))
     (tmp_path / f".moves.jsonl.{written['run']}.pending").write_text(read_recorded_file(release, "pending.json"))
     (found,) = list(pending.load(str(tmp_path / "moves.jsonl")).values())
@@ -58,7 +58,7 @@ def test_the_move_of_a_killed_run_is_completed(release, tmp_path):
 
 
 @pytest.mark.parametrize("release", releases_with_file("state-stopped.json"))
-def test_a_maintenance_that_has_stopped_goes_on(release: str) -> None:
+def test_stopped_maintenance_resumes_from_state_file_of_earlier_release(release: str) -> None:
     stopped = read_recorded_file(release, "state-stopped.json")
     written = json.loads(stopped)
     found = resume_or_begin(read_record(stopped), written["maintenance"], HOSTS, (), "now", give_back=False)
@@ -67,7 +67,7 @@ def test_a_maintenance_that_has_stopped_goes_on(release: str) -> None:
 
 
 @pytest.mark.parametrize("release", releases_with_file("state-done.json"))
-def test_after_a_maintenance_that_is_done_a_new_one_begins(release: str) -> None:
+def test_completed_state_file_of_earlier_release_starts_new_maintenance(release: str) -> None:
     done = read_record(read_recorded_file(release, "state-done.json"))
     assert (sorted(done.done), done.masters) == (
         list(HOSTS),
@@ -78,7 +78,7 @@ def test_after_a_maintenance_that_is_done_a_new_one_begins(release: str) -> None
 
 
 @pytest.mark.parametrize("release", RELEASES)
-def test_a_baseline_is_read(release: str) -> None:
+def test_health_baseline_of_earlier_release_is_readable(release: str) -> None:
     written = json.loads(read_recorded_file(release, "baseline.json"))
     found = parse_baseline(written)
     assert [str(node.address) for node in found.nodes if node.was_master] == [str(found.master)] == [written["master"]]
@@ -90,7 +90,7 @@ def test_a_baseline_is_read(release: str) -> None:
 
 
 @pytest.mark.parametrize("name", STORED)
-def test_every_format_up_to_the_newest_is_read(name: str) -> None:
+def test_every_file_format_version_up_to_current_is_readable(name: str) -> None:
     read, data, newest = STORED[name]
     # Ansible may have turned the number into text, or masked it.
     for named in (*range(1, newest + 1), str(newest), MASKS[0]):
@@ -104,7 +104,7 @@ def test_every_format_up_to_the_newest_is_read(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", STORED)
-def test_a_newer_format_is_refused_by_name_whatever_else_it_holds(name: str) -> None:
+def test_newer_file_format_version_is_refused_with_upgrade_advice(name: str) -> None:
     read, data, newest = STORED[name]
     for rest in (data, {}):
         with pytest.raises(
@@ -123,7 +123,7 @@ def test_a_newer_format_is_refused_by_name_whatever_else_it_holds(name: str) -> 
         STOPPED.replace('"127', '" 127'),
     ],
 )
-def test_a_state_file_from_an_editor_is_read(text: str) -> None:
+def test_state_file_with_bom_crlf_or_extra_spaces_is_readable(text: str) -> None:
     assert read_record(text) == read_record(STOPPED)
 
 

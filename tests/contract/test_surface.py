@@ -37,7 +37,7 @@ def private() -> set[str]:
 
 
 @pytest.mark.parametrize("release", RELEASES)
-def test_no_name_of_a_release_is_gone(release: str, today: set[str], private: set[str]) -> None:
+def test_no_released_public_name_was_removed(release: str, today: set[str], private: set[str]) -> None:
     free = (*(f"{plugin} " for plugin in private), *(f"group all has {plugin.split()[1]} " for plugin in private))
     gone = read_names(release, "surface.txt") - today
     assert sorted(line for line in gone if not f"{line} ".startswith(free) and not line.endswith(MAY_GO)) == []
@@ -60,7 +60,7 @@ def ways_to_fail_a_run(spec: CheckSpec) -> list[str]:
     return [way for way, applies in ways.items() if applies]
 
 
-def test_a_check_newer_than_the_last_release_cannot_change_an_exit_status() -> None:
+def test_health_check_added_since_last_release_cannot_change_exit_status() -> None:
     released = read_names(LAST_RELEASE, "surface.txt")
     new = [spec for name, spec in CHECKS.items() if f"check {name}" not in released]
     assert [f"{spec.name}: {way}" for spec in new for way in ways_to_fail_a_run(spec)] == []
@@ -69,16 +69,16 @@ def test_a_check_newer_than_the_last_release_cannot_change_an_exit_status() -> N
 @pytest.mark.parametrize(
     "change", [{"statuses": (WARNING, CRITICAL)}, {"required": Required.TO_MOVE}, {"is_advisory": False}], ids=str
 )
-def test_each_way_to_fail_a_run_is_noticed(change: dict[str, object]) -> None:
+def test_compatibility_check_detects_health_checks_that_can_fail_run(change: dict[str, object]) -> None:
     assert len(ways_to_fail_a_run(replace(CHECKS["announced_name"], **change))) == 1
 
 
-def test_a_plugin_that_was_ever_public_is_not_private(private: set[str]) -> None:
+def test_plugin_public_in_any_release_is_not_treated_as_internal(private: set[str]) -> None:
     assert {"module guard", "filter window_end"} <= private
     assert not {"filter check_lines", "filter topology_lines", "filter report", "module failover"} & private
 
 
-def test_names_of_every_kind_are_kept() -> None:
+def test_recorded_public_api_covers_all_releases_and_kinds_of_names() -> None:
     assert {"46150c5", "1d81442", "c226b7fd", "4227e575", "1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0"} <= set(RELEASES)
     assert all(read_names(release, file) for release in RELEASES for file in ("surface.txt", "results.txt"))
     assert read_names("46150c5", "surface.txt") >= {

@@ -16,7 +16,7 @@ from lab.runners.interpreters import SUITES
 pytestmark = pytest.mark.tooling
 
 
-def test_the_page_names_every_case_and_none_that_is_gone() -> None:
+def test_compatibility_page_matches_version_matrix() -> None:
     def row(core: str) -> str:
         cases = [case for case in CASES if case.core == core]
         pythons = dict.fromkeys(case.python for case in cases)
@@ -31,7 +31,7 @@ def test_the_page_names_every_case_and_none_that_is_gone() -> None:
     assert shown == [row(core) for core in dict.fromkeys(case.core for case in CASES)]
 
 
-def test_the_ends_are_the_oldest_and_the_newest_that_are_supported() -> None:
+def test_version_matrix_spans_oldest_to_newest_supported_versions() -> None:
     oldest, newest = ENDS
     promised = yaml.safe_load((CHECKOUT / "meta/runtime.yml").read_text())["requires_ansible"]
     assert promised == f">={oldest.core}.0"

@@ -21,7 +21,7 @@ FOR_ANY_PROCESS = tuple(
         "ad_hoc/test_progress.py",
         "awx/test_setup.py",
         "bench/",
-        "lab/test_demo.py::test_interrupted",
+        "lab/test_demo.py::test_demo_interrupted_during_ansible_run_leaves_no_files_or_processes",
         "lab/test_deployment.py",
         "modules/test_causes.py",
         "modules/test_failover.py",
@@ -38,7 +38,11 @@ FOR_ANY_PROCESS = tuple(
         "modules/test_failover_interrupted.py",
         "modules/test_failover_hello.py",
         "modules/test_failover_states.py",
-        "modules/test_health_check.py::test_nothing_is_wrong",
+        "modules/test_health_check.py::test_healthy_deployment_passes_checks_before_and_after_switchover",
+        "modules/test_health_check.py::test_ipv6_and_multi_master_deployments_pass_checks_around_switchover",
+        "modules/test_health_check.py::test_deployment_with_sub_replicas_passes_checks_around_switchover",
+        "modules/test_health_check.py::test_small_large_and_hostname_based_deployments_pass_checks",
+        "modules/test_health_check.py::test_healthy_tls_deployment_passes_checks",
         "modules/test_healthy_setups.py",
         "modules/test_late_replicas.py",
         "modules/test_promoted_node.py",
@@ -46,8 +50,8 @@ FOR_ANY_PROCESS = tuple(
         "modules/test_status_after_restarts.py",
         "pages/test_emergency.py",
         "report/test_report_role.py",
-        "roles/test_failover.py::test_hosts_that_stand_for",
-        "roles/test_postcheck.py::test_a_replica_that_needs_a_full_resync",
+        "roles/test_failover.py::test_each_host_switches_its_own_master_when_run_once_is_false",
+        "roles/test_postcheck.py::test_postcheck_waits_for_500_mb_full_resync_and_shows_progress",
         "roles/test_rolling_keeps.py",
     )
 )
@@ -55,11 +59,12 @@ FOR_ANY_PROCESS = tuple(
 PARTS = tuple(
     HERE + beginning
     for beginning in (
-        "pages/test_commands.py::test_commands[README.md",
-        "pages/test_commands.py::test_commands[docs/",
+        "pages/test_commands.py::test_documented_shell_commands_succeed_on_real_deployment[README.md",
+        "pages/test_commands.py::test_documented_shell_commands_succeed_on_real_deployment[docs/",
         "roles/test_failover.py::TestConfirmation",
-        "roles/test_failover.py::test_names_",
-        "roles/test_failover.py::test_the_truth_is_told",
+        "roles/test_failover.py::test_misspelled_variables_are_all_refused_before_contacting_any_server",
+        "roles/test_failover.py::test_unknown_prefixed_inventory_variable_is_refused_unless_allowlisted",
+        "roles/test_failover.py::test_result_stays_correct_when_ansible_masks_hostname_equal_to_password",
     )
 )
 """Groups of tests that run in one process each, apart from the rest of their file. As one piece, such a file would end long after all others."""

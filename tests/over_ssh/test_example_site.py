@@ -52,12 +52,12 @@ def offer(site, cert, key):
 
 
 class Chores:
-    def test_a_dry_run(self, site):
+    def test_configure_play_in_check_mode_restarts_nothing(self, site):
         before = site.processes()
         assert "A real run would maintain these hosts in turn" in site.play("configure.yml --check")
         assert site.processes() == before
 
-    def test_configure(self, site):
+    def test_configure_play_applies_settings_and_is_idempotent(self, site):
         before, masters = site.processes(), site.masters()
         with site.writer():
             site.play("configure.yml")
@@ -71,7 +71,7 @@ class Chores:
         sentinel_fails_over(site)
         does_nothing(site, "configure.yml")
 
-    def test_a_bad_password_changes_nothing_and_neither_does_a_dry_run(self, site):
+    def test_password_play_changes_nothing_with_bad_password_or_in_check_mode(self, site):
         new = f"{SECRET}tomorrow"
         for password, old, said in ((f"{new} x", site.password, "without blanks"), (new, "", "Check the passwords")):
             site.set_passwords(password, old)
@@ -81,7 +81,7 @@ class Chores:
         site.set_passwords(site.password)
         assert site.running("masterauth") == {site.password}
 
-    def test_password(self, site):
+    def test_password_play_rotates_password_without_restarts(self, site):
         old, new, before = site.password, f"{SECRET}$HOME*%s#>", site.processes()
         site.set_passwords(new, old)
         with site.writer():
@@ -99,7 +99,7 @@ class Chores:
             with pytest.raises(redis.AuthenticationError), site.client(host, password=old) as client:
                 client.ping()
 
-    def test_patch(self, site):
+    def test_patch_play_upgrades_all_hosts_with_one_switchover_and_reboots_only_if_needed(self, site):
         site.publish_package(2)
         site.publish_package(2, site.nodes[1:2], has_kernel=True)
         before = site.processes()
@@ -117,7 +117,7 @@ class TestSecure(Chores):
 
     LAYOUT = (("secure-1", "secure-2", "secure-3"), ("secure-2", "secure-3", "secure-4"), True)
 
-    def test_a_bad_certificate_reaches_no_host(self, site):
+    def test_certificate_play_refuses_invalid_certificate_before_installing_it(self, site):
         made = site.renewed
         for cert, key, said in (
             (made.expired.cert, made.expired.key, "certificate has expired"),
@@ -128,7 +128,7 @@ class TestSecure(Chores):
             assert said in site.play("certificate.yml", 2)
         assert site.on(site.nodes[0], "cat /etc/redis/tls/server.crt") == site.tls.server.cert.read_text().strip()
 
-    def test_certificate(self, site):
+    def test_certificate_play_renews_certificate_on_all_servers_and_is_idempotent(self, site):
         made, before = site.renewed, site.processes()
         offer(site, made.server.cert, made.server.key)
         with site.writer():
@@ -144,7 +144,7 @@ class TestPlain(Chores):
 
     LAYOUT = (("plain-1", "plain-2", "plain-3"), ("plain-1", "plain-2", "plain-3"), False)
 
-    def test_a_node_that_cannot_start_stops_the_run_and_the_correction_finishes(self, site):
+    def test_configure_play_stops_at_node_that_cannot_start_and_corrected_rerun_finishes(self, site):
         with site.writer():
             site.want(aclfile="/etc/missing.acl")
             assert "Error loading ACLs" in site.play("configure.yml", 2)
@@ -154,7 +154,7 @@ class TestPlain(Chores):
             site.play("configure.yml")
         assert (len(restarted(site, before)), site.running("maxmemory")) == (1, {str(GIGABYTE)})
 
-    def test_a_value_is_corrected_after_ctrl_c_and_the_run_is_interrupted_again_after_its_move(self, site):
+    def test_configure_play_applies_corrected_value_after_two_interruptions(self, site):
         def hosts_with(gigabytes):
             return sum(site.info(host).get("maxmemory") == gigabytes * GIGABYTE for host in site.nodes)
 
@@ -167,7 +167,7 @@ class TestPlain(Chores):
             site.play("configure.yml")
         assert hosts_with(2) == 3
 
-    def test_a_user_must_be_in_the_template(self, site):
+    def test_configure_play_refuses_template_lacking_existing_acl_user(self, site):
         before = site.processes()
         site.want(maxmemory="2gb", timeout=0)
         with site.client(site.nodes[0]) as client:
@@ -181,13 +181,13 @@ class TestPlain(Chores):
         site.want(maxmemory="2gb")
         assert site.processes() == before
 
-    def test_a_value_that_was_set_by_hand_is_reported(self, site):
+    def test_configure_play_reports_drift_from_manual_config_set(self, site):
         with site.client(site.nodes[0]) as client:
             client.config_set("appendonly", "no")
             assert "appendonly is no, not yes" in site.play("configure.yml", 2)
             client.config_set("appendonly", "yes")
 
-    def test_patch_stops_at_a_host_that_cannot_start_and_repairs_a_dead_master(self, site):
+    def test_patch_play_stops_at_dead_node_with_bad_config_and_repairs_it_once_fixed(self, site):
         site.wait_ready()
         dead = site.kill_master()
         site.on(dead, f"echo 'a typo' >>{site.conf}")
@@ -201,7 +201,7 @@ class TestPlain(Chores):
         site.wait_ready()
         assert site.on(dead, "dpkg-query -Wf '${Version}' chore") == "3"
 
-    def test_an_edit_is_kept_although_the_temporary_folder_forbids_programs(self, site):
+    def test_rolling_restart_keeps_config_edit_when_remote_tmp_is_noexec(self, site):
         """Docker mounts /dev/shm with noexec."""
         for host in site.nodes:
             assert "noexec" in site.on(host, "grep ' /dev/shm ' /proc/mounts")

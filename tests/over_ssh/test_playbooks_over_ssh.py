@@ -43,7 +43,7 @@ def replicas(site):
     return sorted(set(STAGING) - {site.master()})
 
 
-def test_staging_moves_although_a_delegate_is_dead_and_the_printed_failback_works(site):
+def test_switchover_skips_unreachable_delegate_and_prints_working_failback(site):
     old, dead = site.master(), replicas(site)[0]
     site.on(dead, "iptables -A INPUT -p tcp --dport 22 -j REJECT")
     output = site.run(f"failover -e avoid={old} -e history_file=moves")
@@ -55,7 +55,7 @@ def test_staging_moves_although_a_delegate_is_dead_and_the_printed_failback_work
 
 
 @exhaustive
-def test_the_playbooks_that_only_look(site):
+def test_read_only_playbooks_work_over_ssh(site):
     assert site.inner[site.master()] in site.run("status -e fail_on=critical")
     assert "can run the modules" not in site.run("precheck")
     assert site.inner[site.master()] in site.type(f"{PLAYBOOK}history -e history_file=moves")
@@ -63,7 +63,7 @@ def test_the_playbooks_that_only_look(site):
 
 
 @exhaustive
-def test_production_is_shown_if_selected_and_not_moved_by_a_host_that_only_inherits_it(project):
+def test_status_shows_production_in_limit_but_switchover_refuses_inherited_sentinels(project):
     before = project.connections_to_production()
     output = project.run("status", limit="production,staging")
     assert all(project.inner[host] in output for host in ("prod-1", "stg-1"))
@@ -72,7 +72,7 @@ def test_production_is_shown_if_selected_and_not_moved_by_a_host_that_only_inher
 
 
 @exhaustive
-def test_a_delegate_that_falls_silent_on_an_open_connection_is_replaced(site):
+def test_delegate_dropping_packets_mid_run_is_replaced_by_next(site):
     old, silent = site.master(), replicas(site)[0]
     cut = f"docker --host {os.environ['DOCKER_HOST']} exec {os.environ['LAB_RUN']}-{silent} iptables -A INPUT -p tcp --dport 22 -j DROP"
     hook = site.write("cut.yml", [{"command": cut}])
@@ -83,7 +83,7 @@ def test_a_delegate_that_falls_silent_on_an_open_connection_is_replaced(site):
 
 
 @exhaustive
-def test_after_ctrl_c_a_module_that_is_only_starting_moves_nothing(site):
+def test_remote_module_starting_after_ctrl_c_does_not_switch_over(site):
     old = site.master()
     # The module has arrived whole, and starts when the test says so.
     script = "cat >/tmp/module; touch /tmp/arrived; until [ -e /tmp/go ]; do sleep 0.1; done; python3 </tmp/module; touch /tmp/ended"
@@ -109,7 +109,7 @@ def test_after_ctrl_c_a_module_that_is_only_starting_moves_nothing(site):
 
 
 @exhaustive
-def test_a_drain_and_its_printed_failback(site):
+def test_drain_and_printed_failback_work_over_ssh(site):
     old = site.master()
     output = site.run(f"drain -e drain_hosts={old}")
     assert site.master() != old
@@ -118,7 +118,7 @@ def test_a_drain_and_its_printed_failback(site):
 
 
 @exhaustive
-def test_a_cordon_is_set_and_lifted(site):
+def test_cordon_and_uncordon_work_over_ssh(site):
     host = replicas(site)[0]
     site.run(f"cordon -e cordon_hosts={host}")
     assert site.on(host, "redis-cli CONFIG GET replica-priority").split()[1] != "100"
@@ -127,7 +127,7 @@ def test_a_cordon_is_set_and_lifted(site):
 
 
 @exhaustive
-def test_a_drill(site):
+def test_drill_triggers_sentinel_failover_and_fails_back_over_ssh(site):
     old = site.master()
     commands = {
         f"drill_{step}_command": f"pkill -{name} -F /run/redis/node.pid"
@@ -142,7 +142,7 @@ def test_a_drill(site):
 
 
 @exhaustive
-def test_a_rolling_restart(site):
+def test_rolling_restart_restarts_all_servers_and_fails_back_over_ssh(site):
     def processes():
         return {(host, pid) for host in STAGING for pid in site.on(host, "cat /run/redis/*.pid").split()}
 
@@ -155,7 +155,7 @@ def test_a_rolling_restart(site):
 
 
 @exhaustive
-def test_the_recovery_that_status_prints(site):
+def test_recovery_command_printed_by_status_works_over_ssh(site):
     old = site.master()
     for host in STAGING:
         site.on(host, "redis-cli -p 26379 SENTINEL SET mymaster down-after-milliseconds 600000")
@@ -168,7 +168,7 @@ def test_the_recovery_that_status_prints(site):
 
 
 @exhaustive
-def test_a_host_is_replaced(site):
+def test_replace_host_swaps_node_and_sentinel_over_ssh(site):
     for name, service in (("node", "server"), ("sentinel", "sentinel")):
         settings = site.on("stg-3", f"grep -Ev '^(replicaof|sentinel (myid|known-))' /etc/redis/{name}.conf")
         settings = settings.replace(f"bind {site.inner['stg-3']}", f"bind {site.inner[SPARE]}")
@@ -187,7 +187,7 @@ def test_a_host_is_replaced(site):
 
 
 @exhaustive
-def test_the_first_host_is_dead_and_is_forgotten(site):
+def test_status_and_forget_work_when_first_inventory_host_is_dead(site):
     site.run("drain -e drain_hosts=stg-1")
     site.on("stg-1", "iptables -A INPUT -j DROP; iptables -A OUTPUT -j DROP")
     assert site.inner[site.master(("stg-2", SPARE))] in site.run("status")

@@ -61,7 +61,7 @@ def archive_of(installed: Path, folder: Path) -> Path:
     return archive
 
 
-def test_the_playbook_is_understood_after_the_command_and_not_before(tmp_path: Path) -> None:
+def test_awx_setup_passes_syntax_check_only_after_documented_galaxy_install(tmp_path: Path) -> None:
     require_awx_modules()
     archive = archive_of(COLLECTIONS / "ansible_collections/awx/awx", tmp_path)
     understood = "ansible-playbook --syntax-check awx/setup.yml"

@@ -116,7 +116,7 @@ def image(base_image: str, docker_host: str, registry: str, checkout: Path, tmp_
 
 
 @pytest.mark.timeout(1800)
-def test_a_job_in_the_image_moves_a_master(image: str, run_name: str, tmp_path: Path) -> None:
+def test_documented_execution_environment_image_runs_switchover_job(image: str, run_name: str, tmp_path: Path) -> None:
     job = tmp_path / "job"
     shutil.copytree(AWX, job / "project")
     with Deployment() as deployment:

@@ -77,7 +77,7 @@ def versions(ports: tuple[int, int]) -> set[str]:
 
 
 @pytest.mark.timeout(LONGEST_S)
-def test_every_server_runs_the_new_version_and_nothing_is_lost(ports: tuple[int, int], run_name: str) -> None:
+def test_rolling_package_upgrade_from_redis_7_to_8_loses_no_writes(ports: tuple[int, int], run_name: str) -> None:
     nodes, sentinels = ([f"{host}:{port}" for host in HOSTS] for port in ports)
     ready = run_module("health_check", sentinels=sentinels, master_name="mymaster", min_fit_replicas=2, patience=90)
     assert ready["healthy"], ready["checks"]

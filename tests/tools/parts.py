@@ -51,9 +51,9 @@ CORE = (
     "tests/integration/modules/test_topology_info.py",
     "tests/integration/modules/test_failover.py",
     # The versions of ansible-core differ in what they make of the result of a killed module.
-    "tests/integration/roles/test_failover.py::test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_move_it_again",
+    "tests/integration/roles/test_failover.py::test_role_retries_killed_module_once_without_second_switchover",
     # They also differ in what they make of the text of the state file.
-    "tests/integration/roles/test_rolling.py::test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there",
+    "tests/integration/roles/test_rolling.py::test_rolling_maintenance_stops_at_host_whose_servers_stay_down_and_resumes_there",
     "tests/integration/inventory",
     "tests/integration/lookup",
 )
@@ -66,12 +66,12 @@ PLAYS = (
 )
 """The tests that run playbooks and commands as users do. The oldest and the newest case run them too."""
 ESSENTIALS = (
-    "tests/integration/ad_hoc/test_status.py::test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on",
-    "tests/integration/roles/test_precheck.py::test_a_healthy_deployment_passes_and_hands_its_master_on",
-    "tests/integration/roles/test_failover.py::test_the_playbook_moves_the_master_and_shows_as_little_as_it_can",
-    "tests/integration/roles/test_failover.py::test_a_failed_precheck_ends_it_and_is_reported",
-    "tests/integration/roles/test_own_play.py::test_hooks_run_once_and_every_host_gets_what_they_register",
-    "tests/integration/roles/test_postcheck.py::test_a_marker_is_seen_on_every_replica_and_expires",
+    "tests/integration/ad_hoc/test_status.py::test_awx_status_job_fails_on_dead_master_and_still_exports_artifacts",
+    "tests/integration/roles/test_precheck.py::test_precheck_passes_healthy_deployment_and_exports_expected_master",
+    "tests/integration/roles/test_failover.py::test_playbook_switches_master_with_concise_output",
+    "tests/integration/roles/test_failover.py::test_failed_precheck_prevents_switchover_and_appears_in_report",
+    "tests/integration/roles/test_own_play.py::test_hooks_run_once_and_share_registered_variables_with_all_hosts",
+    "tests/integration/roles/test_postcheck.py::test_marker_key_reaches_every_replica_and_has_ttl",
 )
 """What must also work with the older ansible-core of distributions."""
 WITHOUT_ANSIBLE = (

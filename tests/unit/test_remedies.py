@@ -82,25 +82,25 @@ SENTENCES = [
 ]
 
 
-def test_the_remedies_are_read() -> None:
+def test_source_scan_finds_remedies_with_dangerous_advice() -> None:
     assert len(SENTENCES) > 10
 
 
 @pytest.mark.parametrize("text", SENTENCES)
-def test_dangerous_advice_stands_with_its_condition(text: str) -> None:
+def test_dangerous_advice_always_includes_safety_condition(text: str) -> None:
     for advice, condition in DANGEROUS.items():
         if re.search(advice, text):
             assert re.search(condition, text), f"{advice} without {condition}: {text}"
 
 
-def test_a_reset_by_hand_is_advised_only_with_the_reason_why_the_module_will_not_do() -> None:
+def test_sentinel_reset_advice_always_mentions_forget_module() -> None:
     by_hand = [text for (text,) in (it.values for it in SENTENCES) if "SENTINEL RESET" in text]
     assert by_hand
     assert [text for text in by_hand if not re.search(r"(module |redis_ha\.sentinel\.)forget", text)] == []
 
 
 @pytest.mark.parametrize("advice", DANGEROUS)
-def test_every_rule_can_fail(advice: str) -> None:
+def test_every_dangerous_advice_pattern_catches_unsafe_example(advice: str) -> None:
     told = {
         "SENTINEL RESET": "SENTINEL RESET on every Sentinel.",
         "SENTINEL REMOVE": "SENTINEL REMOVE it.",
@@ -132,13 +132,13 @@ def told_of_a_dead_master(*flags: str) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("flags", [(), ("s_down", "o_down")], ids=["not yet noticed", "down"])
-def test_nobody_is_told_to_start_a_dead_master(flags: tuple[str, ...]) -> None:
+def test_no_remedy_advises_starting_dead_master(flags: tuple[str, ...]) -> None:
     remedies = [remedy for remedy in told_of_a_dead_master(*flags) if remedy]
     assert sum("do not start it yet" in remedy.lower() for remedy in remedies) >= 5
     assert [remedy for remedy in remedies if re.search(r"\b[Ss]tart it\b(?! yet)", remedy)] == []
 
 
-def test_no_check_says_to_start_a_sentinel_whose_address_another_run_id_has_taken() -> None:
+def test_remedy_for_replaced_sentinel_is_to_forget_old_run_id() -> None:
     replaced = SentinelView(Address(L2.host, 0), error="Connection refused", error_code="unreachable")
     row = peer_entry(replaced.address, flags=frozenset({"sentinel", "s_down"}))
     counting = [replace(view, peers=(*view.peers, row)) for view in views(quorum_ok=False)]

@@ -17,7 +17,7 @@ from lab.servers.binaries import known_specs
 
 
 @pytest.mark.smoke
-def test_the_hosts_of_two_deployments_move_each_master_once(workspace):
+def test_command_on_hosts_of_two_deployments_switches_each_master_once(workspace):
     with Deployment(down_after_ms=10_000) as one, Deployment(down_after_ms=10_000) as other:
         old = [one.master(), other.master()]
         (workspace.folder / "hosts").write_text(
@@ -54,7 +54,7 @@ def move_on_two_hosts(workspace, folder, options, *, failing_queries):
 
 
 @pytest.mark.parametrize("spec", known_specs())
-def test_a_host_whose_first_query_fails_does_not_move_the_master_again(spec, workspace, tmp_path):
+def test_second_host_does_not_repeat_switchover_when_its_first_query_fails(spec, workspace, tmp_path):
     with Deployment(spec, down_after_ms=10_000) as deployment:
         sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
         one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=1)
@@ -64,7 +64,7 @@ def test_a_host_whose_first_query_fails_does_not_move_the_master_again(spec, wor
 
 
 @pytest.mark.exhaustive
-def test_a_host_that_cannot_identify_the_servers_refuses_and_its_remedy_works(workspace, tmp_path):
+def test_host_unable_to_identify_servers_refuses_and_suggested_expected_master_works(workspace, tmp_path):
     with Deployment(down_after_ms=10_000) as deployment:
         sentinels = f"sentinels={deployment.sentinel_addresses[0]}"
         one, two = move_on_two_hosts(workspace, tmp_path, sentinels, failing_queries=100)
@@ -78,7 +78,7 @@ def test_a_host_that_cannot_identify_the_servers_refuses_and_its_remedy_works(wo
 
 
 @pytest.mark.exhaustive
-def test_each_host_gets_the_refusal_of_the_module_if_no_sentinel_answers(workspace, tmp_path):
+def test_every_host_reports_refusal_when_no_sentinel_is_reachable(workspace, tmp_path):
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         sentinels = f"sentinels=127.0.0.1:{closed.getsockname()[1]}"
@@ -86,7 +86,7 @@ def test_each_host_gets_the_refusal_of_the_module_if_no_sentinel_answers(workspa
     assert [(result["outcome"], result["error"]) for result in results] == 2 * [("refused", "sentinel_unreachable")]
 
 
-def test_a_module_whose_output_is_closed_does_not_stop_writes():
+def test_failover_with_closed_stdout_leaves_master_unchanged():
     with Deployment(down_after_ms=10_000) as deployment:
         old = deployment.master()
         with RunningModule("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster") as running:

@@ -33,7 +33,7 @@ def blocks() -> list[str]:
     return re.findall(r"^```sh\n(.*?)^```", PAGE, re.MULTILINE | re.DOTALL)
 
 
-def test_no_password_is_among_the_arguments() -> None:
+def test_documented_commands_contain_no_literal_password() -> None:
     assert not re.search(r"password=(?!\{\{|\"\$\(cat)", "".join(blocks()))
 
 
@@ -123,7 +123,7 @@ def _fill(workspace: Workspace) -> None:
     )
 
 
-def test_every_command_succeeds(session: Session) -> None:
+def test_every_documented_command_succeeds(session: Session) -> None:
     results = [result for done in session.done for result in done.results]
     assert len(results) == sum(done.commands.count(" -m redis_ha.sentinel.") for done in session.done)
     assert {result["status"] for result in results} == {"SUCCESS", "CHANGED"}
@@ -133,7 +133,7 @@ def test_every_command_succeeds(session: Session) -> None:
     assert set(recaps) == {"0"}
 
 
-def test_each_does_what_the_page_says(session: Session) -> None:
+def test_documented_commands_return_documented_results(session: Session) -> None:
     first = session.deployment.nodes()[0]
     (planned,) = session.block("--check").results
     assert planned["outcome"] == "planned"
@@ -154,6 +154,6 @@ def test_each_does_what_the_page_says(session: Session) -> None:
     assert session.deployment.master() is first
 
 
-def test_no_password_was_in_the_list_of_processes(session: Session) -> None:
+def test_documented_commands_keep_passwords_out_of_process_list_and_output(session: Session) -> None:
     assert not session.seen_in_process_list
     assert not any(password in done.output for done in session.done for password in PASSWORDS.values())

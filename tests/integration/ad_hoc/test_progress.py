@@ -132,7 +132,7 @@ class SilentSentinel:
 
 
 @pytest.mark.exhaustive
-def test_a_run_tells_each_step_while_it_lasts() -> None:
+def test_switchover_prints_each_step_live_on_terminal() -> None:
     """The strategy `plain` takes eleven seconds and mostly waits. No other run takes as long unless something is wrong."""
     with Workspace(pipelining=False) as workspace, Deployment() as deployment:
         arguments = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
@@ -157,7 +157,7 @@ def test_a_run_tells_each_step_while_it_lasts() -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_run_that_hangs_says_that_it_is_at_work() -> None:
+def test_run_blocked_on_unresponsive_sentinel_keeps_printing_progress() -> None:
     with Workspace() as workspace, SilentSentinel("discover    still running", times=2) as silent:
         command = ad_hoc_command("failover", silent.options)
         shown = at_a_terminal(command, {**os.environ, **workspace.environment()}, silent.see)
@@ -166,7 +166,7 @@ def test_a_run_that_hangs_says_that_it_is_at_work() -> None:
     assert shown.longest_silence_s <= MAX_SILENCE_S * slowdown_factor(), shown.text
 
 
-def test_a_job_of_awx_tells_it_too() -> None:
+def test_awx_job_streams_progress_while_task_runs() -> None:
     """The events that carry the lines arrive while the task runs, before the event that ends it."""
     came: list[dict[str, Any]] = []
 
@@ -191,7 +191,7 @@ def test_a_job_of_awx_tells_it_too() -> None:
 
 
 @pytest.mark.exhaustive
-def test_on_another_host_it_says_where_the_run_is_and_how_it_ended() -> None:
+def test_run_over_ssh_prints_remote_host_and_outcome() -> None:
     """Ansible connects by ssh. A script stands in for `ssh`, and runs the commands on this machine."""
     with Workspace() as workspace, SilentSentinel("running on sentinel1") as silent:
         ssh = workspace.home / "ssh"

@@ -57,7 +57,7 @@ def row_of(output: str, name: str) -> list[str]:
 
 
 @pytest.mark.smoke
-def test_healthy_masters_get_a_row_each_and_no_more(deployment: Deployment) -> None:
+def test_status_prints_one_row_per_healthy_master(deployment: Deployment) -> None:
     code, output = playbook(deployment, "status", "fail_on=warning")
     assert code == 0, output
     for name in NAMES:
@@ -67,7 +67,7 @@ def test_healthy_masters_get_a_row_each_and_no_more(deployment: Deployment) -> N
     assert len(output.splitlines()) <= len(NAMES) + 25, output
 
 
-def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_pasted():
+def test_status_prints_one_working_recover_command_for_dead_master():
     with broken_deployments.deployment_with_passive_sentinels() as sick, Workspace() as workspace:
         state = broken_deployments.master_and_two_sentinels_are_dead(sick)
         sentinels = ",".join(sick.sentinel_addresses)
@@ -90,7 +90,7 @@ def test_the_command_for_a_dead_master_is_printed_once_and_its_line_can_be_paste
 
 
 @pytest.mark.exhaustive
-def test_the_master_that_is_named_gets_its_details(deployment: Deployment) -> None:
+def test_status_with_master_name_shows_details_of_only_that_master(deployment: Deployment) -> None:
     code, output = playbook(deployment, "status", "master_name=queue")
     assert code == 0, output
     assert all(process.address in output for process in (*deployment.nodes("queue"), *deployment.sentinels))
@@ -99,7 +99,7 @@ def test_the_master_that_is_named_gets_its_details(deployment: Deployment) -> No
 
 
 @pytest.mark.exhaustive
-def test_it_finds_what_the_check_and_the_move_find_and_fails_as_told(deployment: Deployment) -> None:
+def test_status_agrees_with_health_check_and_dry_run_and_honors_fail_on(deployment: Deployment) -> None:
     ask = {"sentinels": deployment.sentinel_addresses}
     # Only a login that is tried shows this fault.
     deployment.master("queue").command("CONFIG", "SET", "masterauth", "wrong-password")
@@ -139,14 +139,16 @@ def test_it_finds_what_the_check_and_the_move_find_and_fails_as_told(deployment:
     ],
 )
 @pytest.mark.exhaustive
-def test_fail_on_is_followed_or_refused(deployment: Deployment, name: str, given: str, said: str) -> None:
+def test_fail_on_is_rejected_with_invalid_value_or_in_failover_playbook(
+    deployment: Deployment, name: str, given: str, said: str
+) -> None:
     code, output = playbook(deployment, name, given)
     assert code == 2
     assert said in output
 
 
 @pytest.mark.exhaustive
-def test_a_brief_move_fits_on_a_screen(deployment: Deployment) -> None:
+def test_brief_switchover_output_fits_in_30_lines(deployment: Deployment) -> None:
     old = deployment.master("cache").address
     options = {"sentinels": deployment.sentinel_addresses, "master_name": "cache", "brief": True}
     code, output = typed(*ad_hoc_command("failover", options))
@@ -163,7 +165,7 @@ def test_a_brief_move_fits_on_a_screen(deployment: Deployment) -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on() -> None:
+def test_awx_status_job_fails_on_dead_master_and_still_exports_artifacts() -> None:
     # Sentinel waits for so long that it leaves the dead master where it is.
     with Workspace() as workspace, Deployment(replicas=1, sentinels=1, down_after_ms=600000) as small:
         master = small.master()
@@ -193,7 +195,7 @@ def test_a_job_that_fails_for_a_dead_master_shows_it_and_hands_it_on() -> None:
 
 
 @pytest.mark.exhaustive
-def test_beyond_the_limit_on_replicas_every_module_refuses() -> None:
+def test_failover_health_check_and_status_refuse_too_many_replicas() -> None:
     with PortReservation() as ports, Deployment(replicas=1, sentinels=1) as small:
         (sentinel,) = small.sentinels
         sentinel.stop()

@@ -54,7 +54,9 @@ def let_die(deployment: Deployment, replica: Process) -> None:
     )
 
 
-def test_a_server_that_dies_after_the_plan_is_not_forgotten(deployment: Deployment, workspace: Workspace) -> None:
+def test_forget_refuses_when_another_replica_dies_after_approved_plan(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     first, second = deployment.replicas()
     let_die(deployment, first)
     job = api_launch_variables("forget", sentinels=deployment.sentinel_addresses[0], forget_dead_for=1)
@@ -68,7 +70,9 @@ def test_a_server_that_dies_after_the_plan_is_not_forgotten(deployment: Deployme
 
 
 @pytest.mark.exhaustive
-def test_a_server_that_dies_during_the_prompt_is_not_forgotten(deployment: Deployment, workspace: Workspace) -> None:
+def test_forget_refuses_when_another_replica_dies_during_confirmation_prompt(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     """The role gets its variables as parameters, which must also reach its second plan."""
     first, second = deployment.replicas()
     let_die(deployment, first)
@@ -99,7 +103,7 @@ def test_the_deadline_of_a_cordon_counts_from_its_plan(deployment: Deployment, w
 
 
 @pytest.mark.exhaustive
-def test_a_host_that_joins_the_group_after_the_plan_is_not_maintained(
+def test_rolling_maintenance_refuses_host_added_after_approved_plan(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     (tmp_path / "tasks.yml").write_text(json.dumps([{"name": "Own task", "ansible.builtin.debug": {}}]))
@@ -124,7 +128,9 @@ def test_a_host_that_joins_the_group_after_the_plan_is_not_maintained(
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("playbook", ["failover", "move_back"])
-def test_a_failback_node_may_follow_the_window(playbook: str, deployment: Deployment, workspace: Workspace) -> None:
+def test_approved_switchover_plan_does_not_block_later_failback_job(
+    playbook: str, deployment: Deployment, workspace: Workspace
+) -> None:
     master = deployment.master()
     asked = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
     workflow = Workflow("Sentinel maintenance window", workspace, {}, **asked)
@@ -139,7 +145,7 @@ def test_a_failback_node_may_follow_the_window(playbook: str, deployment: Deploy
 
 
 @pytest.mark.exhaustive
-def test_the_failback_node_of_the_manual_works_whatever_was_answered(
+def test_failback_job_restores_old_master_despite_inherited_survey_answers(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     master, target = deployment.master(), deployment.replicas()[0]
@@ -164,7 +170,7 @@ def test_the_failback_node_of_the_manual_works_whatever_was_answered(
 
 
 @pytest.mark.exhaustive
-def test_a_limit_is_enough_to_launch_a_job_and_one_without_it_says_what_it_lacks(
+def test_job_takes_master_from_limit_group_and_suggests_limit_when_missing(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     group = f"[shop]\nredis-1\n[shop:vars]\nredis_ha_sentinels={deployment.sentinel_addresses[0]}\nredis_ha_master_name=mymaster\n"
@@ -178,7 +184,9 @@ def test_a_limit_is_enough_to_launch_a_job_and_one_without_it_says_what_it_lacks
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("playbook", ["failover", "drain"])
-def test_the_confirmed_replica_is_promoted(playbook: str, deployment: Deployment, workspace: Workspace) -> None:
+def test_confirmed_replica_is_promoted_even_if_priorities_change_during_prompt(
+    playbook: str, deployment: Deployment, workspace: Workspace
+) -> None:
     def prefer(replica: Process, value: int) -> None:
         replica.command("CONFIG", "SET", "replica-priority", value)
         deployment.wait_for(lambda: priorities_seen_by_sentinels(deployment, replica) == {value}, 30, "the priority")
@@ -195,7 +203,7 @@ def test_the_confirmed_replica_is_promoted(playbook: str, deployment: Deployment
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("playbook", ["failover", "drain", "move_back"])
-def test_a_master_that_moves_during_the_prompt_stays(
+def test_playbook_refuses_when_master_changes_during_confirmation_prompt(
     playbook: str, deployment: Deployment, workspace: Workspace
 ) -> None:
     confirmed, other = deployment.replicas()
@@ -232,7 +240,7 @@ def test_the_everyday_workflow_finishes_a_job_that_left_no_master(workspace: Wor
 
 
 @pytest.mark.exhaustive
-def test_the_printed_answers_undo_a_failback_within_one_host(workspace: Workspace) -> None:
+def test_printed_survey_answers_undo_failback_between_nodes_on_same_host(workspace: Workspace) -> None:
     with Deployment(down_after_ms=30_000) as one_host:
         one_host.ask_every_second()
         master, replica = one_host.master(), one_host.replicas()[0]

@@ -47,7 +47,7 @@ def priorities(deployment: Deployment) -> list[int]:
 
 
 @pytest.mark.ci
-def test_every_node_of_a_host_is_cordoned_and_that_is_on_record(
+def test_cordon_job_cordons_all_nodes_of_host_and_writes_report_and_history(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     history = tmp_path / "history.jsonl"
@@ -61,7 +61,7 @@ def test_every_node_of_a_host_is_cordoned_and_that_is_on_record(
     assert (line["role"], line["outcome"], line["by"]) == ("cordon", "done", "operator")
 
 
-def test_the_notes_of_the_module_are_on_the_screen_and_in_the_report(deployment, workspace):
+def test_cordon_notes_appear_in_job_output_and_report(deployment, workspace):
     master = deployment.master("shop")
     run = job(workspace, deployment, "cordon", cordon_hosts=master.host, master_name="shop")
     assert run.succeeded, run.stdout
@@ -70,7 +70,7 @@ def test_the_notes_of_the_module_are_on_the_screen_and_in_the_report(deployment,
 
 
 @pytest.mark.exhaustive
-def test_the_cordon_of_one_master_is_lifted(deployment: Deployment, workspace: Workspace) -> None:
+def test_uncordon_with_master_name_keeps_cordons_of_other_masters(deployment: Deployment, workspace: Workspace) -> None:
     for node in (node for name in ("shop", "mail") for node in deployment.nodes(name) if node.host == HOST):
         node.command("CONFIG", "SET", "replica-priority", CORDONED)
     run = job(workspace, deployment, "cordon", cordon_hosts=HOST, cordon_state="absent", master_name="mail")
@@ -79,7 +79,7 @@ def test_the_cordon_of_one_master_is_lifted(deployment: Deployment, workspace: W
 
 
 @pytest.mark.exhaustive
-def test_a_dry_run_a_deadline_and_a_missing_confirmation_change_nothing(
+def test_cordon_changes_nothing_in_check_mode_after_deadline_or_without_confirmation(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     planned = job(workspace, deployment, "cordon", check=True, cordon_hosts=HOST)
@@ -95,13 +95,13 @@ def test_a_dry_run_a_deadline_and_a_missing_confirmation_change_nothing(
 
 
 @pytest.mark.exhaustive
-def test_a_server_in_use_is_not_forgotten(deployment: Deployment, workspace: Workspace) -> None:
+def test_forget_job_refuses_live_replica(deployment: Deployment, workspace: Workspace) -> None:
     run = job(workspace, deployment, "forget", forget_servers=deployment.replicas("mail")[0].address)
     assert (run.status, run.artifacts["redis_ha_forget"]["error"]) == ("failed", "server_in_use")
 
 
 @pytest.mark.ci
-def test_a_replica_that_is_gone_is_forgotten(workspace: Workspace) -> None:
+def test_forget_job_removes_dead_replica_from_sentinel(workspace: Workspace) -> None:
     with Deployment(sentinels=1, down_after_ms=2000) as deployment:
         deployment.ask_every_second()
         (sentinel,), (kept, gone) = deployment.sentinels, deployment.replicas()

@@ -46,7 +46,7 @@ def move(deployment: Deployment, target: Process) -> None:
     deployment.wait_ready()
 
 
-def test_a_master_that_has_moved_since_the_plan_is_refused_and_each_slice_keeps_its_report(
+def test_job_slices_report_separately_and_refuse_only_master_changed_since_plan(
     fleet: Fleet, workspace: Workspace
 ) -> None:
     planned = {name: deployment.replicas()[0] for name, deployment in fleet.items()}
@@ -66,7 +66,7 @@ def test_a_master_that_has_moved_since_the_plan_is_refused_and_each_slice_keeps_
 
 
 @pytest.mark.exhaustive
-def test_a_drain_moves_no_master_that_the_plan_did_not_show(fleet: Fleet, workspace: Workspace) -> None:
+def test_drain_does_not_switch_master_missing_from_approved_plan(fleet: Fleet, workspace: Workspace) -> None:
     """shop's master is on the host when the plan is made. mail's arrives afterwards."""
     nodes = {name: {node.host: node for node in deployment.nodes()} for name, deployment in fleet.items()}
     left, other = HOSTS

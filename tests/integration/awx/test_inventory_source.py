@@ -19,7 +19,9 @@ PASSWORD = "of-the-nodes"
 
 
 @pytest.mark.parametrize("auth_clients", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
-def test_one_credential_has_password_and_certificates(auth_clients: bool, workspace: Workspace, tmp_path: Path) -> None:
+def test_inventory_source_gets_password_and_tls_certificates_from_one_credential(
+    auth_clients: bool, workspace: Workspace, tmp_path: Path
+) -> None:
     made = make_certificates(tmp_path, auth_clients=auth_clients)
     own = {"client_cert": made.client.cert.read_text(), "client_key": made.client.key.read_text()}
     environment = credential_environment(

@@ -89,7 +89,7 @@ def window(deployment: Deployment, workspace: Workspace, injected: dict[str, str
 
 
 @pytest.mark.ci
-def test_the_workflow_plans_then_makes_the_move_that_was_approved(
+def test_workflow_runs_approved_switchover_once_without_leaking_secrets(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
     old, (planned, other) = deployment.master(), deployment.replicas()
@@ -163,7 +163,7 @@ def test_the_everyday_workflow_finishes_a_cancelled_job_and_fails_back(
 
 
 @pytest.mark.exhaustive
-def test_a_wrong_password_names_the_field_of_the_credential(deployment: Deployment, workspace: Workspace) -> None:
+def test_wrong_password_error_names_awx_credential_field(deployment: Deployment, workspace: Workspace) -> None:
     wrong = jobs.credential_environment(redis_password="wrong", sentinel_password=SENTINEL_PASSWORD)
     run = workspace.run("failover.yml", survey("failover", deployment), environment=wrong, check=True)
     assert 'correct "Password of the data nodes" in the credential' in run.stdout
@@ -191,7 +191,7 @@ def test_a_target_that_does_not_exist_fails_before_the_approval(
 
 
 @pytest.mark.exhaustive
-def test_a_duration_counts_from_the_plan(
+def test_relative_switchover_deadline_counts_from_planning_job(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
     old, launched_s = deployment.master(), time.time()
@@ -249,7 +249,7 @@ def test_the_targets_of_a_failback_are_launched_through_the_api(
 
 
 @pytest.mark.exhaustive
-def test_the_status_job_fails_as_fail_on_says(
+def test_status_job_with_fail_on_critical_fails_for_unhealthy_master(
     deployment: Deployment, workspace: Workspace, injected: dict[str, str]
 ) -> None:
     deployment.wait_ready()
@@ -304,9 +304,7 @@ def assert_events_tell_everything(run: PlaybookRun) -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_status_job_shows_everything_with_passwords_from_a_vault(
-    deployment: Deployment, workspace: Workspace
-) -> None:
+def test_status_job_uses_vault_passwords_without_leaking_them(deployment: Deployment, workspace: Workspace) -> None:
     folder = workspace.folder / "vault"
     folder.mkdir()
     (folder / "vault-password").write_text(VAULT_PASSWORD)
@@ -348,7 +346,7 @@ def test_the_status_job_shows_everything_with_passwords_from_a_vault(
 
 
 @pytest.mark.exhaustive
-def test_a_job_without_its_credential_says_so(deployment: Deployment, workspace: Workspace) -> None:
+def test_job_without_credential_fails_and_names_missing_password(deployment: Deployment, workspace: Workspace) -> None:
     run = workspace.run("status.yml", survey("status", deployment))
     assert run.status == "failed"
     assert "REDIS_SENTINEL_PASSWORD" in run.message or "sentinel_password" in run.message

@@ -61,7 +61,7 @@ def set_up(workspace: Workspace, awx: FakeAwx, **more: Any) -> PlaybookRun:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("awx", ["/api/", "/api/controller/"], indirect=True)
-def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: FakeAwx, workspace: Workspace) -> None:
+def test_documented_setup_command_creates_awx_objects_for_one_deployment(awx: FakeAwx, workspace: Workspace) -> None:
     status, by_hand = awx.named("job_templates")["Sentinel status"], [awx.named("credentials")["Root"]["id"]]
     awx.belonging[status["url"], "credentials"] = list(by_hand)
     set_up(workspace, awx)
@@ -96,7 +96,7 @@ def test_the_command_of_the_page_makes_what_one_deployment_needs(awx: FakeAwx, w
 
 
 @pytest.mark.exhaustive
-def test_all_of_it_and_a_second_time(awx: FakeAwx, workspace: Workspace) -> None:
+def test_setup_with_all_inventories_and_credentials_is_idempotent(awx: FakeAwx, workspace: Workspace) -> None:
     awx.make("credentials", {"name": "Sentinel", "credential_type": "Other"})
     more: dict[str, Any] = {
         "hosts_inventory": "Hosts",
@@ -125,7 +125,9 @@ def test_all_of_it_and_a_second_time(awx: FakeAwx, workspace: Workspace) -> None
     assert len(awx.items["project_updates"]) == updates + 1, "nothing else fetches a new version"
 
 
-def test_a_rerun_keeps_approvals_and_the_nodes_and_credentials_of_users(awx: FakeAwx, workspace: Workspace) -> None:
+def test_setup_rerun_keeps_approvals_and_user_added_workflow_nodes_and_credentials(
+    awx: FakeAwx, workspace: Workspace
+) -> None:
     """AWX holds the workflow of an earlier release, to which a user has added two nodes. Only the templates of the workflows are set up."""
     organization = awx.named("organizations")["Default"]["id"]
     jobs = {
@@ -206,7 +208,7 @@ def test_the_teams_get_their_roles_and_an_administrator_of_the_organization_can_
 @pytest.mark.parametrize(
     ("more", "cause"), [({}, "only a system administrator"), ({"approvers_team": "Aprovers"}, "has no team Aprovers")]
 )
-def test_a_refusal_names_its_cause_and_changes_nothing(
+def test_setup_without_admin_rights_or_with_unknown_team_fails_before_any_change(
     more: dict[str, str], cause: str, awx: FakeAwx, workspace: Workspace
 ) -> None:
     awx.is_system_administrator, before = False, json.dumps(awx.items)
@@ -229,7 +231,7 @@ def test_a_refusal_names_its_cause_and_changes_nothing(
         ({"name": "Taken"}, "Choose another awx_setup_name"),
     ],
 )
-def test_bad_input_gets_one_error_before_any_change(
+def test_setup_with_bad_input_fails_with_one_error_before_any_change(
     more: dict[str, Any], cause: str, awx: FakeAwx, workspace: Workspace
 ) -> None:
     awx.make("credentials", {"name": "Git", "credential_type": "SCM"})
@@ -240,7 +242,9 @@ def test_bad_input_gets_one_error_before_any_change(
 
 
 @pytest.mark.exhaustive
-def test_ids_vaults_and_unused_names_are_not_refused(awx: FakeAwx, workspace: Workspace) -> None:
+def test_setup_accepts_credential_ids_multiple_vaults_and_unused_credential_names(
+    awx: FakeAwx, workspace: Workspace
+) -> None:
     for name in ("Vault 1", "Vault 2"):
         awx.make("credentials", {"name": name, "credential_type": "Vault", "kind": "vault"})
     git = awx.named("credentials")["Git"]["id"]
@@ -250,7 +254,7 @@ def test_ids_vaults_and_unused_names_are_not_refused(awx: FakeAwx, workspace: Wo
 
 
 @pytest.mark.exhaustive
-def test_a_failed_project_update_is_undone_so_that_jobs_still_start(awx: FakeAwx, workspace: Workspace) -> None:
+def test_setup_restores_previous_branch_when_project_update_fails(awx: FakeAwx, workspace: Workspace) -> None:
     awx.missing_branches = {""}
     assert "No job can start" in try_to_set_up(workspace, awx).stdout
     assert "No job can start" in try_to_set_up(workspace, awx).stdout, "the earlier settings fail, too"
@@ -263,7 +267,9 @@ def test_a_failed_project_update_is_undone_so_that_jobs_still_start(awx: FakeAwx
 
 
 @pytest.mark.exhaustive
-def test_a_rerun_restores_a_lost_link_and_keeps_the_machine_credential(awx: FakeAwx, workspace: Workspace) -> None:
+def test_setup_rerun_restores_missing_workflow_link_and_keeps_machine_credential(
+    awx: FakeAwx, workspace: Workspace
+) -> None:
     few = {"job_templates": [TEMPLATES["Sentinel failover"]], "hosts_job_templates": [TEMPLATES[ROLLING]]}
     assert (
         "WARNING: no credential"

@@ -36,7 +36,7 @@ if __name__ == "__main__":
 '''
 
 
-def test_every_kind_of_harm_is_found_and_the_evidence_is_kept(tmp_path: Path) -> None:
+def test_chaos_run_detects_data_loss_and_split_brain_of_faulty_module_and_keeps_logs(tmp_path: Path) -> None:
     folder = tmp_path.joinpath("collections", *MODULES.split("."))
     folder.mkdir(parents=True)
     (folder / "failover.py").write_text(RECKLESS)

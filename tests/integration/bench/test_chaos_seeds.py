@@ -33,13 +33,13 @@ _DOWN_AFTER_MS = 30_000
 
 @pytest.mark.parametrize("seed", SEEDS)
 @pytest.mark.ci
-def test_a_seed_keeps_the_promise(seed: int, tmp_path: Path) -> None:
+def test_switchover_with_one_injected_fault_causes_no_data_loss_or_split_brain(seed: int, tmp_path: Path) -> None:
     plan = plan_of(seed)
     assert [str(fault) for fault in plan.faults] == [SEEDS[seed]]
     keeps_the_promise(plan, tmp_path)
 
 
-def test_a_priority_that_sentinel_has_saved_leaves_the_file_with_the_next_run(tmp_path: Path) -> None:
+def test_rerun_removes_temporary_replica_priority_left_in_config_by_killed_run(tmp_path: Path) -> None:
     # Meanwhile Sentinel makes the other replica follow, and saves its file.
     late = Fault("stop_module", "SENTINEL FAILOVER", delivered=True, seconds=3)
     killed = Fault("kill_module", "CONFIG SET replica-priority", delivered=True)

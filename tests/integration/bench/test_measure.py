@@ -30,7 +30,7 @@ CASE = {case.name: case for case in CASES}
 
 
 @pytest.mark.exhaustive
-def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) -> None:
+def test_documented_bench_command_measures_switchovers_and_updates_docs_page(tmp_path: Path) -> None:
     server = find_server("redis-7.0")
     checkout, temporary = checkout_for_make(tmp_path, REAL), tmp_path / "temporary"
     temporary.mkdir()
@@ -60,7 +60,7 @@ def test_the_command_of_the_page_measures_and_writes_the_page(tmp_path: Path) ->
     "name", ["failover-to", "cluster", "ad-hoc", "idle", "blocked", "ioredis", "cluster-ioredis", "cluster-lettuce"]
 )
 @pytest.mark.exhaustive
-def test_a_case_is_measured(name: str) -> None:
+def test_benchmark_case_measures_write_pause_and_loses_no_writes(name: str) -> None:
     case = replace(CASE[name], server=find_server().name, idle_clients=min(CASE[name].idle_clients, 50))
     (move,) = moves([Turn(case)], COLLECTIONS, COLLECTIONS)
     assert (move.failure, move.lost) == ("", 0)
@@ -69,7 +69,7 @@ def test_a_case_is_measured(name: str) -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_cluster_client_writes_to_the_shard_that_moves_and_a_loss_is_found() -> None:
+def test_cluster_benchmark_client_writes_to_measured_shard_and_detects_lost_writes() -> None:
     with Cluster(find_server()) as cluster, Application(CLUSTER_CLIENTS["ioredis"], cluster, ["single"]) as application:
         began_s = time.time()
         application.go()
@@ -81,7 +81,7 @@ def test_a_cluster_client_writes_to_the_shard_that_moves_and_a_loss_is_found() -
 
 
 @pytest.mark.exhaustive
-def test_moves_that_fail_are_written_down_and_end_it(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_benchmark_records_failures_and_stops_after_three_in_a_row(monkeypatch: pytest.MonkeyPatch) -> None:
     def never_ready(_deployment: Deployment, _timeout_s: float) -> None:
         raise LabError("not ready")
 
@@ -92,7 +92,7 @@ def test_moves_that_fail_are_written_down_and_end_it(monkeypatch: pytest.MonkeyP
         next(made)
 
 
-def test_a_baseline_that_the_clone_lacks_is_named_with_the_remedy(tmp_path: Path) -> None:
+def test_benchmark_suggests_unshallow_fetch_when_baseline_commit_is_missing(tmp_path: Path) -> None:
     words = ["-m", "bench", "--baseline", "0000000", "--out", str(tmp_path / "out")]
     done = subprocess.run([sys.executable, *words], cwd=CHECKOUT / "tests", capture_output=True, text=True, check=False)
     assert done.returncode == 2

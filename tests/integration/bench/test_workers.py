@@ -47,7 +47,7 @@ def waiting(deployment: Deployment) -> int:
         for spec in specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1")
     ],
 )
-def test_idle_workers_do_not_exit_and_run_a_job_afterwards(server: str) -> None:
+def test_idle_celery_and_rq_workers_survive_switchover_and_run_next_job(server: str) -> None:
     with Deployment(server, down_after_ms=_DOWN_AFTER_MS) as deployment, ExitStack() as stack:
         # Celery pops anew each second, and at its defaults it exits if a fence by settings refuses that pop. docs/reference/clients.md has the setting.
         by_settings = deployment.server.version < (6, 2, 6)
@@ -90,7 +90,9 @@ def celery_command(application: Application, folder: Path) -> Path:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["celery", "celery-5.5"])
-def test_the_hooks_of_the_manual_pause_and_resume_celery(name: str, workspace: Workspace, tmp_path: Path) -> None:
+def test_documented_hooks_pause_and_resume_celery_around_switchover(
+    name: str, workspace: Workspace, tmp_path: Path
+) -> None:
     library = find_library(name)
     with Deployment(down_after_ms=_DOWN_AFTER_MS) as deployment, Application(library, deployment, ["light"]) as celery:
         old_master, queue = deployment.master(), celery.works[0].queue

@@ -51,7 +51,9 @@ def listing(workspace: Workspace, folder: Path, options: dict[str, Any], **envir
 
 
 @pytest.mark.smoke
-def test_hosts_groups_and_variables(shared: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+def test_inventory_lists_hosts_role_groups_and_server_variables(
+    shared: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
     found = listing(workspace, tmp_path, {"sentinels": shared.sentinel_addresses[:1]})
     assert found.variables.keys() == set(HOSTS)
     for name in ("alpha", "beta"):
@@ -77,7 +79,7 @@ def test_hosts_groups_and_variables(shared: Deployment, workspace: Workspace, tm
     assert found.warnings == ""
 
 
-def test_a_host_for_each_server_and_what_is_made_of_its_variables(
+def test_one_host_per_server_mode_supports_compose_groups_and_keyed_groups(
     shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     options = {
@@ -107,7 +109,7 @@ def test_a_host_for_each_server_and_what_is_made_of_its_variables(
     assert found.groups[version] == found.variables.keys()
 
 
-def test_an_address_map_says_where_servers_are_reached(
+def test_address_map_sets_connection_address_and_ansible_host(
     shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     (replica,), sentinel = shared.replicas("alpha"), shared.sentinels[1]
@@ -132,7 +134,7 @@ def cached(deployment: Deployment, folder: Path) -> dict[str, Any]:
     return {"sentinels": deployment.sentinel_addresses, **kept}
 
 
-def test_what_is_kept_in_the_cache_is_used_until_it_is_flushed(
+def test_cached_inventory_is_used_until_cache_is_flushed(
     shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     options = cached(shared, tmp_path)
@@ -154,7 +156,7 @@ def test_what_is_kept_in_the_cache_is_used_until_it_is_flushed(
     ids=["masters", "addresses", "deployments"],
 )
 @pytest.mark.exhaustive
-def test_a_source_that_asks_for_something_else_is_not_answered_from_the_cache(
+def test_cache_is_bypassed_when_source_options_change(
     edit: dict[str, Any], shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     options = cached(shared, tmp_path)
@@ -165,7 +167,7 @@ def test_a_source_that_asks_for_something_else_is_not_answered_from_the_cache(
 
 @pytest.mark.parametrize("nested", [False, True], ids=["beside the deployments", "in a deployment"])
 @pytest.mark.exhaustive
-def test_the_cache_tells_apart_what_one_template_stands_for(
+def test_cache_is_bypassed_when_templated_sentinels_value_changes(
     nested: bool, shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     template = {"sentinels": "{{ lookup('ansible.builtin.env', 'WHERE') }}"}
@@ -178,7 +180,7 @@ def test_the_cache_tells_apart_what_one_template_stands_for(
         listing(workspace, tmp_path, options, WHERE=second, REDIS_SENTINEL_PASSWORD="wrong")
 
 
-def test_a_misspelt_key_is_refused_though_the_environment_names_sentinels(
+def test_misspelled_option_is_rejected_even_with_sentinels_in_environment(
     shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     options = {"sentinel": shared.sentinel_addresses, "Redis_Password": PASSWORD}
@@ -205,7 +207,7 @@ def test_the_new_master_is_in_the_group_after_a_failover(
     shared.wait_ready()
 
 
-def test_who_cannot_be_asked_is_warned_of_and_does_not_hide_the_rest(
+def test_inventory_warns_about_unreachable_servers_and_still_lists_groups(
     shared: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     (replica,), sentinel = shared.replicas("alpha"), shared.sentinels[2]
@@ -265,7 +267,7 @@ def test_who_cannot_be_asked_is_warned_of_and_does_not_hide_the_rest(
     ],
 )
 @pytest.mark.exhaustive
-def test_a_source_that_cannot_be_used_fails_with_the_reason(
+def test_unusable_inventory_source_fails_with_reason_and_no_secrets(
     options: dict[str, Any],
     environment: dict[str, str],
     said: str,
@@ -304,7 +306,9 @@ def five() -> Iterator[dict[str, Deployment]]:
 
 
 @pytest.mark.exhaustive
-def test_five_deployments_in_one_inventory(five: dict[str, Deployment], workspace: Workspace, tmp_path: Path) -> None:
+def test_five_deployments_with_same_master_name_get_separate_groups(
+    five: dict[str, Deployment], workspace: Workspace, tmp_path: Path
+) -> None:
     deployments = [
         {
             "name": name,
@@ -326,9 +330,7 @@ def test_five_deployments_in_one_inventory(five: dict[str, Deployment], workspac
 
 
 @pytest.mark.ci
-def test_a_server_that_quotes_the_password_does_not_put_it_into_the_inventory(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_password_echoed_in_server_error_is_kept_out_of_inventory(workspace: Workspace, tmp_path: Path) -> None:
     with Deployment(replicas=0, sentinels=1, node_config=['rename-command AUTH ""']) as deployment:
         source = write_source(tmp_path, {"sentinels": deployment.sentinel_addresses, "redis_password": "hunter2-x"})
         found = str(list_inventory(workspace, source).variables)

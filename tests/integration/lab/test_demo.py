@@ -86,7 +86,9 @@ def shown(temporary: Path, tmp_path_factory: pytest.TempPathFactory) -> subproce
     )
 
 
-def test_it_ends_well_and_loses_nothing(shown: subprocess.CompletedProcess[str]) -> None:
+def test_demo_loses_writes_with_plain_failover_and_none_with_switchover(
+    shown: subprocess.CompletedProcess[str],
+) -> None:
     assert (shown.returncode, shown.stderr) == (0, ""), shown.stdout
     plain, fenced = figures(shown.stdout, "of these lost")
     assert int(plain.replace(",", "")) > 1000
@@ -96,7 +98,9 @@ def test_it_ends_well_and_loses_nothing(shown: subprocess.CompletedProcess[str])
 
 @pytest.mark.timed
 @pytest.mark.exhaustive
-def test_its_figures_are_those_of_the_two_ways(shown: subprocess.CompletedProcess[str]) -> None:
+def test_demo_shows_long_write_gap_for_plain_failover_and_short_for_switchover(
+    shown: subprocess.CompletedProcess[str],
+) -> None:
     plain, fenced = figures(shown.stdout, "longest gap without a lasting write")
     assert float(plain.replace(",", "")) > 5000
     assert float(fenced.replace(",", "")) < 400 * slowdown_factor()
@@ -106,7 +110,7 @@ def test_its_figures_are_those_of_the_two_ways(shown: subprocess.CompletedProces
 
 @pytest.mark.timed
 @pytest.mark.exhaustive
-def test_the_timeline_tells_the_order(shown: subprocess.CompletedProcess[str]) -> None:
+def test_demo_timeline_lists_switchover_steps_in_order(shown: subprocess.CompletedProcess[str]) -> None:
     steps = ["acknowledges no more writes", "is a replica now", "SENTINEL FAILOVER, to", TOLD, "is a master"]
     timeline = shown.stdout[shown.stdout.index("What our run did") :]
     places = [timeline.find(step) for step in steps]
@@ -119,19 +123,19 @@ def test_the_timeline_tells_the_order(shown: subprocess.CompletedProcess[str]) -
     assert int(re.findall(r"(\d+) ms$", stopped[-1])[0]) < 400 * slowdown_factor()
 
 
-def test_it_fits_a_terminal_and_is_plain_text(shown: subprocess.CompletedProcess[str]) -> None:
+def test_demo_output_fits_terminal_width_without_escape_codes(shown: subprocess.CompletedProcess[str]) -> None:
     assert max(len(line) for line in shown.stdout.splitlines()) <= WIDTH
     assert "\033" not in shown.stdout
 
 
 @pytest.mark.usefixtures("shown")
-def test_it_leaves_nothing_behind(temporary: Path) -> None:
+def test_demo_leaves_no_files_or_processes(temporary: Path) -> None:
     assert list(temporary.iterdir()) == []
     assert command_lines_with(str(temporary)) == []
 
 
 @pytest.mark.exhaustive
-def test_interrupted_while_ansible_runs_it_leaves_nothing_behind(tmp_path: Path) -> None:
+def test_demo_interrupted_during_ansible_run_leaves_no_files_or_processes(tmp_path: Path) -> None:
     process = subprocess.Popen(
         [sys.executable, "-m", "lab.demo"],
         env=os.environ
@@ -152,7 +156,7 @@ def test_interrupted_while_ansible_runs_it_leaves_nothing_behind(tmp_path: Path)
     assert command_lines_with(str(tmp_path)) == []
 
 
-def test_a_server_that_does_not_exist_is_named() -> None:
+def test_demo_reports_unknown_server_version_without_traceback() -> None:
     done = subprocess.run(
         [sys.executable, "-m", "lab.demo", "--server", "redis-1.0"],
         env=os.environ | {"PYTHONPATH": str(Path(__file__).resolve().parents[2])},
@@ -175,6 +179,8 @@ def test_a_server_that_does_not_exist_is_named() -> None:
         ({}, {"denied_but_present": 1}, "writes that were refused are there, so the count cannot be trusted"),
     ],
 )
-def test_what_makes_it_fail(result: dict[str, Any], flaw: dict[str, Any], trouble: str) -> None:
+def test_demo_reports_module_failure_lost_writes_or_unreliable_measurement(
+    result: dict[str, Any], flaw: dict[str, Any], trouble: str
+) -> None:
     assert find_problems({}, FLAWLESS) == []
     assert find_problems(result, replace(FLAWLESS, **flaw)) == [trouble]

@@ -59,7 +59,7 @@ def shared() -> Iterator[Deployment]:
         yield deployment
 
 
-def test_a_ready_deployment_is_what_sentinel_says_it_is(shared: Deployment) -> None:
+def test_sentinels_of_ready_deployment_report_its_master_replicas_and_quorum(shared: Deployment) -> None:
     master = shared.master()
     assert len(shared.replicas()) == 2
     assert len(shared.sentinels) == 3
@@ -73,7 +73,7 @@ def test_a_ready_deployment_is_what_sentinel_says_it_is(shared: Deployment) -> N
         assert sentinel.command("SENTINEL", "CKQUORUM", "mymaster").startswith("OK 3 usable Sentinels")
 
 
-def test_a_new_deployment_has_an_offset_and_no_key() -> None:
+def test_new_deployment_has_nonzero_replication_offset_and_no_keys() -> None:
     with Deployment() as deployment, deployment.master().client() as client:
         assert client.info("replication")["master_repl_offset"] > 0
         assert client.dbsize() == 0
@@ -86,7 +86,7 @@ def test_a_write_reaches_every_replica(shared: Deployment) -> None:
     assert [replica.command("GET", "key") for replica in shared.replicas()] == ["value", "value"]
 
 
-def test_the_description_names_every_process(shared: Deployment) -> None:
+def test_describe_lists_every_node_and_sentinel(shared: Deployment) -> None:
     description = json.loads(json.dumps(shared.describe()))
     assert [node["address"] for node in description["masters"]["mymaster"]] == [node.address for node in shared.nodes()]
     assert sorted(node["role"] for node in description["masters"]["mymaster"]) == ["master", "slave", "slave"]
@@ -94,14 +94,14 @@ def test_the_description_names_every_process(shared: Deployment) -> None:
     assert shared.process(shared.sentinel_addresses[0]) is shared.sentinels[0]
 
 
-def test_configuration_can_be_rewritten(shared: Deployment) -> None:
+def test_config_rewrite_updates_replica_config_files(shared: Deployment) -> None:
     for replica in shared.replicas():
         assert replica.command("CONFIG", "SET", "replica-priority", "90")
         assert replica.command("CONFIG", "REWRITE")
         assert "replica-priority 90" in replica.config_path.read_text()
 
 
-def test_the_oldest_server_fails_over_by_itself() -> None:
+def test_sentinel_replaces_killed_master_on_oldest_server_version() -> None:
     oldest = known_specs()[0]
     with Deployment(oldest, down_after_ms=2000) as deployment:
         assert deployment.server.name.startswith(oldest)
@@ -138,7 +138,7 @@ def test_a_deployment_of_the_newest_server_is_ready_again_after_a_failover() -> 
         assert named_by_sentinels(deployment) == {new.address}
 
 
-def test_one_process_is_killed_paused_and_restarted_alone() -> None:
+def test_killing_pausing_or_restarting_one_process_leaves_others_running() -> None:
     with Deployment() as deployment:
         master, replica, sentinel = deployment.master(), deployment.replicas()[0], deployment.sentinels[0]
         others = [process for process in deployment.processes if process not in (replica, sentinel)]
@@ -165,7 +165,7 @@ def test_one_process_is_killed_paused_and_restarted_alone() -> None:
         assert deployment.master() is master
 
 
-def test_no_master_and_two_masters_are_told_apart() -> None:
+def test_master_lookup_error_distinguishes_no_master_from_split_brain() -> None:
     with Deployment(sentinels=0) as deployment:
         deployment.replicas()[0].command("REPLICAOF", "NO", "ONE")
         with pytest.raises(NotReadyError, match="2 nodes of mymaster are master"):
@@ -176,7 +176,7 @@ def test_no_master_and_two_masters_are_told_apart() -> None:
             deployment.master()
 
 
-def test_two_deployments_do_not_meet(shared: Deployment) -> None:
+def test_two_deployments_share_no_ports_folders_or_data(shared: Deployment) -> None:
     with Deployment(replicas=1) as other:
         addresses = [process.address for deployment in (shared, other) for process in deployment.processes]
         assert len(set(addresses)) == len(addresses)
@@ -205,7 +205,7 @@ def test_nodes_are_spread_over_hosts() -> None:
         assert tuple(sentinel.host for sentinel in deployment.sentinels) == hosts
 
 
-def test_configuration_lines_may_depend_on_the_place() -> None:
+def test_config_lines_can_differ_per_node() -> None:
     def priority(place: ProcessSlot) -> list[str]:
         return [f"replica-priority {10 * (place.index + 1)}"]
 
@@ -224,21 +224,21 @@ def _value(answer: Any) -> str:
     return str(answer["replica-priority"] if isinstance(answer, dict) else answer[1])
 
 
-def test_base_port_gives_a_row_of_ports() -> None:
+def test_base_port_assigns_consecutive_ports_and_refuses_busy_ones() -> None:
     with free_port_range() as base_port, Deployment(base_port=base_port) as deployment:
         assert [process.port for process in deployment.processes] == list(range(base_port, base_port + 6))
         with pytest.raises(LabError, match=f"port {base_port} is in use"):
             Deployment(base_port=base_port).start()
 
 
-def test_no_port_of_a_row_can_be_taken_by_an_outgoing_connection() -> None:
+def test_reserved_port_ranges_lie_below_ephemeral_ports() -> None:
     """The two ports of a node in a cluster are 10,000 apart."""
     lowest = int(Path("/proc/sys/net/ipv4/ip_local_port_range").read_text().split()[0])
     with PortReservation() as ports:
         assert all(ports.take_row(2, 10_000) + 10_000 < lowest for _turn in range(50))
 
 
-def test_a_row_that_meets_a_reserved_port_leaves_it_reserved(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_port_stays_reserved_after_range_reservation_collides_with_it(monkeypatch: pytest.MonkeyPatch) -> None:
     with PortReservation() as ports, PortReservation() as others:
         reserved = ports.take()
         monkeypatch.setattr("random.randrange", lambda _count: reserved - 10_000)
@@ -256,7 +256,7 @@ def test_a_reserved_port_is_refused_to_another_process() -> None:
     subprocess.run([sys.executable, "-c", question], check=True)
 
 
-def test_a_port_that_somebody_listens_on_is_refused() -> None:
+def test_port_with_listener_cannot_be_reserved() -> None:
     with (
         socket.create_server(("127.0.0.1", 0)) as listener,
         PortReservation() as ports,
@@ -268,7 +268,7 @@ def test_a_port_that_somebody_listens_on_is_refused() -> None:
 # Nothing is left behind
 
 
-def test_stop_ends_everything_once_and_for_all() -> None:
+def test_stop_ends_all_processes_removes_folder_and_is_idempotent() -> None:
     deployment = Deployment()
     deployment.start()
     pids, folder = pids_of(deployment), deployment.folder
@@ -280,14 +280,14 @@ def test_stop_ends_everything_once_and_for_all() -> None:
     deployment.stop()
 
 
-def test_a_given_folder_is_kept(tmp_path: Path) -> None:
+def test_caller_supplied_folder_is_kept_after_stop(tmp_path: Path) -> None:
     with Deployment(folder=tmp_path / "lab", replicas=0, sentinels=0) as deployment:
         log = deployment.master().log_path
     assert log.parent == tmp_path / "lab"
     assert log.exists()
 
 
-def test_an_exception_ends_everything() -> None:
+def test_exception_in_with_block_stops_all_servers() -> None:
     deployment = Deployment()
 
     def use() -> None:
@@ -317,7 +317,7 @@ def test_failed_start_is_repeated_once_with_a_warning() -> None:
         assert [process.alive for process in deployment.processes] == [True] * 6
 
 
-def test_waiting_in_vain_says_what_is_missing() -> None:
+def test_wait_timeout_error_names_unmet_condition() -> None:
     with Deployment() as deployment:
         replica, sentinel = deployment.replicas()[0], deployment.sentinels[0]
         replica.stop()
@@ -378,7 +378,7 @@ def described_pids(description: dict[str, Any]) -> list[int]:
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
-def test_up_runs_until_it_is_told_to_end(number: signal.Signals) -> None:
+def test_lab_up_runs_until_signalled_then_cleans_up(number: signal.Signals) -> None:
     with command_line("--masters", "2", "--replicas", "1") as (process, description):
         pids = described_pids(description)
         assert len(pids) == 7
@@ -389,7 +389,7 @@ def test_up_runs_until_it_is_told_to_end(number: signal.Signals) -> None:
         assert not Path(description["folder"]).exists()
 
 
-def test_nothing_survives_the_death_of_the_lab(tmp_path: Path) -> None:
+def test_killing_lab_process_stops_only_its_own_servers(tmp_path: Path) -> None:
     with Deployment(replicas=0, sentinels=0, folder=tmp_path) as unharmed:
         with command_line() as (process, description):
             pids = described_pids(description)
@@ -400,7 +400,7 @@ def test_nothing_survives_the_death_of_the_lab(tmp_path: Path) -> None:
         assert unharmed.master().command("PING")
 
 
-def test_up_reports_what_is_wrong() -> None:
+def test_lab_up_reports_unknown_server_version() -> None:
     command = [sys.executable, "-m", "lab", "up", "--server", "redis-1.0"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 1
@@ -410,7 +410,7 @@ def test_up_reports_what_is_wrong() -> None:
 # Passwords and TLS
 
 
-def test_the_lab_logs_in_where_passwords_are_asked_for() -> None:
+def test_lab_authenticates_to_password_protected_servers() -> None:
     with Deployment(
         "redis-7.0",
         node_config=["requirepass nodes", "masterauth nodes"],
@@ -434,7 +434,7 @@ def test_a_wrong_password_of_the_lab_is_reported() -> None:
         Deployment(node_config=["requirepass right"], node_auth=(None, "wrong")).start()
 
 
-def test_everything_speaks_tls(tmp_path: Path) -> None:
+def test_tls_deployment_rejects_plaintext_and_clients_without_certificate(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     with Deployment("redis-7.0", tls=certificates) as deployment:
         for process in deployment.processes:
@@ -455,7 +455,9 @@ def client_of(process: Process, tls: dict[str, Any] | None = None) -> redis.Redi
     ("shown", "reason"),
     [("server", None), ("expired", "certificate has expired"), ("wrong_name", "IP address mismatch")],
 )
-def test_certificates_are_good_or_bad_as_named(tmp_path: Path, shown: str, reason: str | None) -> None:
+def test_generated_certificates_pass_or_fail_verification_as_intended(
+    tmp_path: Path, shown: str, reason: str | None
+) -> None:
     certificates = make_certificates(tmp_path)
     pair = getattr(certificates, shown)
     server_side = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -503,7 +505,7 @@ def test_a_server_is_found_by_name_and_by_path() -> None:
         ("/no/such", "not a file"),
     ],
 )
-def test_a_server_that_cannot_be_had_is_refused(spec: str, reason: str) -> None:
+def test_find_server_rejects_unknown_version_or_invalid_binary(spec: str, reason: str) -> None:
     with pytest.raises(LabError, match=reason):
         find_server(spec)
 

@@ -37,7 +37,7 @@ GONE = binaries._Source("redis-6.2", "a suite that is gone", _fail)
     [("", "redis-6.2", (6, 2)), ("redis-7.0", "redis-6.2", (6, 2)), ("redis-7.0", "", (7, 0))],
     ids=["gone", "moved on", "only the successor is left"],
 )
-def test_the_version_comes_first_and_then_its_successor(
+def test_server_download_prefers_requested_version_and_falls_back_to_newer(
     first: str, fallback: str, found: tuple[int, int], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     usual, other = (offering(spec) if spec else GONE for spec in (first, fallback))
@@ -48,7 +48,9 @@ def test_the_version_comes_first_and_then_its_successor(
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("spec", ["redis-7.0", "valkey-9.1"])
-def test_without_debian_conda_forge_has_the_server(spec: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_server_is_installed_from_conda_forge_when_debian_mirror_is_unavailable(
+    spec: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv(binaries.CACHE_VARIABLE, str(tmp_path))
     monkeypatch.setenv(binaries.MIRROR_VARIABLE, f"file:{tmp_path}/debian")
     assert find_server(spec).name.startswith(f"{spec}.")

@@ -34,7 +34,7 @@ print("cleaned up")
 
 
 @pytest.mark.parametrize("name", ["SIGINT", "SIGTERM"])
-def test_a_signal_to_another_thread_ends_the_wait_and_a_second_one_spares_the_clean_up(name):
+def test_signal_to_any_thread_stops_lab_and_second_signal_does_not_abort_cleanup(name):
     tests = Path(__file__).resolve().parents[2]
     said = subprocess.check_output([sys.executable, "-c", PROGRAM, name], cwd=tests, text=True, timeout=60)
     assert said == "cleaned up\n"

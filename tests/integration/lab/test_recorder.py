@@ -74,7 +74,7 @@ def writers_at(node: Process) -> int:
 
 
 @pytest.mark.parametrize("client", CLIENTS)
-def test_nothing_is_lost_while_nothing_happens(shared: Deployment, client: Client) -> None:
+def test_recorder_reports_no_lost_writes_on_undisturbed_master(shared: Deployment, client: Client) -> None:
     master = shared.master()
     with recorder_of(shared, client=client) as recorder:
         recorder.wait_for_writes(1000)
@@ -91,7 +91,7 @@ def test_nothing_is_lost_while_nothing_happens(shared: Deployment, client: Clien
     assert recording.resynchronizations == Resynchronizations(0, 0, 0, (), ())
 
 
-def test_a_plain_failover_of_a_healthy_master_loses_writes(own: Deployment) -> None:
+def test_recorder_detects_writes_lost_by_plain_sentinel_failover(own: Deployment) -> None:
     """No write lasts from the promotion on until the old master is demoted, about ten seconds later."""
     old = own.master()
     writable_s = [time.monotonic()]
@@ -129,7 +129,7 @@ def test_a_plain_failover_of_a_healthy_master_loses_writes(own: Deployment) -> N
     assert recording.resynchronizations.restarted == recording.resynchronizations.unread == ()
 
 
-def test_a_killed_master_leaves_at_most_one_unknown_write_for_each_writer(own: Deployment) -> None:
+def test_killed_master_leaves_at_most_one_write_of_unknown_outcome_per_writer(own: Deployment) -> None:
     old = own.master()
     with recorder_of(own) as recorder:
         recorder.wait_for_writes(500)
@@ -148,7 +148,7 @@ def test_a_killed_master_leaves_at_most_one_unknown_write_for_each_writer(own: D
     assert recording.resynchronizations.unread == (old.address,)
 
 
-def test_a_write_under_way_when_the_master_dies_is_unknown(own: Deployment) -> None:
+def test_write_in_flight_when_master_dies_counts_as_unknown_outcome(own: Deployment) -> None:
     old = own.master()
     with recorder_of(own) as recorder:
         recorder.wait_for_writes(500)
@@ -163,7 +163,7 @@ def test_a_write_under_way_when_the_master_dies_is_unknown(own: Deployment) -> N
     assert recording.refused == 0
 
 
-def test_a_write_without_a_reply_in_time_is_unknown_and_may_be_there(own: Deployment) -> None:
+def test_timed_out_write_counts_as_unknown_outcome_even_if_applied(own: Deployment) -> None:
     master = own.master()
     with recorder_of(own, reply_timeout_s=0.2) as recorder:
         recorder.wait_for_writes(500)
@@ -178,7 +178,7 @@ def test_a_write_without_a_reply_in_time_is_unknown_and_may_be_there(own: Deploy
 
 
 @pytest.mark.parametrize("client", CLIENTS)
-def test_a_write_still_under_way_at_the_end_is_unknown(shared: Deployment, client: Client) -> None:
+def test_write_in_flight_when_recorder_stops_counts_as_unknown_outcome(shared: Deployment, client: Client) -> None:
     master = shared.master()
     with recorder_of(shared, client=client, reply_timeout_s=1) as recorder:
         recorder.wait_for_writes(100)
@@ -206,7 +206,7 @@ def no_replicas(master: Process) -> Callable[[], None]:
 
 @pytest.mark.parametrize("client", CLIENTS)
 @pytest.mark.parametrize(("refuse", "code"), [(read_only, "READONLY"), (no_replicas, "NOREPLICAS")])
-def test_a_refused_write_is_known_not_to_have_happened(
+def test_rejected_writes_are_counted_by_error_code_and_not_as_lost(
     shared: Deployment, client: Client, refuse: Callable[[Process], Callable[[], None]], code: str
 ) -> None:
     master = shared.master()
@@ -229,7 +229,7 @@ def test_a_refused_write_is_known_not_to_have_happened(
     assert recording.denied_but_present == recording.unknown == recording.not_sent == recording.writes_lost == 0
 
 
-def test_an_announced_address_is_mapped() -> None:
+def test_recorder_applies_address_map_to_announced_master_address() -> None:
     with Deployment(masters=("mymaster", "elsewhere"), replicas=0, sentinels=1) as deployment:
         announced, reached = deployment.master("mymaster"), deployment.master("elsewhere")
         address_map = {announced.address: reached.address}
@@ -246,7 +246,7 @@ def test_an_announced_address_is_mapped() -> None:
             recorder.cleanup(announced.address)
 
 
-def test_nothing_is_read_back_from_a_replica(shared: Deployment) -> None:
+def test_recorder_refuses_to_verify_writes_against_replica(shared: Deployment) -> None:
     with recorder_of(shared) as recorder:
         recorder.wait_for_writes(100)
         with pytest.raises(RecorderError, match="it is a replica, not a master"):
@@ -279,7 +279,7 @@ def closed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Deploymen
 
 @pytest.mark.parametrize("client", CLIENTS)
 @pytest.mark.exhaustive
-def test_writers_log_in_and_speak_tls(closed: tuple[Deployment, Access], client: Client) -> None:
+def test_writers_connect_with_passwords_and_tls(closed: tuple[Deployment, Access], client: Client) -> None:
     deployment, access = closed
     with recorder_of(deployment, client=client, access=access) as recorder:
         recorder.wait_for_writes(500)
@@ -287,7 +287,7 @@ def test_writers_log_in_and_speak_tls(closed: tuple[Deployment, Access], client:
     assert recording.writes_lost == recording.unknown == recording.refused == 0
 
 
-def test_the_recorder_ends_by_itself(shared: Deployment) -> None:
+def test_recorder_stops_at_its_time_limit(shared: Deployment) -> None:
     with recorder_of(shared, max_s=0.5) as recorder:
         with pytest.raises(RecorderError, match="ended with 0"):
             recorder.wait_for_writes(1_000_000, timeout_s=20)
@@ -296,7 +296,7 @@ def test_the_recorder_ends_by_itself(shared: Deployment) -> None:
     assert recording.timed_out
 
 
-def test_a_recorder_that_is_closed_before_its_end_writes_no_more(shared: Deployment) -> None:
+def test_closing_recorder_early_stops_writer_process(shared: Deployment) -> None:
     with recorder_of(shared, max_s=600) as recorder:
         recorder.wait_until_all_write()
         writing = Path(f"/proc/{recorder._process.pid}")
@@ -306,7 +306,7 @@ def test_a_recorder_that_is_closed_before_its_end_writes_no_more(shared: Deploym
 
 @pytest.mark.parametrize("client", CLIENTS)
 @pytest.mark.exhaustive
-def test_the_writers_end_with_the_process_that_started_them(shared: Deployment, tmp_path: Path, client: Client) -> None:
+def test_writers_exit_when_parent_process_is_killed(shared: Deployment, tmp_path: Path, client: Client) -> None:
     master = shared.master()
     program = (
         "import sys, lab.clients.recorder\n"
@@ -329,21 +329,21 @@ def test_the_writers_end_with_the_process_that_started_them(shared: Deployment, 
     master.command("FLUSHALL")
 
 
-def test_a_writing_process_that_cannot_begin_is_an_error(shared: Deployment) -> None:
+def test_recorder_raises_error_when_writer_process_fails_to_start(shared: Deployment) -> None:
     access = Access(tls=True, ca_certs="/does/not/exist")
     recorder = Recorder(shared.sentinel_addresses, "mymaster", client="ioredis", access=access)
     with pytest.raises(RecorderError, match="no such file"), recorder:
         recorder.wait_for_writes(1)
 
 
-def test_a_gap_lies_between_two_writes_or_at_an_end() -> None:
+def test_longest_write_gap_includes_start_and_end_of_recording() -> None:
     assert longest_gap([12, 13, 18, 19], 10, 20) == (5, 13)
     assert longest_gap([16, 17], 10, 20) == (6, 10)
     assert longest_gap([11, 12, 25], 10, 20) == (8, 12)
     assert longest_gap([], 10, 20) == (10, 10)
 
 
-def test_resynchronizations_are_counted_from_a_restart_on() -> None:
+def test_resync_count_handles_restarted_and_unreachable_nodes() -> None:
     before = {"a": SyncCounters("1", 5, 7, 1), "b": SyncCounters("2", 3, 3, 3), "c": SyncCounters("3", 1, 1, 1)}
     after = {"a": SyncCounters("1", 6, 9, 1), "b": SyncCounters("9", 1, 0, 0), "d": SyncCounters("4", 1, 1, 0)}
     counted = resynchronizations(before, after, ["a", "b", "c", "d", "e"])
@@ -351,12 +351,12 @@ def test_resynchronizations_are_counted_from_a_restart_on() -> None:
 
 
 @pytest.mark.parametrize(("host", "port", "text"), [("10.0.0.1", 6379, "10.0.0.1:6379"), ("::1", 1, "[::1]:1")])
-def test_addresses_are_read_as_they_are_written(host: str, port: int, text: str) -> None:
+def test_ipv4_and_ipv6_addresses_round_trip_through_format_and_parse(host: str, port: int, text: str) -> None:
     assert format_address(host, port) == text
     assert parse_address(text) == (host, port)
 
 
-def test_an_address_is_mapped_whole_or_by_its_host() -> None:
+def test_address_map_prefers_host_and_port_entry_over_host_entry() -> None:
     address_map = {"10.0.0.1:6379": "127.0.0.1:7001", "10.0.0.1": "127.0.0.2"}
     assert reachable_address("10.0.0.1", 6379, address_map) == ("127.0.0.1", 7001)
     assert reachable_address("10.0.0.1", 6380, address_map) == ("127.0.0.2", 6380)

@@ -68,20 +68,20 @@ def look_up(workspace: Workspace, deployment: Deployment, words: str, **environm
 
 
 @pytest.mark.smoke
-def test_the_address_of_each_master_in_its_place(shared: Deployment, workspace: Workspace) -> None:
+def test_lookup_returns_master_addresses_in_requested_order(shared: Deployment, workspace: Workspace) -> None:
     beta, alpha = shared.master("beta"), shared.master("alpha")
     assert look_up(workspace, shared, "'beta', 'alpha'") == [beta.address, alpha.address]
     assert look_up(workspace, shared, "'beta', result='parts'") == [{"host": beta.host, "port": beta.port}]
 
 
-def test_options_count_before_the_environment(shared: Deployment, workspace: Workspace) -> None:
+def test_lookup_options_override_environment(shared: Deployment, workspace: Workspace) -> None:
     address = shared.sentinel_addresses[1]
     words = f"'alpha', sentinels=['{address}'], address_map=dict([['{address}', '{address}']]), connect_timeout=1.5"
     assert look_up(workspace, shared, words, REDIS_SENTINELS="127.0.0.1:1") == [shared.master("alpha").address]
 
 
 @pytest.mark.exhaustive
-def test_a_majority_is_enough_and_less_is_not(shared: Deployment, workspace: Workspace) -> None:
+def test_lookup_requires_majority_of_sentinels(shared: Deployment, workspace: Workspace) -> None:
     first, second, third = shared.sentinels
     address = shared.master("alpha").address
     third.stop()
@@ -102,7 +102,7 @@ def test_a_majority_is_enough_and_less_is_not(shared: Deployment, workspace: Wor
         shared.wait_ready()
 
 
-def test_sentinels_that_disagree_are_quoted(shared: Deployment, workspace: Workspace) -> None:
+def test_lookup_error_lists_answers_of_disagreeing_sentinels(shared: Deployment, workspace: Workspace) -> None:
     first, second, third = shared.sentinels
     master, (replica,) = shared.master("beta"), shared.replicas("beta")
 
@@ -138,7 +138,7 @@ def test_sentinels_that_disagree_are_quoted(shared: Deployment, workspace: Works
     ids=["unknown", "no name", "nobody there", "wrong password", "no address", "key without certificate"],
 )
 @pytest.mark.exhaustive
-def test_what_it_fails_with(
+def test_lookup_fails_with_reason_on_bad_input_or_connection_error(
     words: str, environment: dict[str, str], said: str, shared: Deployment, workspace: Workspace
 ) -> None:
     with pytest.raises(LabError) as failed:
@@ -146,7 +146,7 @@ def test_what_it_fails_with(
     assert said in str(failed.value)
 
 
-def test_the_variables_of_the_roles_count_where_option_and_environment_are_silent(
+def test_lookup_falls_back_to_role_variables_without_options_or_environment(
     shared: Deployment, workspace: Workspace
 ) -> None:
     first, second, _third = shared.sentinels

@@ -51,7 +51,7 @@ def rewrites(deployment: Deployment) -> list[Any]:
 
 
 @pytest.mark.ci
-def test_files_that_cannot_be_written_fail_module_and_drain_alike_until_they_can() -> None:
+def test_unwritable_config_files_fail_switchover_and_drain_until_fixed() -> None:
     with Deployment("redis-7.0", host=HOSTS) as deployment:
         deployment.ask_every_second()
         with unwritable_files(deployment):
@@ -76,7 +76,7 @@ def test_files_that_cannot_be_written_fail_module_and_drain_alike_until_they_can
         assert_roles_are_saved(deployment)
 
 
-def test_no_file_is_rewritten_if_the_caller_forbids_it() -> None:
+def test_module_sends_no_config_rewrite_when_rewrite_config_is_false() -> None:
     with Deployment("redis-7.0", host=HOSTS) as deployment:
         deployment.ask_every_second()
         result = ask(deployment, rewrite_config=False)
@@ -96,7 +96,7 @@ def test_no_file_is_rewritten_if_the_caller_forbids_it() -> None:
 
 @pytest.mark.parametrize("replicas", [1, 2])
 @pytest.mark.ci
-def test_the_next_run_saves_the_roles_that_a_killed_one_has_not(replicas: int) -> None:
+def test_rerun_saves_new_roles_to_config_files_after_killed_switchover(replicas: int) -> None:
     def kill() -> None:
         raise KilledError
 
@@ -113,7 +113,7 @@ def test_the_next_run_saves_the_roles_that_a_killed_one_has_not(replicas: int) -
 
 @pytest.mark.parametrize("moment", ["follow", "settle"])
 @pytest.mark.ci
-def test_an_old_master_that_restarts_as_a_master_is_demoted_by_the_run(moment: str) -> None:
+def test_old_master_restarting_as_master_during_switchover_is_demoted_again(moment: str) -> None:
     with Deployment("redis-7.0") as deployment:
         old = deployment.master()
         old.command("SET", "kept", "yes")
@@ -135,7 +135,7 @@ def test_an_old_master_that_restarts_as_a_master_is_demoted_by_the_run(moment: s
 
 
 @pytest.mark.ci
-def test_an_old_master_with_the_last_copy_is_not_demoted() -> None:
+def test_restarted_old_master_is_not_demoted_when_new_master_lost_its_data() -> None:
     with Deployment("redis-7.0", replicas=1) as deployment:
         old, (new,) = deployment.master(), deployment.replicas()
         old.command("SET", "kept", "yes")
@@ -159,7 +159,7 @@ def lock_out_replicas(node: Process, locked: bool = True) -> None:
     node.command("CLIENT", "KILL", "TYPE", "replica")
 
 
-def test_the_write_pause_lasts_until_the_new_master_has_the_replicas_that_it_demands() -> None:
+def test_reported_write_pause_includes_wait_for_min_replicas_to_write() -> None:
     with Deployment("redis-7.0", replicas=1, node_config=["min-replicas-to-write 1"]) as deployment:
         (new,) = deployment.replicas()
         refused_s: list[float] = []
@@ -181,7 +181,7 @@ def test_the_write_pause_lasts_until_the_new_master_has_the_replicas_that_it_dem
 
 
 @pytest.mark.ci
-def test_a_new_master_that_never_takes_writes_is_the_first_thing_said() -> None:
+def test_new_master_refusing_writes_is_reported_first_in_message() -> None:
     with Deployment("redis-7.0", replicas=1, node_config=["min-replicas-to-write 1"]) as deployment:
         (new,) = deployment.replicas()
         result = disturbed(deployment, {"recheck": lambda: lock_out_replicas(new)}, timeout=5)
@@ -211,7 +211,7 @@ def named_by(sentinel: Process) -> str:
     return "{}:{}".format(*sentinel.client().sentinel_get_master_addr_by_name("mymaster"))
 
 
-def test_a_joined_failover_keeps_mapped_addresses_to_itself_and_saves_the_roles() -> None:
+def test_joining_sentinel_failover_reports_announced_addresses_and_rewrites_configs() -> None:
     def config(place: Any) -> list[str]:
         priority = 0 if place.index == 2 else 100
         user = "user watcher on >watching ~* &* +@all"
@@ -239,7 +239,7 @@ def test_a_joined_failover_keeps_mapped_addresses_to_itself_and_saves_the_roles(
         assert_roles_are_saved(deployment)
 
 
-def test_a_leader_that_waits_for_a_dead_new_master_is_named_with_a_way_out_that_works() -> None:
+def test_failover_stuck_on_dead_new_master_is_reported_with_working_recover_command() -> None:
     with Deployment("redis-7.0", host=HOSTS) as deployment:
         leader, dying, last = deployment.sentinels
         fill_with_keys(deployment)

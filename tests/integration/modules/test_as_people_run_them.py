@@ -61,7 +61,7 @@ def assert_fails_over(deployment: Deployment, also_killed: list[Process]) -> Non
 
 
 @pytest.mark.parametrize("server", servers(*MAIN_SPECS))
-def test_nothing_is_found_on_healthy_servers(server: str) -> None:
+def test_healthy_deployment_has_no_findings_or_warnings(server: str) -> None:
     # Before 7.0 a server cannot choose the source address of its connections, so it must announce its own.
     def node(place: ProcessSlot) -> list[str]:
         return [*SAVING, f"replica-announce-ip {place.host}", "min-replicas-to-write 1"]
@@ -74,7 +74,7 @@ def test_nothing_is_found_on_healthy_servers(server: str) -> None:
         assert warnings(ask(deployment, "failover", avoid=[A], check_mode=True)) == ""
 
 
-def test_two_of_three_sentinels_on_the_host_of_the_new_master() -> None:
+def test_sentinel_majority_on_host_of_new_master_causes_placement_warning() -> None:
     with Deployment("redis-7.0", host=(A, B, B), replicas=1, node_config=SAVING, **QUICK) as deployment:
         (found,) = findings(deployment).values()
         assert (found["name"], found["status"]) == ("sentinel_placement", "warning")
@@ -89,7 +89,7 @@ def test_two_of_three_sentinels_on_the_host_of_the_new_master() -> None:
 
 
 @pytest.mark.exhaustive
-def test_with_a_sentinel_on_a_third_host_the_loss_of_any_is_survived() -> None:
+def test_moving_sentinel_to_third_host_clears_placement_warning_and_allows_failover() -> None:
     with (
         Deployment("redis-7.0", host=(A, B, A), replicas=1, node_config=SAVING, **QUICK) as deployment,
         SpareServers(deployment) as spares,
@@ -115,7 +115,7 @@ def crash_and_return(deployment: Deployment) -> list[int]:
     return [node.command("DBSIZE") for node in deployment.nodes()]
 
 
-def test_a_master_that_saves_nothing() -> None:
+def test_master_without_persistence_gets_warning_with_working_remedy() -> None:
     with Deployment("redis-7.0", down_after_ms=30_000) as deployment:
         fill_with_keys(deployment)
         keys = deployment.master().command("DBSIZE")
@@ -130,7 +130,7 @@ def test_a_master_that_saves_nothing() -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_reboot_period_of_sentinel_does_not_save_the_data() -> None:
+def test_master_reboot_down_after_period_does_not_prevent_loss_after_empty_restart() -> None:
     lines = ["sentinel master-reboot-down-after-period {name} 100"]
     with Deployment("redis-7.0", sentinel_master_config=lines) as deployment:
         fill_with_keys(deployment)
@@ -140,7 +140,7 @@ def test_the_reboot_period_of_sentinel_does_not_save_the_data() -> None:
         deployment.wait_for(lambda: not any(it.command("DBSIZE") for it in deployment.nodes()), 15, "the loss")
 
 
-def test_the_plan_says_that_the_only_replica_is_needed_for_writes() -> None:
+def test_drain_plan_warns_when_host_outage_would_break_min_replicas_to_write() -> None:
     with Deployment("redis-7.0", host=HOSTS, replicas=1, node_config=["min-replicas-to-write 1"]) as deployment:
         drain = {"sentinels": deployment.sentinel_addresses, "hosts": [A], "check_mode": True}
         (planned,) = run_module("drain", **drain)["masters"]
@@ -153,7 +153,7 @@ def test_the_plan_says_that_the_only_replica_is_needed_for_writes() -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
-def test_a_module_in_an_included_file(server: str, tmp_path: Path) -> None:
+def test_loadmodule_in_included_file_warns_only_where_restart_would_fail(server: str, tmp_path: Path) -> None:
     build_module(tmp_path)
     included = tmp_path / "modules.conf"
     included.write_text(f"loadmodule {tmp_path}/idle.so\n")
@@ -273,7 +273,7 @@ def test_only_modules_on_the_command_line_get_the_warning(server: str, tmp_path:
         assert not is_warned()
 
 
-def test_masters_with_passwords_of_their_own() -> None:
+def test_masters_with_different_passwords_need_shared_acl_user_or_separate_runs() -> None:
     def lines(place: ProcessSlot) -> list[str]:
         password = f"secret-of-{place.master_name}"
         return [f"requirepass {password}", f"masterauth {password}", "user lab on >everywhere ~* &* +@all"]
@@ -303,7 +303,7 @@ def test_masters_with_passwords_of_their_own() -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_way_from_redis_5() -> None:
+def test_redis_5_master_is_refused_by_default_but_upgradable_with_plain_strategy() -> None:
     new = find_server("redis-7.0")
     with Deployment("redis-5.0", sentinel_server=new) as deployment:
         old = deployment.master()
@@ -326,7 +326,7 @@ def test_the_way_from_redis_5() -> None:
         assert [node.command("DBSIZE") for node in deployment.nodes()] == [keys] * 3
 
 
-def test_replicas_in_protected_mode() -> None:
+def test_replica_in_protected_mode_blocks_switchover_with_working_remedy() -> None:
     """Redis 7.0 takes only 127.0.0.1 for its own host. The Sentinels come from other addresses."""
     with Deployment("redis-7.0", host=HOSTS, replicas=1, node_config=SAVING, **QUICK) as deployment:
         (replica,) = deployment.replicas()
@@ -342,7 +342,7 @@ def test_replicas_in_protected_mode() -> None:
 
 @pytest.mark.parametrize("may_name", ["", pytest.param("+client|setname", marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("server", servers("redis-7.0", since="7"))
-def test_an_outdated_password_between_the_sentinels(server: str, may_name: str) -> None:
+def test_outdated_sentinel_pass_is_reported_and_remedy_restores_failover(server: str, may_name: str) -> None:
     lines = [
         f"user default on nopass -@all allchannels +ping +publish {may_name}",
         *(f"user {name} on >{name}-secret allchannels +@all" for name in ("peer", "lab")),
@@ -367,7 +367,7 @@ def test_an_outdated_password_between_the_sentinels(server: str, may_name: str) 
         assert_fails_over(deployment, [])
 
 
-def test_a_master_that_has_just_gone_silent() -> None:
+def test_status_never_claims_sentinel_reaches_newly_frozen_master() -> None:
     with Deployment("redis-7.0", replicas=1, down_after_ms=60_000) as deployment:
         deployment.master().pause()
         said = []

@@ -65,19 +65,19 @@ def moves_under_load(deployment: Deployment, warnings: Sequence[str] = (), **opt
     return result
 
 
-def test_debian() -> None:
+def test_debian_package_config_switches_over_without_loss() -> None:
     with started("redis-7.0", 30, 180, node_config=["protected-mode yes"]) as deployment:
         moves_under_load(deployment)
 
 
-def test_gitlab() -> None:
+def test_gitlab_config_switches_over_without_loss() -> None:
     lines = with_password(['rename-command KEYS ""', "timeout 60"])
     with started("valkey-8.1", 10, 60, quorum=1, **lines) as deployment:
         assert "redis_password" in run("failover", deployment)["remedy"]
         moves_under_load(deployment, redis_password=PASSWORD)
 
 
-def test_kolla() -> None:
+def test_kolla_config_switches_over_and_old_master_is_demoted_after_config_reset() -> None:
     """Both files are restored at every start, so the first host comes back as a master, with a Sentinel that reports it."""
     with started("redis-7.0", 5, 60, **with_password(["appendonly yes"])) as deployment:
         first_host = (deployment.master(), deployment.sentinels[0])
@@ -110,7 +110,7 @@ def start_without_a_file(node: Process) -> None:
     node.start(replace(node.server, argv=("sh", "-c", f'exec {shlex.join(node.server.argv)} - < "$0"')))
 
 
-def test_bitnami(tmp_path: Path) -> None:
+def test_bitnami_chart_config_switches_over_without_loss(tmp_path: Path) -> None:
     script = tmp_path / "push-master-label.sh"
     script.write_text(f'#!/bin/sh\necho "$6:$7" >> {tmp_path}/labelled\n')
     script.chmod(0o755)
@@ -128,7 +128,7 @@ def test_bitnami(tmp_path: Path) -> None:
         assert set(labelled.read_text().split()) <= {f"localhost:{deployment.master().port}"}
 
 
-def test_dandydeveloper() -> None:
+def test_dandydeveloper_chart_config_switches_over_without_loss() -> None:
     def lines(place: ProcessSlot) -> list[str]:
         service = f"127.0.1.{place.index + 1}"
         announced = [f"bind {place.host} {service}", f"replica-announce-ip {service}"]
@@ -141,7 +141,7 @@ def test_dandydeveloper() -> None:
         assert moved["new_master"]["host"].startswith("127.0.1.")
 
 
-def test_spotahome() -> None:
+def test_spotahome_operator_config_switches_over_without_config_rewrite() -> None:
     with started("redis-6.2", 5, 10, parallel_syncs=2) as deployment:
         for node in deployment.nodes():
             # Not even root can write a file where a folder is.
@@ -150,7 +150,7 @@ def test_spotahome() -> None:
         assert "rewrite_config" in " ".join(moves_under_load(deployment, rewrite_config=False)["notes"])
 
 
-def test_toolforge() -> None:
+def test_toolforge_config_switches_over_with_renamed_commands_option() -> None:
     commands = ("CLIENT", "CONFIG", "REPLICAOF", "SLAVEOF", "DEBUG", "FLUSHALL", "FLUSHDB", "KEYS", "MONITOR")
     renamed = {name: f"hidden-{name.lower()}" for name in (*commands, "RANDOMKEY", "SCAN", "SHUTDOWN")}
 
@@ -165,7 +165,7 @@ def test_toolforge() -> None:
         moves_under_load(deployment, renamed_commands=renamed)
 
 
-def test_itential() -> None:
+def test_itential_config_with_acl_users_switches_over_without_loss() -> None:
     administrator = ["user default off", f"user admin on >{PASSWORD} ~* &* +@all"]
     nodes = [
         *administrator,
@@ -200,7 +200,7 @@ def test_itential() -> None:
         )
 
 
-def test_davidwittman() -> None:
+def test_davidwittman_role_config_with_protected_sentinels_switches_over_only_locally() -> None:
     lines = {"node_config": ["tcp-keepalive 0"], "sentinel_config": ["protected-mode yes"]}
     with started("redis-7.0", 30, 180, **lines) as deployment:
         with RemoteClientProxy(deployment.sentinels[0]) as elsewhere:
@@ -210,7 +210,7 @@ def test_davidwittman() -> None:
         moves_under_load(deployment)
 
 
-def test_puppet() -> None:
+def test_puppet_config_switches_over_once_masterauth_is_set() -> None:
     def lines(place: ProcessSlot) -> list[str]:
         own = [f"requirepass {PASSWORD}", "protected-mode yes", "repl-backlog-size 1mb"]
         return [*own, f"masterauth {PASSWORD}"] if place.index else own
@@ -223,7 +223,7 @@ def test_puppet() -> None:
         moves_under_load(deployment, redis_password=PASSWORD)
 
 
-def test_redisio() -> None:
+def test_redisio_cookbook_config_switches_over_without_loss() -> None:
     with started("redis-7.0", 30, 900, node_config=["tcp-keepalive 0"]) as deployment:
         moves_under_load(deployment)
 
@@ -231,5 +231,5 @@ def test_redisio() -> None:
 @pytest.mark.parametrize(
     "row", re.findall(r"^\| \*\*(\w+)", (CHECKOUT / "docs/guides/deployments.md").read_text(), re.MULTILINE)
 )
-def test_each_row_of_the_page_is_tried(row: str) -> None:
-    assert f"test_{row.lower()}" in globals()
+def test_every_setup_in_deployments_guide_has_a_test(row: str) -> None:
+    assert any(name.startswith(f"test_{row.lower()}_") for name in globals())

@@ -115,7 +115,7 @@ def assert_refused(result: dict[str, Any], why: str) -> None:
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_a_bad_reply_is_refused_with_its_cause(case: str) -> None:
+def test_slow_endless_or_malformed_reply_causes_refusal_with_reason(case: str) -> None:
     reply, why = CASES[case]
     with serving(reply) as (address, _asked):
         timeout_s = 0.5 if "drips" in case else 30
@@ -124,14 +124,14 @@ def test_a_bad_reply_is_refused_with_its_cause(case: str) -> None:
     assert ("check the host, the port" in result["remedy"]) == ("drips" not in case)
 
 
-def test_the_reply_to_the_login_has_a_deadline_too() -> None:
+def test_slowly_trickling_auth_reply_times_out() -> None:
     with serving(lambda: drips(b"+")) as (address, _asked):
         options = {"sentinel_password": "secret-word", "connect_timeout": 0.5}
         assert_refused(run_module("topology_info", sentinels=[address], master_name="mymaster", **options), "timed out")
 
 
 @pytest.mark.parametrize("case", ["a text drips", "a list of texts never ends"])
-def test_the_limits_hold_with_tls(case: str, tmp_path: Path) -> None:
+def test_reply_time_and_size_limits_apply_over_tls(case: str, tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificates.server.cert, certificates.server.key)
@@ -146,7 +146,7 @@ def test_the_limits_hold_with_tls(case: str, tmp_path: Path) -> None:
     [CASES["a list of texts never ends"], (endless(b"$67000000\r\n", b"x" * 2**16), "not in the protocol of Redis")],
     ids=["lists", "the longest texts"],
 )
-def test_many_endless_replies_fit_into_512_mb(reply: Reply, why: str, tmp_path: Path) -> None:
+def test_endless_replies_from_many_servers_use_under_512_mb_of_memory(reply: Reply, why: str, tmp_path: Path) -> None:
     with contextlib.ExitStack() as stack:
         addresses = [stack.enter_context(serving(reply))[0] for _server in range(9)]
         output, errors = stack.enter_context(
@@ -156,7 +156,7 @@ def test_many_endless_replies_fit_into_512_mb(reply: Reply, why: str, tmp_path: 
     assert_refused(json.loads(output), why)
 
 
-def test_a_run_that_is_asked_to_end_while_a_reply_drips_ends_with_a_result(tmp_path: Path) -> None:
+def test_sigterm_during_slowly_trickling_reply_still_returns_result(tmp_path: Path) -> None:
     with contextlib.ExitStack() as stack:
         address, asked = stack.enter_context(serving(lambda: drips(b"+")))
         process = stack.enter_context(limited_failover(tmp_path, sentinels=[address], connect_timeout=2))

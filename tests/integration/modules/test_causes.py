@@ -70,7 +70,7 @@ def rows(sentinel: Process, *question: str) -> list[dict[str, str]]:
     return [dict(zip(row[::2], row[1::2], strict=True)) for row in sentinel.command("SENTINEL", *question)]
 
 
-def test_one_server_under_two_addresses(server: str) -> None:
+def test_switchover_refuses_replica_listed_under_two_addresses(server: str) -> None:
     """A replica answers at two addresses, and has announced first one and then the other."""
     with Deployment(server, node_config=lambda place: ["bind 127.0.0.1 127.0.0.2"]) as deployment:
         deployment.ask_every_second()
@@ -96,7 +96,7 @@ def test_one_server_under_two_addresses(server: str) -> None:
         assert f"127.0.0.2:{replica.port}" in result["msg"]
 
 
-def test_sentinels_that_were_set_up_with_different_masters(server: str) -> None:
+def test_switchover_refuses_when_sentinels_monitor_different_masters(server: str) -> None:
     with Deployment(server) as deployment:
         sentinel, replica = deployment.sentinels[2], deployment.replicas()[0]
         replica.command("REPLICAOF", "NO", "ONE")
@@ -107,7 +107,7 @@ def test_sentinels_that_were_set_up_with_different_masters(server: str) -> None:
         assert "never converge" in result["remedy"]
 
 
-def test_sentinels_that_have_one_run_id(server: str) -> None:
+def test_switchover_refuses_when_two_sentinels_share_run_id(server: str) -> None:
     with Deployment(server) as deployment:
         first, copied = deployment.sentinels[0], deployment.sentinels[2]
         identity = first.command("SENTINEL", "MYID")
@@ -121,7 +121,7 @@ def test_sentinels_that_have_one_run_id(server: str) -> None:
         assert first.address in result["checks"]["sentinel_ids"]["detail"]
 
 
-def test_a_sentinel_that_came_back_with_another_run_id_before_redis_7() -> None:
+def test_stale_sentinel_run_id_on_redis_6_blocks_switchover_until_min_sentinels_is_set() -> None:
     with Deployment("redis-6.2") as deployment:
         first, _second, anew = deployment.sentinels
         own = anew.command("SENTINEL", "MYID")
@@ -137,7 +137,7 @@ def test_a_sentinel_that_came_back_with_another_run_id_before_redis_7() -> None:
         )
 
 
-def test_a_sentinel_that_does_not_get_into_the_master(server: str) -> None:
+def test_switchover_refuses_when_one_sentinel_has_wrong_auth_pass(server: str) -> None:
     with Deployment(server, down_after_ms=2000, **PASSWORDS) as deployment:
         wrong = deployment.sentinels[2]
         wrong.stop()
@@ -162,7 +162,7 @@ def rows_of_master(sentinel: Process) -> dict[str, str]:
     return dict(zip(reply[::2], reply[1::2], strict=True))
 
 
-def test_a_quorum_that_no_number_of_votes_reaches(shared: Deployment) -> None:
+def test_switchover_refuses_when_quorum_exceeds_sentinel_count(shared: Deployment) -> None:
     for sentinel in shared.sentinels:
         sentinel.command("SENTINEL", "SET", "mymaster", "quorum", "5")
     try:
@@ -189,14 +189,14 @@ def crowded(node: Process, left: int) -> Iterator[None]:
 
 
 @pytest.mark.parametrize("left", [0, 1, 2])
-def test_a_master_without_connections_left(shared: Deployment, left: int) -> None:
+def test_switchover_refuses_when_master_is_near_maxclients(shared: Deployment, left: int) -> None:
     with crowded(shared.master(), left):
         result = refused(shared, strategy="fenced")
     assert result["error"] == "node_clients"
     assert "maxclients" in result["msg"]
 
 
-def test_a_password_that_was_changed_on_one_replica_only(server: str) -> None:
+def test_switchover_refuses_when_one_replica_has_different_password(server: str) -> None:
     """The move is refused whichever replica it is.
 
     The test asks for the strategy `fenced`. `auto` could take `coordinated`, where Sentinel may choose the replica that refuses the login.
@@ -214,7 +214,7 @@ def test_a_password_that_was_changed_on_one_replica_only(server: str) -> None:
                 client.close()
 
 
-def test_renamed_commands(server: str) -> None:
+def test_renamed_commands_block_switchover_until_declared_and_stay_out_of_results(server: str) -> None:
     renamed = {"CONFIG": "ADMINCONFIG", "REPLICAOF": "ADMINREPLICAOF"}
     with Deployment(
         server,
@@ -234,7 +234,7 @@ def test_renamed_commands(server: str) -> None:
 @pytest.mark.parametrize(
     "access", [{}, {"sentinel_password": "s3cret-of-sentinel"}, {"tls": True}], ids=["command", "login", "handshake"]
 )
-def test_a_sentinel_that_accepts_and_is_silent_is_not_told_to_start(access: dict[str, object]) -> None:
+def test_remedy_for_frozen_sentinel_does_not_suggest_starting_it(access: dict[str, object]) -> None:
     with Deployment(replicas=0, sentinels=1) as deployment:
         deployment.sentinels[0].pause()
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **access}

@@ -25,7 +25,7 @@ def libfaketime(tmp_path: Path) -> Path:
 
 
 @pytest.mark.exhaustive
-def test_a_replica_ten_minutes_ahead_is_passed_over_and_a_move_to_it_is_not_called_lossless(libfaketime: Path) -> None:
+def test_replica_with_clock_ahead_is_promoted_only_on_request_and_not_reported_lossless(libfaketime: Path) -> None:
     with Deployment("redis-8.2", down_after_ms=20_000) as deployment:
         deployment.ask_every_second()
         master, ahead, on_time = deployment.nodes()

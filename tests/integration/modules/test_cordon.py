@@ -49,7 +49,7 @@ def priorities(deployment: Deployment) -> dict[str, int]:
 
 
 @pytest.mark.ci
-def test_every_node_of_a_host_is_cordoned_shown_and_restored_exactly(deployment: Deployment) -> None:
+def test_cordon_covers_all_nodes_of_host_shows_in_status_and_is_reversible(deployment: Deployment) -> None:
     host = deployment.master().host
     master, replica = deployment.master(), next(it for it in deployment.nodes(OTHER) if it.host == host)
     replica.command("CONFIG", "SET", "replica-priority", 42)
@@ -74,7 +74,7 @@ def test_every_node_of_a_host_is_cordoned_shown_and_restored_exactly(deployment:
     assert ask(deployment, "cordon", hosts=host, state="absent")["changed"] is False
 
 
-def test_moves_and_checks_respect_it_also_on_the_host_of_the_master(deployment: Deployment) -> None:
+def test_switchover_and_drain_skip_cordoned_nodes_including_old_master(deployment: Deployment) -> None:
     old, (first, second) = deployment.master(), deployment.replicas()
     first.command("CONFIG", "SET", "replica-priority", 1)
     baseline = ask(deployment, "health_check", master_name=NAME)["snapshot"]
@@ -94,7 +94,7 @@ def test_moves_and_checks_respect_it_also_on_the_host_of_the_master(deployment: 
 
 
 @pytest.mark.ci
-def test_it_lasts_over_a_restart_or_a_note_says_so(deployment: Deployment) -> None:
+def test_cordon_survives_restart_or_warns_when_config_is_unwritable(deployment: Deployment) -> None:
     saved, unsaved = deployment.replicas()
     assert cordon(deployment, saved)["notes"] == []
     with unwritable_files(deployment):
@@ -107,7 +107,7 @@ def test_it_lasts_over_a_restart_or_a_note_says_so(deployment: Deployment) -> No
 
 
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0", "valkey-9.1"])
-def test_a_cordon_that_a_later_run_saves_survives_a_restart(server: str) -> None:
+def test_unsaved_cordon_survives_restart_after_rerun_with_rewrite_config(server: str) -> None:
     with Deployment(server, host=HOSTS) as deployment:
         deployment.ask_every_second()
         node = deployment.replicas()[0]
@@ -116,7 +116,7 @@ def test_a_cordon_that_a_later_run_saves_survives_a_restart(server: str) -> None
         assert ([result["changed"] for result in runs], priority(node)) == ([True, True, False], CORDON + 100)
 
 
-def test_priority_0_stays(deployment: Deployment) -> None:
+def test_cordon_and_uncordon_leave_replica_priority_0_unchanged(deployment: Deployment) -> None:
     node = deployment.replicas()[0]
     node.command("CONFIG", "SET", "replica-priority", 0)
     for state in ("present", "absent"):
@@ -124,7 +124,7 @@ def test_priority_0_stays(deployment: Deployment) -> None:
         assert (result["changed"], result["error"], priority(node)) == (False, None, 0)
 
 
-def test_a_killed_run_is_finished_by_the_next(deployment: Deployment) -> None:
+def test_rerun_finishes_killed_cordon(deployment: Deployment) -> None:
     first, second = deployment.replicas()
     options = {"sentinels": deployment.sentinel_addresses, "hosts": [first.host, second.host]}
     with RunningModule("cordon", **options):
@@ -136,7 +136,9 @@ def test_a_killed_run_is_finished_by_the_next(deployment: Deployment) -> None:
 
 
 @pytest.mark.parametrize("missing", [None, *NEEDED])
-def test_the_documented_permissions_are_enough_and_tried_first(deployment: Deployment, missing: str | None) -> None:
+def test_cordon_works_with_documented_acl_and_checks_permissions_before_any_change(
+    deployment: Deployment, missing: str | None
+) -> None:
     for node in deployment.nodes():
         # The first replica would be changed first, and has all that it needs.
         rules = (it for it in NEEDED if it != missing or node is deployment.replicas()[0])
@@ -164,7 +166,9 @@ def test_the_documented_permissions_are_enough_and_tried_first(deployment: Deplo
         ({"redis_username": "nobody", "redis_password": "wrong-password"}, "node_auth"),
     ],
 )
-def test_bad_input_changes_nothing(deployment: Deployment, options: dict[str, Any], error: str) -> None:
+def test_cordon_with_bad_input_fails_without_changes(
+    deployment: Deployment, options: dict[str, Any], error: str
+) -> None:
     before = priorities(deployment)
     result = cordon(deployment, deployment.replicas()[0], **options)
     assert (result["failed"], result["changed"], result["error"]) == (True, False, error), result

@@ -50,7 +50,7 @@ def outcomes(result: dict[str, Any]) -> dict[str, str]:
 
 
 @pytest.mark.ci
-def test_unknown_hosts_are_one_clear_error_and_change_nothing(three_hosts: Deployment) -> None:
+def test_drain_of_unknown_host_fails_and_lists_known_hosts(three_hosts: Deployment) -> None:
     before = hosts_of(three_hosts)
     result = drain(three_hosts, "127.0.0.77")
     assert (result["failed"], result["changed"], result["error"]) == (True, False, "hosts_unknown")
@@ -59,7 +59,7 @@ def test_unknown_hosts_are_one_clear_error_and_change_nothing(three_hosts: Deplo
 
 
 @pytest.mark.ci
-def test_check_mode_says_who_would_go_where_and_moves_nothing(three_hosts: Deployment) -> None:
+def test_drain_check_mode_plans_masters_per_host_and_changes_nothing(three_hosts: Deployment) -> None:
     result = drain(three_hosts, A, check_mode=True)
     assert result["counts"] == {"planned": 5}
     assert sorted((host["host"], host["masters"]) for host in result["hosts"]) == [(A, 5), (B, 0), (C, 0)]
@@ -68,7 +68,7 @@ def test_check_mode_says_who_would_go_where_and_moves_nothing(three_hosts: Deplo
 
 
 @pytest.mark.ci
-def test_masters_leave_under_load_and_one_that_cannot_does_not_stop_them(three_hosts: Deployment) -> None:
+def test_drain_under_load_continues_past_blocked_master_without_losing_writes(three_hosts: Deployment) -> None:
     """`BLOCKED` has no replica that may be promoted, so only a second run moves it. The run obeys `targets`, and no acknowledged write is lost."""
     for replica in three_hosts.replicas(BLOCKED):
         replica.command("CONFIG", "SET", "replica-priority", 0)
@@ -110,14 +110,14 @@ def _shown_priorities(deployment: Deployment) -> set[str]:
     return {str(row["slave-priority"]) for row in fields}
 
 
-def test_a_drain_right_after_a_drain_takes_the_old_masters() -> None:
+def test_back_to_back_drains_can_promote_just_demoted_masters() -> None:
     with Deployment("redis-7.0", masters=NAMES[:2], replicas=1, host=(A, B, C), down_after_ms=20_000) as pair:
         for host in (A, B, A):
             result = drain(pair, host)
             assert result["counts"] == {"switched": 2}, str(result)
 
 
-def test_all_hosts_at_once_is_refused_for_each_master(three_hosts: Deployment) -> None:
+def test_draining_all_hosts_is_refused_for_every_master(three_hosts: Deployment) -> None:
     before = hosts_of(three_hosts)
     result = drain(three_hosts, A, B, C)
     assert result["counts"] == {"refused": 5}
@@ -125,7 +125,7 @@ def test_all_hosts_at_once_is_refused_for_each_master(three_hosts: Deployment) -
     assert hosts_of(three_hosts) == before
 
 
-def test_two_drains_at_once_move_each_master_once(three_hosts: Deployment) -> None:
+def test_concurrent_drains_switch_each_master_once(three_hosts: Deployment) -> None:
     """The drain that comes second to a master is refused, or finds the master moved already."""
     host = Counter(hosts_of(three_hosts).values()).most_common(1)[0][0]
     count = Counter(hosts_of(three_hosts).values())[host]
@@ -156,7 +156,7 @@ def drain_here(deployment: Deployment, on_ended: Callable[[Ended], None], **opti
     return drain_result(plan, request, results, check_mode=False)
 
 
-def test_a_sentinel_that_dies_meanwhile_costs_no_write_and_what_it_stopped_goes_when_it_is_back(
+def test_sentinel_death_during_drain_loses_no_writes_and_rerun_finishes(
     three_hosts: Deployment,
 ) -> None:
     """The Sentinel dies after the first move. That master stays where it is, and the result says why no other was moved."""
@@ -183,7 +183,7 @@ def test_a_sentinel_that_dies_meanwhile_costs_no_write_and_what_it_stopped_goes_
 
 
 @pytest.mark.exhaustive
-def test_coordinated_moves_do_not_spoil_each_other_s_election() -> None:
+def test_drain_with_coordinated_strategy_switches_all_masters() -> None:
     with Deployment("valkey-9.1", masters=NAMES[:3], replicas=1, host=(A, B, C)) as deployment:
         result = drain(deployment, A, strategy="coordinated")
     assert outcomes(result) == dict.fromkeys(NAMES[:3], "switched"), result["msg"]

@@ -34,7 +34,7 @@ def replicas_listed(deployment: Deployment) -> set[int]:
 
 
 @pytest.mark.ci
-def test_the_remedy_for_a_second_listing_keeps_the_address_that_the_failback_names() -> None:
+def test_printed_failback_works_after_remedy_for_old_master_listed_twice() -> None:
     # The master is monitored at 127.0.0.2, and its connections come from 127.0.0.1.
     two_addresses = ["bind 127.0.0.2 127.0.0.1", 'bind-source-addr ""']
     hosts = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -59,7 +59,7 @@ def test_the_remedy_for_a_second_listing_keeps_the_address_that_the_failback_nam
 
 
 @pytest.mark.ci
-def test_a_failback_to_a_node_that_announces_its_name_has_no_warning(tmp_path: Path) -> None:
+def test_failback_to_node_announcing_hostname_gives_no_announce_ip_warning(tmp_path: Path) -> None:
     # As between real hosts, no setting shows the source address of a connection to ::1.
     hosts = tmp_path / "hosts"
     hosts.write_text(f"::1 {NAME}\n")
@@ -89,7 +89,7 @@ def test_a_failback_to_a_node_that_announces_its_name_has_no_warning(tmp_path: P
         assert replicas_listed(deployment) == {2}
 
 
-def test_a_dry_run_warns_if_the_failback_would_be_refused_and_its_remedy_prevents_that() -> None:
+def test_dry_run_warns_that_failback_would_be_refused_until_remedy_is_applied() -> None:
     two_addresses = ["bind 127.0.0.2 127.0.0.1", "bind-source-addr 127.0.0.1"]
     hosts = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
     with Deployment("redis-7.0", host=hosts, node_config=lambda it: () if it.index else two_addresses) as deployment:

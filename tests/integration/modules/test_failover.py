@@ -33,7 +33,7 @@ def move(deployment: Deployment) -> dict[str, Any]:
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
 @pytest.mark.timed
 @pytest.mark.smoke
-def test_no_acknowledged_write_is_lost(server: str) -> None:
+def test_switchover_under_load_loses_no_acknowledged_write(server: str) -> None:
     with Deployment(server, replicas=2, sentinels=3) as deployment:
         nodes = [node.address for node in deployment.nodes()]
         old_master = deployment.master()
@@ -63,7 +63,7 @@ def test_no_acknowledged_write_is_lost(server: str) -> None:
 
 
 @pytest.mark.smoke
-def test_sentinel_promotes_where_that_is_asked_for_and_nothing_is_lost() -> None:
+def test_switchover_with_promotion_by_sentinel_loses_no_writes() -> None:
     with Deployment(replicas=2, sentinels=3) as deployment:
         nodes = [node.address for node in deployment.nodes()]
         sentinels = deployment.sentinel_addresses
@@ -79,7 +79,7 @@ def test_sentinel_promotes_where_that_is_asked_for_and_nothing_is_lost() -> None
 
 
 @pytest.mark.timed
-def test_writes_of_a_client_that_stays_until_it_is_sent_away() -> None:
+def test_ioredis_client_follows_switchover_quickly_without_lost_writes() -> None:
     """ioredis keeps its connection to the demoted node, and gets -READONLY until that connection is closed."""
     with Deployment(replicas=2, sentinels=3) as deployment:
         nodes = [node.address for node in deployment.nodes()]
@@ -129,7 +129,7 @@ class ScriptWriter(BackgroundThread):
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0"))
 @pytest.mark.smoke
 @pytest.mark.timed
-def test_what_a_script_has_written_is_not_lost_either(server: str) -> None:
+def test_switchover_loses_no_lua_script_writes(server: str) -> None:
     """Redis 6.0 has no pause of writes. It is fenced by settings, which do not stop a script.
 
     What the script writes at the moment of the demotion may be missing on the replica. Then the old master, which has it, becomes the master again.
@@ -149,7 +149,7 @@ def test_what_a_script_has_written_is_not_lost_either(server: str) -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_script_that_reconnects_as_the_manual_says_follows_a_promotion_by_sentinel_on_redis_6_0() -> None:
+def test_reconnecting_lua_client_loses_no_writes_when_sentinel_promotes_on_redis_6_0() -> None:
     with Deployment("redis-6.0") as deployment, ScriptWriter(deployment, reconnects=True) as writer:
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "promotion": "sentinel"}
         deployment.wait_for(lambda: len(writer.acknowledged) > 500, 20, "the script to write")

@@ -91,7 +91,7 @@ def test_a_failback_right_after_a_switchover_is_not_refused(deployment: Deployme
 
 
 @pytest.mark.smoke
-def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
+def test_write_acknowledged_after_client_pause_expires_survives_switchover(copying: Deployment) -> None:
     master, replicas = copying.master(), copying.replicas()
     result = run_failover_with_hooks(
         {"demote": lambda _run: write_ahead(master, replicas), "fence_lifted": lambda _run: let_go(replicas)},
@@ -103,7 +103,7 @@ def test_a_write_after_the_lease_is_kept(copying: Deployment) -> None:
 
 
 @pytest.mark.ci
-def test_a_write_that_the_copy_has_overwritten_is_told(copying: Deployment) -> None:
+def test_late_write_erased_by_full_resync_is_reported_as_lost(copying: Deployment) -> None:
     """Somebody ends the pause, which no clock shows. Then this host stands still until the copy has come."""
     master, replicas = copying.master(), copying.replicas()
     result = run_failover_with_hooks(
@@ -118,7 +118,7 @@ def test_a_write_that_the_copy_has_overwritten_is_told(copying: Deployment) -> N
 
 
 @pytest.mark.ci
-def test_the_next_run_does_not_take_the_copy_for_a_proof(copying: Deployment) -> None:
+def test_rerun_does_not_report_lossless_after_old_master_did_full_resync(copying: Deployment) -> None:
     master, replicas = copying.master(), copying.replicas()
     copying.wait_for(lambda: master.client().info()["uptime_in_seconds"] > 2, 30, "the master not to seem restarted")
     write_ahead(master, replicas)
@@ -131,7 +131,7 @@ def test_the_next_run_does_not_take_the_copy_for_a_proof(copying: Deployment) ->
 
 
 @pytest.mark.ci
-def test_a_roll_back_gives_way_to_a_failover(copying: Deployment) -> None:
+def test_rollback_is_skipped_when_manual_failover_has_promoted_replica(copying: Deployment) -> None:
     """This host stands still before its roll-back. An operator does not wait for it."""
     master, replicas = copying.master(), copying.replicas()
 
@@ -148,7 +148,7 @@ def test_a_roll_back_gives_way_to_a_failover(copying: Deployment) -> None:
     assert master.command("ROLE")[0] == "slave"
 
 
-def test_a_failover_by_hand_between_the_demotion_and_the_trigger_is_joined(deployment: Deployment) -> None:
+def test_switchover_joins_manual_failover_started_right_after_demotion(deployment: Deployment) -> None:
     """This host stands still. The old master gets the writes of the new one meanwhile, so its offset goes on."""
     master = deployment.master()
 
@@ -169,7 +169,7 @@ def test_a_failover_by_hand_between_the_demotion_and_the_trigger_is_joined(deplo
     assert "triggered" not in [entry["kind"] for entry in result["timeline"]]
 
 
-def test_a_new_master_that_another_failover_has_made_a_replica_is_restored_at_once(copying: Deployment) -> None:
+def test_new_master_demoted_by_concurrent_failover_is_promoted_again(copying: Deployment) -> None:
     """Two leaders have made each of two replicas follow the other. The run must not wait for a copy that cannot come."""
     replicas = copying.replicas()
 
@@ -188,7 +188,7 @@ def test_a_new_master_that_another_failover_has_made_a_replica_is_restored_at_on
 
 
 @pytest.mark.ci
-def test_a_master_that_was_replaced_under_its_fence_is_demoted() -> None:
+def test_old_master_replaced_by_sentinel_during_write_pause_is_demoted() -> None:
     """The module runs on the machine of the master, and that machine is frozen."""
     # After a tied vote the Sentinels wait for twice failover-timeout.
     with Deployment(failover_timeout_ms=10_000) as running:
@@ -229,7 +229,7 @@ def test_a_new_master_that_comes_back_empty_does_not_overwrite_the_old_master() 
 
 
 @pytest.mark.ci
-def test_a_run_that_finishes_a_move_notices_that_the_new_master_has_loaded_an_old_dump_file() -> None:
+def test_resumed_switchover_detects_new_master_restarted_from_stale_rdb() -> None:
     """A replica keeps the file of its first copy, even if it saves nothing. With that file it seems to go on with the history of the old master."""
     with Deployment(replicas=1, down_after_ms=20_000) as deployment:
         old, (new,) = deployment.master(), deployment.replicas()
@@ -249,7 +249,7 @@ def test_a_run_that_finishes_a_move_notices_that_the_new_master_has_loaded_an_ol
 
 @pytest.mark.parametrize("is_written_to", [False, True], ids=["idle", "written to"])
 @pytest.mark.ci
-def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_master(
+def test_replica_promoted_after_empty_restart_does_not_overwrite_old_master(
     copying: Deployment, is_written_to: bool
 ) -> None:
     """The run cannot raise the priority of a replica that does not answer. The Sentinels have not missed it yet."""
@@ -287,7 +287,7 @@ def test_a_replica_that_was_away_and_came_back_empty_does_not_overwrite_the_old_
     assert old.command("GET", "early") == "acknowledged"
 
 
-def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_again(deployment: Deployment) -> None:
+def test_second_master_appearing_after_promotion_is_demoted(deployment: Deployment) -> None:
     target, sibling = deployment.replicas()
 
     def promote_the_other(_run: object) -> None:
@@ -298,7 +298,7 @@ def test_a_replica_that_was_promoted_after_the_new_master_is_made_a_replica_agai
     assert "stray_demoted" in [entry["kind"] for entry in result["timeline"]], str(result)
 
 
-def test_a_master_that_was_started_as_a_replica_shows_no_end(deployment: Deployment) -> None:
+def test_switchover_is_not_reported_lossless_when_crashed_master_restarted_as_replica(deployment: Deployment) -> None:
     """It has crashed, and somebody has moved the master by hand. The other replica still follows it, so it looks like a demoted master."""
     master, (promoted, other) = deployment.master(), deployment.replicas()
     master.command("SAVE")

@@ -61,7 +61,7 @@ def mute(deployment: Deployment, *sentinels: Process) -> dict[str, str]:
     return {"sentinel_username": "ours", "sentinel_password": "ours"}
 
 
-def test_a_sentinel_alone_cannot_be_told_by_anybody() -> None:
+def test_promotion_is_left_to_sentinel_when_there_is_only_one_sentinel() -> None:
     with Deployment(replicas=2, sentinels=1) as deployment:
         with load(deployment) as recorder:
             result = fail_over(deployment)
@@ -75,7 +75,7 @@ def test_a_sentinel_alone_cannot_be_told_by_anybody() -> None:
         assert (refused["outcome"], refused["error"]) == ("refused", "news_closed"), str(refused)
 
 
-def test_no_sentinel_permits_publish() -> None:
+def test_promotion_is_left_to_sentinel_when_all_sentinels_deny_publish() -> None:
     with Deployment(replicas=2, sentinels=3) as deployment:
         login = mute(deployment, *deployment.sentinels)
         refused = fail_over(deployment, promotion="program", **login)
@@ -91,7 +91,7 @@ def test_no_sentinel_permits_publish() -> None:
 
 
 @pytest.mark.parametrize("number", [0, 2])
-def test_one_sentinel_does_not_permit_publish(number: int) -> None:
+def test_promotion_is_left_to_sentinel_when_one_sentinel_denies_publish(number: int) -> None:
     """A Sentinel that does not learn that the epoch is taken could begin a failover of the same epoch. So Sentinel promotes."""
     with Deployment(replicas=2, sentinels=3) as deployment:
         muted = deployment.sentinels[number]
@@ -112,7 +112,7 @@ def test_one_sentinel_does_not_permit_publish(number: int) -> None:
 @pytest.mark.parametrize(
     "promotion", ["auto", pytest.param("program", marks=[pytest.mark.timed, pytest.mark.exhaustive])]
 )
-def test_a_client_reconfig_script_is_called_as_leader_where_sentinel_promotes(tmp_path: Path, promotion: str) -> None:
+def test_client_reconfig_script_gets_leader_role_only_when_sentinel_promotes(tmp_path: Path, promotion: str) -> None:
     script, calls = tmp_path / "reconfig.sh", tmp_path / "calls"
     # Sentinel's arguments: name, role, state, from address, to address.
     script.write_text(f'#!/bin/sh\necho "$@" >> {calls}\n')
@@ -155,7 +155,7 @@ def mixed(older: str, newer: str, leads: str) -> Iterator[Deployment]:
 @pytest.mark.parametrize("leads", ["older", "newer"])
 @pytest.mark.timed
 @pytest.mark.exhaustive
-def test_sentinels_of_mixed_versions(older: str, newer: str, leads: str) -> None:
+def test_switchover_is_lossless_with_mixed_sentinel_versions(older: str, newer: str, leads: str) -> None:
     with mixed(older, newer, leads) as deployment:
         with load(deployment) as recorder:
             result = fail_over(deployment)
@@ -168,7 +168,7 @@ def test_sentinels_of_mixed_versions(older: str, newer: str, leads: str) -> None
         assert_all_name_the_master(deployment)
 
 
-def test_a_sentinel_upgraded_from_6_0_whose_user_has_no_channels() -> None:
+def test_promotion_is_left_to_sentinel_when_upgraded_acl_user_has_no_channels() -> None:
     """Redis 6.0 writes its users into the file without channels. Redis 7.0 reads them as users that may use no channel."""
     with mixed("redis-6.0", "redis-7.0", "newer") as deployment:
         first = deployment.sentinels[0]
@@ -203,7 +203,7 @@ def write_until_refused(node: Process) -> int:
 
 
 @pytest.mark.parametrize("server", SERVERS)
-def test_a_sentinel_that_cannot_look_up_the_new_master(server: str, tmp_path: Path) -> None:
+def test_switchover_is_incomplete_when_one_sentinel_cannot_resolve_new_master(server: str, tmp_path: Path) -> None:
     hosts, hosts_of_one = tmp_path / "all", tmp_path / "one"
     for file in (hosts, hosts_of_one):
         file.write_text("".join(f"127.0.0.1 {host}\n" for host in ("localhost", *NAMES)))
@@ -247,7 +247,7 @@ def test_a_sentinel_that_cannot_look_up_the_new_master(server: str, tmp_path: Pa
 
 @pytest.mark.timed
 @pytest.mark.exhaustive
-def test_five_sentinels_of_which_two_do_not_answer() -> None:
+def test_min_sentinels_allows_switchover_with_two_of_five_sentinels_unreachable() -> None:
     with Deployment(replicas=2, sentinels=5) as deployment:
         deployment.ask_every_second()
         silent = deployment.sentinels[3:]
@@ -272,7 +272,7 @@ def test_five_sentinels_of_which_two_do_not_answer() -> None:
         assert_all_name_the_master(deployment)
 
 
-def test_a_sentinel_of_a_low_epoch_hears_of_it_all_the_same() -> None:
+def test_sentinel_restored_from_old_config_learns_new_master_after_switchover() -> None:
     """The Sentinel was restored from an old file, so its epoch is lower than that of the others."""
     with Deployment(replicas=2, sentinels=3) as deployment:
         deployment.ask_every_second()

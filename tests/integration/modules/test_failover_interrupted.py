@@ -122,9 +122,7 @@ def assert_nothing_left(deployment: Deployment) -> None:
 # One step for each state in which the servers can be left. `make chaos CHAOS_ARGS=--kills` kills the module at every message that changes something.
 @pytest.mark.parametrize("step", ["lock", "fence", "demote"])
 @pytest.mark.smoke
-def test_killed_before_the_demotion_nothing_is_lost_and_the_next_run_cleans_up(
-    deployment: Deployment, step: str
-) -> None:
+def test_run_killed_before_demotion_loses_no_writes_and_rerun_cleans_up(deployment: Deployment, step: str) -> None:
     old_master = deployment.master().address
     with writers(deployment) as recorder:
         with disturbed_run(deployment, {"step": step, "signal": "KILL"}) as process:
@@ -144,7 +142,7 @@ def test_killed_before_the_demotion_nothing_is_lost_and_the_next_run_cleans_up(
     assert_nothing_left(deployment)
 
 
-def test_killed_with_a_raised_priority_the_next_run_puts_it_back(deployment: Deployment) -> None:
+def test_rerun_restores_replica_priority_left_by_killed_run(deployment: Deployment) -> None:
     target, sibling = deployment.replicas()
     with disturbed_run(
         deployment, {"step": "priority_raised", "signal": "KILL"}, target=target.address, promotion="sentinel"
@@ -159,14 +157,14 @@ def test_killed_with_a_raised_priority_the_next_run_puts_it_back(deployment: Dep
 
 @pytest.mark.parametrize("step", ["demoted", "announce", "announced", "promoted", "follow", "disconnect"])
 @pytest.mark.smoke
-def test_killed_after_the_demotion_the_next_run_finishes_and_does_not_move_back(
+def test_rerun_finishes_switchover_killed_after_demotion_without_failing_back(
     deployment: Deployment, step: str
 ) -> None:
     finished_by_the_next_run(deployment, step)
 
 
 @pytest.mark.parametrize("step", ["trigger", "promoted", "agreed"])
-def test_killed_while_sentinel_promotes_the_next_run_finishes_and_does_not_move_back(
+def test_rerun_finishes_switchover_killed_while_sentinel_promotes_without_failing_back(
     deployment: Deployment, step: str
 ) -> None:
     finished_by_the_next_run(deployment, step, promotion="sentinel")
@@ -200,7 +198,7 @@ def prefer(deployment: Deployment, replica: Process) -> None:
     deployment.wait_for(lambda: _all_show_priority(deployment, replica, "1"), 30, "the Sentinels to see the priority")
 
 
-def test_where_the_leader_was_left_alone_and_prefers_another_replica_everybody_follows_that_one(
+def test_rerun_after_kill_accepts_other_replica_promoted_by_sentinel(
     deployment: Deployment,
 ) -> None:
     """The killed run had demoted the old master. The leader would tell it to follow only after failover-timeout. The next run does so at once."""
@@ -223,7 +221,7 @@ def test_where_the_leader_was_left_alone_and_prefers_another_replica_everybody_f
     assert recording.writes_lost == 0
 
 
-def test_suspended_at_the_trigger_until_sentinel_has_chosen_another_replica_it_moves_the_master_on(
+def test_suspended_run_switches_again_to_target_after_sentinel_promotes_other_replica(
     deployment: Deployment,
 ) -> None:
     """The caller asked for one move to `target`. The run was stopped for too long, so it needs two moves to get there."""
@@ -263,7 +261,7 @@ def _all_show_priority(deployment: Deployment, replica: Process, priority: str) 
 
 
 @pytest.mark.timeout(400)
-def test_killed_between_demotion_and_trigger_sentinel_heals_without_us(deployment: Deployment) -> None:
+def test_sentinel_fails_over_without_loss_when_run_is_killed_after_demotion(deployment: Deployment) -> None:
     old_master = deployment.master().address
     with writers(deployment) as recorder:
         with disturbed_run(deployment, {"step": "trigger", "signal": "KILL"}) as process:
@@ -280,7 +278,9 @@ def test_killed_between_demotion_and_trigger_sentinel_heals_without_us(deploymen
 @pytest.mark.parametrize("deployment", ["redis-6.0"], indirect=True)
 @pytest.mark.parametrize("step", ["catch_up", "demote"])
 @pytest.mark.smoke
-def test_killed_behind_a_fence_of_settings_the_next_run_lifts_it_and_moves(deployment: Deployment, step: str) -> None:
+def test_rerun_lifts_min_replicas_write_block_of_killed_run_and_switches_over(
+    deployment: Deployment, step: str
+) -> None:
     old_master = deployment.master()
     with writers(deployment) as recorder:
         with disturbed_run(deployment, {"step": step, "signal": "KILL"}) as process:
@@ -294,7 +294,7 @@ def test_killed_behind_a_fence_of_settings_the_next_run_lifts_it_and_moves(deplo
     assert_nothing_left(deployment)
 
 
-def test_suspended_behind_the_fence_until_the_pause_has_ended(deployment: Deployment) -> None:
+def test_run_suspended_until_client_pause_expires_loses_no_writes(deployment: Deployment) -> None:
     """The module is stopped for longer than the lease of the pause. Writes have gone on meanwhile, and the demotion must not lose them."""
     with writers(deployment) as recorder:
         with disturbed_run(deployment, {"step": "demote", "signal": "STOP"}) as process:
@@ -316,7 +316,7 @@ def _is_stopped(pid: int) -> bool:
 
 
 @pytest.mark.smoke
-def test_of_two_runs_at_once_the_one_that_came_first_goes_on(deployment: Deployment) -> None:
+def test_second_concurrent_switchover_is_refused_and_first_completes(deployment: Deployment) -> None:
     with disturbed_run(deployment, {"step": "recheck", "signal": "STOP"}) as process:
         deployment.wait_for(lambda: _is_stopped(process.pid), 60, "the run to suspend itself")
         second = run_module("failover", **options(deployment))
@@ -326,7 +326,7 @@ def test_of_two_runs_at_once_the_one_that_came_first_goes_on(deployment: Deploym
     assert (first["outcome"], first["lossless"]) == ("switched", True), str(first)
 
 
-def test_a_replica_that_stops_behind_the_fence_costs_no_longer_than_the_bound(deployment: Deployment) -> None:
+def test_switchover_aborts_and_resumes_writes_when_replicas_miss_catch_up_timeout(deployment: Deployment) -> None:
     """The replicas freeze between the steps probe and fence. Writes go on after `catch_up_timeout`, and nothing is moved."""
     old_master = deployment.master().address
     with writers(deployment) as recorder:
@@ -364,7 +364,9 @@ def sentinels_by_pid(deployment: Deployment) -> dict[str, int]:
 
 @pytest.mark.parametrize(("name", "step"), [("KILL", "announce"), ("STOP", "announce")])
 @pytest.mark.timeout(400)
-def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment, name: str, step: str) -> None:
+def test_losing_leader_sentinel_before_new_master_is_announced_loses_no_writes(
+    deployment: Deployment, name: str, step: str
+) -> None:
     """If its process has ended, the module promotes and tells the others, and writes continue.
 
     If it only stands still, it may yet order the promotion of another replica. Then nobody is told, and the others fail over once they see the master
@@ -397,7 +399,9 @@ def test_the_leading_sentinel_is_lost_before_it_has_heard(deployment: Deployment
 
 @pytest.mark.parametrize("name", ["KILL", "STOP"])
 @pytest.mark.smoke
-def test_the_leading_sentinel_is_lost_once_it_has_heard(deployment: Deployment, name: str) -> None:
+def test_losing_leader_sentinel_after_new_master_is_announced_loses_no_writes(
+    deployment: Deployment, name: str
+) -> None:
     """The module tells the other Sentinels itself, so nothing waits for the leader."""
     leader = deployment.sentinels[0]
     disturbance = {"step": "announced", "signal": name, "leader": sentinels_by_pid(deployment)}
@@ -418,7 +422,7 @@ def test_the_leading_sentinel_is_lost_once_it_has_heard(deployment: Deployment, 
 
 @pytest.mark.parametrize("name", ["KILL", "STOP"])
 @pytest.mark.timeout(400)
-def test_the_leading_sentinel_is_lost_right_after_it_was_told_to_promote(deployment: Deployment, name: str) -> None:
+def test_losing_leader_sentinel_right_after_failover_command_loses_no_writes(deployment: Deployment, name: str) -> None:
     """A leader promotes in its third tick, at least 104 ms after the order to fail over. This one is gone by then."""
     old_master = deployment.master().address
     disturbance = {"step": "triggered", "signal": name, "leader": sentinels_by_pid(deployment)}
@@ -437,7 +441,7 @@ def test_the_leading_sentinel_is_lost_right_after_it_was_told_to_promote(deploym
 
 
 @pytest.mark.parametrize("moment", ["crash-after-election", "crash-after-promotion"])
-def test_the_leading_sentinel_crashes_while_it_promotes(moment: str) -> None:
+def test_leader_sentinel_crash_during_promotion_loses_no_writes(moment: str) -> None:
     """Sentinel has a command for such tests. The leader exits before it promotes, or after the promotion but before it tells the others."""
     with Deployment(
         replicas=1, sentinels=3, down_after_ms=DOWN_AFTER_MS, failover_timeout_ms=FAILOVER_TIMEOUT_MS
@@ -458,7 +462,7 @@ def test_the_leading_sentinel_crashes_while_it_promotes(moment: str) -> None:
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_a_leader_that_stands_still_and_goes_into_tilt_does_not_hold_up_writes_until_that_ends(promotion: str) -> None:
+def test_switchover_does_not_wait_for_leader_sentinel_to_leave_tilt(promotion: str) -> None:
     with Deployment(replicas=2, sentinels=3, down_after_ms=10_000) as deployment:
 
         def stand_still(run: Any) -> None:
@@ -482,7 +486,7 @@ def test_a_leader_that_stands_still_and_goes_into_tilt_does_not_hold_up_writes_u
 
 @pytest.mark.exhaustive
 @pytest.mark.timed
-def test_a_leader_that_would_crash_gives_in_before_it_comes_to_that() -> None:
+def test_module_promotes_before_leader_sentinel_reaches_simulated_crash() -> None:
     """The leader would crash in its third tick. The module is done before that."""
     with Deployment(replicas=1, sentinels=3, down_after_ms=2000) as deployment:
         leader = deployment.sentinels[0]
@@ -495,7 +499,7 @@ def test_a_leader_that_would_crash_gives_in_before_it_comes_to_that() -> None:
     assert (recording.writes_lost, recording.unknown) == (0, 0)
 
 
-def test_an_operators_failover_before_the_fence_wins_and_the_run_changes_nothing(deployment: Deployment) -> None:
+def test_switchover_refuses_when_manual_failover_happens_before_write_pause(deployment: Deployment) -> None:
     old, rival = deployment.master(), deployment.sentinels[2]
     struck = []
 
@@ -516,13 +520,13 @@ def test_an_operators_failover_before_the_fence_wins_and_the_run_changes_nothing
 
 
 @pytest.mark.parametrize("step", ["demote", "trigger"])
-def test_an_operator_fails_over_at_the_same_time(deployment: Deployment, step: str) -> None:
+def test_result_is_accurate_when_manual_failover_races_with_demotion(deployment: Deployment, step: str) -> None:
     """Whichever failover wins, all Sentinels agree in the end, nothing is lost, and the result is true."""
     fails_over_beside_an_operator(deployment, step)
 
 
 @pytest.mark.parametrize("step", ["triggered", "promoted", "announced"])
-def test_an_operator_fails_over_behind_our_trigger(deployment: Deployment, step: str) -> None:
+def test_result_is_accurate_when_manual_failover_races_with_promotion(deployment: Deployment, step: str) -> None:
     """The operator's failover takes the epoch of the run. The run tells no Sentinel that would then report another master than the others for ever.
 
     If the Sentinels come to name two masters by themselves, the result says so.
@@ -596,7 +600,7 @@ def assert_one_master_is_told(deployment: Deployment, result: dict[str, Any], re
 
 
 @pytest.mark.parametrize("led_away", [False, True], ids=["", "no node is a master"])
-def test_sentinels_that_name_two_masters_of_one_epoch_are_brought_together(
+def test_switchover_reconciles_sentinels_reporting_different_masters_in_same_epoch(
     deployment: Deployment, led_away: bool
 ) -> None:
     """One Sentinel hears of another new master, in the same epoch, before the module tells it of its own. By itself it would keep that other master.
@@ -642,7 +646,7 @@ def deployment_moved(result: dict[str, Any], old_master: str) -> bool:
     return bool(result["changed"]) and f"{new_master['host']}:{new_master['port']}" != old_master
 
 
-def test_a_failover_in_progress_is_joined(deployment: Deployment) -> None:
+def test_switchover_joins_running_sentinel_failover_and_does_not_report_lossless(deployment: Deployment) -> None:
     old_master = deployment.master().address
     leader = deployment.sentinels[1]
     # The run is ready to look when the failover begins. Else the failover might be over by then.
@@ -657,7 +661,7 @@ def test_a_failover_in_progress_is_joined(deployment: Deployment) -> None:
     assert deployment.master().address != old_master
 
 
-def test_asked_to_end_it_ends_where_nothing_is_under_way(deployment: Deployment) -> None:
+def test_sigterm_before_write_pause_cancels_switchover_and_restores_priorities(deployment: Deployment) -> None:
     target, _sibling = deployment.replicas()
     # The run waits until the Sentinels have seen the raised priority. They now look only every ten seconds, so there is time to end the run.
     for sentinel in deployment.sentinels:
@@ -677,7 +681,7 @@ def test_asked_to_end_it_ends_where_nothing_is_under_way(deployment: Deployment)
     assert_nothing_left(deployment)
 
 
-def test_a_failover_that_sentinel_makes_by_itself_afterwards_is_not_called_lossless(deployment: Deployment) -> None:
+def test_switchover_followed_by_second_failover_is_not_reported_lossless(deployment: Deployment) -> None:
     old_master = deployment.master()
     target, other_replica = deployment.replicas()
     # Sentinel must not choose this replica in the second failover.

@@ -77,14 +77,16 @@ def refused(deployment: Deployment, **options: Any) -> dict[str, Any]:
     ],
 )
 @pytest.mark.ci
-def test_a_value_that_cannot_be_used_is_named(deployment: Deployment, options: dict[str, Any], text: str) -> None:
+def test_invalid_option_value_is_refused_with_explanation(
+    deployment: Deployment, options: dict[str, Any], text: str
+) -> None:
     result = refused(deployment, **options)
     assert result["error"] == "option_invalid"
     assert text in result["msg"]
 
 
 @pytest.mark.ci
-def test_unknown_master_name(deployment: Deployment) -> None:
+def test_unknown_master_name_is_refused_and_known_names_are_listed(deployment: Deployment) -> None:
     result = refused(deployment, master_name="nobody")
     assert result["error"] == "master_unknown"
     assert "no master named 'nobody'" in result["msg"]
@@ -92,37 +94,37 @@ def test_unknown_master_name(deployment: Deployment) -> None:
 
 
 @pytest.mark.ci
-def test_no_sentinel_reachable(deployment: Deployment) -> None:
+def test_switchover_refuses_when_no_sentinel_is_reachable(deployment: Deployment) -> None:
     result = refused(deployment, sentinels=[NOBODY])
     assert result["error"] == "sentinel_unreachable"
     assert NOBODY in result["msg"]
 
 
-def test_a_data_node_is_no_sentinel(deployment: Deployment) -> None:
+def test_data_node_given_as_sentinel_is_refused(deployment: Deployment) -> None:
     result = refused(deployment, sentinels=[deployment.master().address])
     assert result["error"] == "sentinel_unreachable"
     assert "this is a data node, not a Sentinel" in result["msg"]
 
 
-def test_a_sentinel_wants_no_password(deployment: Deployment) -> None:
+def test_password_for_passwordless_sentinel_is_refused_and_not_leaked(deployment: Deployment) -> None:
     result = refused(deployment, sentinel_password="not-wanted-here")
     assert result["error"] == "sentinel_auth"
     assert "not-wanted-here" not in str(result)
 
 
-def test_a_node_wants_no_password(deployment: Deployment) -> None:
+def test_password_for_passwordless_node_is_refused(deployment: Deployment) -> None:
     result = refused(deployment, redis_password="not-wanted-here", strategy="fenced")
     assert result["error"] == "node_auth"
     assert "redis_password" in result["remedy"]
 
 
 @pytest.mark.ci
-def test_target_is_no_replica_of_this_master(deployment: Deployment) -> None:
+def test_switchover_refuses_target_that_is_not_a_known_replica(deployment: Deployment) -> None:
     assert refused(deployment, target=NOBODY)["error"] == "target_unknown"
 
 
 @pytest.mark.ci
-def test_target_is_the_master_already(deployment: Deployment) -> None:
+def test_switchover_changes_nothing_when_target_is_already_master(deployment: Deployment) -> None:
     before = settings(deployment)
     result = run_module(
         "failover",
@@ -136,19 +138,19 @@ def test_target_is_the_master_already(deployment: Deployment) -> None:
 
 
 @pytest.mark.ci
-def test_another_master_than_expected(deployment: Deployment) -> None:
+def test_switchover_refuses_when_master_differs_from_expected_master(deployment: Deployment) -> None:
     result = refused(deployment, expected_master=NOBODY)
     assert result["error"] == "expected_master_mismatch"
     assert f"the master is {deployment.master().address}, not {NOBODY} as expected" in result["msg"]
 
 
 @pytest.mark.ci
-def test_avoid_leaves_nobody(deployment: Deployment) -> None:
+def test_switchover_refuses_when_avoid_option_excludes_all_replicas(deployment: Deployment) -> None:
     result = refused(deployment, avoid=["localhost"])
     assert result["error"] == "avoid_leaves_nobody"
 
 
-def test_hosts_to_leave_that_carry_nothing_are_refused_with_those_that_do(deployment: Deployment) -> None:
+def test_unknown_host_in_avoid_option_is_refused_and_known_hosts_are_listed(deployment: Deployment) -> None:
     """The address may be a management address. If the run went on, its caller would take down a host that the master has not left."""
     result = refused(deployment, avoid=["198.18.0.1"])
     assert result["error"] == "avoid_unknown"
@@ -157,7 +159,7 @@ def test_hosts_to_leave_that_carry_nothing_are_refused_with_those_that_do(deploy
 
 
 @pytest.mark.ci
-def test_a_target_that_would_refuse_writes(deployment: Deployment) -> None:
+def test_switchover_refuses_target_whose_failed_bgsave_would_block_writes(deployment: Deployment) -> None:
     """A replica whose BGSAVE has failed takes writes from its master. As a master it refuses them with MISCONF."""
     target = deployment.replicas()[0]
 
@@ -182,11 +184,11 @@ def test_a_target_that_would_refuse_writes(deployment: Deployment) -> None:
         assert status_of_save() == "ok"
 
 
-def test_coordinated_where_no_sentinel_knows_it(deployment: Deployment) -> None:
+def test_coordinated_strategy_is_refused_when_sentinels_do_not_support_it(deployment: Deployment) -> None:
     assert refused(deployment, strategy="coordinated")["error"] == "strategy_unavailable"
 
 
-def test_priority_zero(deployment: Deployment) -> None:
+def test_switchover_refuses_to_promote_replicas_with_priority_zero(deployment: Deployment) -> None:
     replica, other = deployment.replicas()
     replica.command("CONFIG", "SET", "replica-priority", "0")
     other.command("CONFIG", "SET", "replica-priority", "0")
@@ -203,7 +205,7 @@ def test_priority_zero(deployment: Deployment) -> None:
         deployment.wait_for(lambda: shown_priorities(deployment) == {"100"}, 30, "the Sentinels to show it")
 
 
-def test_replica_read_only_no(deployment: Deployment) -> None:
+def test_switchover_refuses_when_old_master_would_become_writable_replica(deployment: Deployment) -> None:
     master = deployment.master()
     master.command("CONFIG", "SET", "replica-read-only", "no")
     try:
@@ -212,7 +214,7 @@ def test_replica_read_only_no(deployment: Deployment) -> None:
         master.command("CONFIG", "SET", "replica-read-only", "yes")
 
 
-def test_old_master_could_not_log_in_to_the_new_one() -> None:
+def test_switchover_refuses_when_master_lacks_masterauth() -> None:
     def lines(place: ProcessSlot) -> list[str]:
         return ["requirepass of-the-nodes", *(["masterauth of-the-nodes"] if place.index else [])]
 
@@ -228,7 +230,7 @@ def test_old_master_could_not_log_in_to_the_new_one() -> None:
     assert "of-the-nodes" not in str(result)
 
 
-def test_a_password_for_replication_that_was_never_tried() -> None:
+def test_switchover_refuses_when_master_or_other_replica_has_wrong_masterauth() -> None:
     """A node that is connected, or is the master, does not notice that its own masterauth is wrong."""
     with Deployment(
         node_config=["requirepass of-the-nodes", "masterauth of-the-nodes"],
@@ -255,7 +257,7 @@ def test_a_password_for_replication_that_was_never_tried() -> None:
 
 
 @pytest.mark.ci
-def test_another_run_is_at_work(deployment: Deployment) -> None:
+def test_switchover_refuses_while_another_run_holds_lock_and_prints_unlock_command(deployment: Deployment) -> None:
     lock = deployment.master().client()
     lock.client_setname("redis_ha.sentinel:failover")
     try:
@@ -271,7 +273,7 @@ def test_another_run_is_at_work(deployment: Deployment) -> None:
         lock.close()
 
 
-def test_a_command_that_our_user_may_not_run(deployment: Deployment) -> None:
+def test_switchover_refuses_when_acl_denies_client_pause(deployment: Deployment) -> None:
     master = deployment.master()
     master.command("ACL", "SETUSER", "limited", "on", ">limited", "+@all", "allkeys", "allchannels", "-client|pause")
     for replica in deployment.replicas():
@@ -281,7 +283,7 @@ def test_a_command_that_our_user_may_not_run(deployment: Deployment) -> None:
     assert f"{master.address} (the old master) refuses CLIENT PAUSE" in result["msg"]
 
 
-def test_sentinel_does_not_permit_failover(deployment: Deployment) -> None:
+def test_switchover_refuses_when_acl_denies_sentinel_failover(deployment: Deployment) -> None:
     for sentinel in deployment.sentinels:
         sentinel.command("ACL", "SETUSER", "reader", "on", ">reader", "+@all", "allchannels", "-sentinel|failover")
     result = refused(deployment, sentinel_username="reader", sentinel_password="reader")

@@ -55,7 +55,7 @@ def shown_priorities(sentinel: Process) -> set[str]:
     return {it["slave-priority"] for it in replica_rows(sentinel)}
 
 
-def test_a_sentinel_is_down_and_the_caller_may_accept_that(deployment: Deployment) -> None:
+def test_stopped_sentinel_blocks_switchover_unless_min_sentinels_is_lowered(deployment: Deployment) -> None:
     deployment.sentinels[2].stop()
     result = fail_over(deployment, sentinels=deployment.sentinel_addresses[:1])
     assert (result["outcome"], result["error"]) == ("refused", "sentinels_missing")
@@ -66,7 +66,7 @@ def test_a_sentinel_is_down_and_the_caller_may_accept_that(deployment: Deploymen
 
 
 @pytest.mark.smoke
-def test_no_quorum(deployment: Deployment) -> None:
+def test_switchover_refuses_without_quorum(deployment: Deployment) -> None:
     for sentinel in deployment.sentinels[1:]:
         sentinel.stop()
     deployment.wait_for(
@@ -85,7 +85,7 @@ def _answer(process: Process, *command: str) -> str:
         return str(error)
 
 
-def test_tilt(deployment: Deployment) -> None:
+def test_switchover_refuses_while_sentinel_is_in_tilt(deployment: Deployment) -> None:
     sentinel = deployment.sentinels[1]
     # A Sentinel goes into TILT if two of its ticks are further apart than this. They are at least 52 ms apart.
     sentinel.command("SENTINEL", "DEBUG", "tilt-trigger", "1")
@@ -95,7 +95,7 @@ def test_tilt(deployment: Deployment) -> None:
     assert sentinel.address in result["msg"]
 
 
-def test_sentinels_that_name_different_masters(deployment: Deployment) -> None:
+def test_switchover_refuses_when_sentinels_report_different_masters(deployment: Deployment) -> None:
     """The caller mixes up the Sentinels of two deployments whose masters have the same name."""
     with Deployment(replicas=1, sentinels=1) as other:
         result = fail_over(deployment, sentinels=[deployment.sentinel_addresses[0], other.sentinel_addresses[0]])
@@ -104,13 +104,13 @@ def test_sentinels_that_name_different_masters(deployment: Deployment) -> None:
         assert other.master().address in result["msg"]
 
 
-def test_no_replica() -> None:
+def test_switchover_refuses_master_without_replicas() -> None:
     with Deployment(replicas=0, sentinels=3) as alone:
         result = fail_over(alone)
     assert (result["outcome"], result["error"]) == ("refused", "no_replica")
 
 
-def test_the_target_is_down(deployment: Deployment) -> None:
+def test_dead_replica_is_refused_as_target_and_skipped_by_automatic_choice(deployment: Deployment) -> None:
     target, other = deployment.replicas()
     target.kill()
     deployment.wait_for(lambda: "s_down" in flags(deployment.sentinels[0], target.address), 10, "Sentinel to notice")
@@ -123,7 +123,7 @@ def test_the_target_is_down(deployment: Deployment) -> None:
     assert any(target.address in note and "down before" in note for note in result["notes"])
 
 
-def test_the_target_follows_another_replica(deployment: Deployment) -> None:
+def test_switchover_refuses_target_that_replicates_from_another_replica(deployment: Deployment) -> None:
     target, other = deployment.replicas()
     target.command("REPLICAOF", other.host, str(other.port))
     result = fail_over(deployment, target=target.address)
@@ -131,7 +131,7 @@ def test_the_target_follows_another_replica(deployment: Deployment) -> None:
 
 
 @pytest.mark.smoke
-def test_a_replica_too_far_behind() -> None:
+def test_switchover_refuses_lagging_target() -> None:
     """The replica has a link to the master and answers INFO, but it is paused and does not read what the master sends."""
     # The pause also holds up Sentinel's hellos, and all that it sends after them. After down-after-milliseconds the replica would count as down.
     with Deployment(replicas=1, sentinels=1, down_after_ms=60_000) as patient:
@@ -147,7 +147,7 @@ def test_a_replica_too_far_behind() -> None:
         )
 
 
-def test_commands_that_are_renamed_on_the_master() -> None:
+def test_switchover_refuses_when_replicaof_is_renamed() -> None:
     with Deployment(replicas=1, sentinels=1, node_config=["rename-command REPLICAOF moved-away"]) as renamed:
         result = fail_over(renamed, strategy="fenced")
     assert (result["outcome"], result["error"]) == ("refused", "command_unavailable"), str(result)
@@ -155,7 +155,7 @@ def test_commands_that_are_renamed_on_the_master() -> None:
 
 
 @pytest.mark.ci
-def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_caller_names_it() -> None:
+def test_dead_master_not_yet_marked_down_fails_over_with_plain_strategy_and_expected_master() -> None:
     """That this host cannot reach it is no reason to lose writes. That no Sentinel has reached it for three seconds is one."""
     with Deployment(replicas=2, sentinels=3, down_after_ms=60_000) as patient:
         old_master = patient.master()
@@ -179,7 +179,7 @@ def test_a_dead_master_that_the_sentinels_do_not_call_down_yet_is_moved_if_the_c
 
 
 @pytest.mark.ci
-def test_a_master_that_is_down_and_that_sentinel_does_not_move_is_moved_plainly() -> None:
+def test_dead_master_gets_plain_failover_after_sentinel_gave_up() -> None:
     """After a failover that came to nothing, Sentinel begins none for two minutes (twice failover-timeout)."""
     with Deployment(replicas=2, sentinels=1, down_after_ms=2000, node_config=["replica-priority 0"]) as stuck:
         sentinel, old_master = stuck.sentinels[0], stuck.master()
@@ -219,7 +219,7 @@ def test_a_master_that_comes_back_empty_as_a_replica_does_not_overwrite_the_othe
         assert deployment.master().command("DBSIZE") == 100
 
 
-def test_a_replica_that_dies_while_sentinel_promotes_it_and_comes_back_empty_overwrites_nothing() -> None:
+def test_switchover_aborts_and_keeps_data_when_replica_restarts_empty_during_promotion() -> None:
     """By itself Sentinel would wait for it until failover-timeout is over, and then take it with what it has."""
     with Deployment(replicas=1, sentinels=3, down_after_ms=5000) as deployment, ThreadPoolExecutor(1) as pool:
         old, replica = deployment.master(), deployment.replicas()[0]
@@ -245,7 +245,7 @@ def test_a_replica_that_dies_while_sentinel_promotes_it_and_comes_back_empty_ove
 
 
 @pytest.mark.ci
-def test_a_replica_that_cannot_run_a_command_of_its_master_lacks_writes_and_the_result_says_so() -> None:
+def test_promoting_replica_that_skipped_replicated_commands_requires_accept_loss() -> None:
     """It skips the command and counts its bytes, so that its offset is that of the master."""
     disabled = 'rename-command HINCRBY ""'
     with Deployment(replicas=1, node_config=lambda place: [disabled] if place.index else []) as deployment:
@@ -263,7 +263,7 @@ def test_a_replica_that_cannot_run_a_command_of_its_master_lacks_writes_and_the_
 
 
 @pytest.mark.ci
-def test_strategy_plain_says_that_writes_may_be_lost(deployment: Deployment) -> None:
+def test_plain_strategy_requires_accept_loss_and_reports_possible_loss(deployment: Deployment) -> None:
     old_master = deployment.master().address
     refused = fail_over(deployment, strategy="plain")
     assert (refused["outcome"], refused["error"], refused["changed"]) == ("refused", "loss_not_accepted", False)
@@ -283,7 +283,7 @@ def test_strategy_coordinated_restores_the_failover_timeout() -> None:
             assert row(sentinel, "MASTER", "mymaster")["failover-timeout"] == "60000"
 
 
-def test_a_master_that_has_just_died_is_left_to_sentinel() -> None:
+def test_switchover_refuses_just_killed_master_and_sentinel_fails_over() -> None:
     """It cannot hand over. After a coordinated failover that failed, the Sentinels moved it only after 125 s, twice failover-timeout."""
     with Deployment("valkey-9.1", replicas=2, sentinels=3, down_after_ms=8000) as valkey:
         old_master = valkey.master()
@@ -295,7 +295,7 @@ def test_a_master_that_has_just_died_is_left_to_sentinel() -> None:
         assert valkey.wait_for(valkey.master, 40, "Sentinel to move the master") is not old_master
 
 
-def test_a_coordinated_failover_is_shown_by_a_flag_for_as_long_as_it_lasts() -> None:
+def test_sentinel_shows_coordinated_failover_flag_until_failover_ends() -> None:
     """A run that joins such a failover knows by the flag that no interrupted run has demoted the old master."""
 
     def flags(sentinel: Process) -> set[str]:
@@ -310,7 +310,7 @@ def test_a_coordinated_failover_is_shown_by_a_flag_for_as_long_as_it_lasts() -> 
         assert valkey.master() is not old_master
 
 
-def test_a_host_that_is_far_away_leaves_the_promotion_to_sentinel(deployment: Deployment) -> None:
+def test_promotion_is_left_to_sentinel_when_module_host_has_high_latency(deployment: Deployment) -> None:
     """It would promote too late, and Sentinel might choose another replica than the target. Then writes stood still twice."""
     target = max(replica.address for replica in deployment.replicas())
     with LatencyProxy([process.address for process in deployment.processes], round_trip_ms=110) as distance:
@@ -332,7 +332,7 @@ def test_a_host_that_is_far_away_leaves_the_promotion_to_sentinel(deployment: De
 
 
 @pytest.mark.smoke
-def test_a_target_and_the_second_run_changes_nothing(deployment: Deployment) -> None:
+def test_switchover_to_named_target_is_idempotent(deployment: Deployment) -> None:
     old_master = deployment.master().address
     target = deployment.replicas()[1].address
     result = fail_over(deployment, target=target, expected_master=old_master)
@@ -342,7 +342,7 @@ def test_a_target_and_the_second_run_changes_nothing(deployment: Deployment) -> 
     assert (again["outcome"], again["changed"]) == ("unchanged", False), again
 
 
-def test_redis_py_missing_and_too_old(tmp_path: Path) -> None:
+def test_switchover_refuses_when_redis_py_is_missing_or_too_old(tmp_path: Path) -> None:
     venv.create(tmp_path / "bare", with_pip=False)
     python = str(tmp_path / "bare" / "bin" / "python")
     base = next(path for path in sys.path if path.endswith("site-packages"))
@@ -369,7 +369,7 @@ def test_redis_py_missing_and_too_old(tmp_path: Path) -> None:
         assert "No module named 'distutils'" in imported.stderr
 
 
-def test_a_leader_that_waits_for_a_dead_new_master_is_named() -> None:
+def test_error_names_leader_sentinel_stuck_waiting_for_dead_new_master() -> None:
     """A replica cannot log in to the new master, so the leader's failover goes on. The quorum needs all three Sentinels."""
     with Deployment(quorum=3, down_after_ms=3000) as running:
         leader, *others = running.sentinels

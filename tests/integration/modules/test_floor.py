@@ -33,7 +33,7 @@ def floor_python() -> str:
 
 @pytest.mark.timeout(600)
 @pytest.mark.ci
-def test_switched_without_loss(floor_python: str) -> None:
+def test_switchover_is_lossless_on_oldest_supported_python_and_redis_py(floor_python: str) -> None:
     with Deployment(replicas=2, sentinels=3) as deployment:
         old = deployment.master()
         environment = {"LC_ALL": "C.UTF-8", "PATH": os.environ["PATH"]}
@@ -54,7 +54,7 @@ def test_switched_without_loss(floor_python: str) -> None:
 
 
 @pytest.mark.ci
-def test_it_is_the_library_that_was_asked_for(floor_python: str) -> None:
+def test_minimum_version_environment_has_oldest_supported_python_and_redis_py(floor_python: str) -> None:
     code = "import sys, redis; print('%d.%d' % sys.version_info[:2], redis.__version__)"
     outcome = subprocess.run([floor_python, "-c", code], capture_output=True, text=True, check=True)
     assert outcome.stdout.split() == [FLOOR, REDIS_PY]

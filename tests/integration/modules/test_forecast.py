@@ -49,7 +49,7 @@ def move(deployment: Deployment, actions: dict[str, Any] | None = None, **option
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("delay_ms", [40, 300])
-def test_a_slow_disk_is_named_and_corrects_the_forecast(tmp_path: Path, delay_ms: int) -> None:
+def test_slow_disk_is_reported_and_raises_write_pause_estimate(tmp_path: Path, delay_ms: int) -> None:
     with Deployment(with_slow_fsync(tmp_path, delay_ms)) as deployment:
         (tmp_path / "slow").touch()
         result = move(deployment, promotion="program")
@@ -59,7 +59,7 @@ def test_a_slow_disk_is_named_and_corrects_the_forecast(tmp_path: Path, delay_ms
     assert strip_slow_save_warnings(note) == ("" if note.startswith("warning: ") else note)
 
 
-def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> None:
+def test_demoted_master_on_redis_6_2_is_reconnected_without_needless_full_resync() -> None:
     """The replica has turned it away, since it had no master itself. By its own timer it would retry a second later."""
     with Deployment("redis-6.2") as deployment:
         old = deployment.master()
@@ -77,7 +77,7 @@ def test_a_demoted_master_of_redis_6_2_is_reconnected_after_the_promotion() -> N
     assert_no_needless_full_sync(result)
 
 
-def test_a_full_sync_is_in_the_notes() -> None:
+def test_full_resync_during_switchover_is_reported_in_notes() -> None:
     def lines(place: ProcessSlot) -> list[str]:
         # If Sentinel is faster than the run, it must choose the target too.
         return ["repl-diskless-sync-delay 0", f"replica-priority {10 if place.index == 1 else 100}"]

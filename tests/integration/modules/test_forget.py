@@ -56,7 +56,7 @@ class Lacking(BackgroundThread):
 
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
-def test_a_dead_host_is_forgotten_by_one_sentinel_at_a_time(server):
+def test_forget_removes_dead_servers_by_resetting_one_sentinel_at_a_time(server):
     """With Sentinel's own periods. One name is a pattern that matches a master which has nothing to forget."""
     names = ("ca*", "cache")
     with Deployment(server, masters=names, sentinels=4, quorum=2, **PATIENT) as deployment:
@@ -90,7 +90,7 @@ def test_a_dead_host_is_forgotten_by_one_sentinel_at_a_time(server):
 
 
 @pytest.mark.parametrize("count", [3, pytest.param(50, marks=pytest.mark.exhaustive)])
-def test_many_masters_share_one_wait_for_each_sentinel(count):
+def test_forget_waits_for_rediscovery_once_per_sentinel_not_per_master(count):
     names = [f"m{number}" for number in range(count)]
     with Deployment("redis-7.0", masters=names, host=(A, B, C), **PATIENT) as deployment:
         for name in names:
@@ -114,7 +114,7 @@ def quick():
 
 
 @pytest.mark.ci
-def test_what_would_do_harm_is_refused_and_nothing_is_reset(quick):
+def test_unsafe_or_invalid_forget_is_refused_without_sentinel_reset(quick):
     away, dead = kill_replica(quick), kill_replica(quick)
     both = [away.address, dead.address]
     for options, code, words in (
@@ -149,7 +149,7 @@ def test_what_would_do_harm_is_refused_and_nothing_is_reset(quick):
     assert not any(map(resets, quick.sentinels))
 
 
-def test_a_killed_run_is_finished_by_the_next_and_no_sentinel_is_reset_twice(quick):
+def test_rerun_finishes_killed_forget_without_resetting_any_sentinel_twice(quick):
     dead = kill_replica(quick)
     living = {"mymaster": {it.address for it in quick.replicas()}}
     first = min(quick.sentinels, key=lambda it: it.port)
@@ -166,7 +166,7 @@ def test_a_killed_run_is_finished_by_the_next_and_no_sentinel_is_reset_twice(qui
 
 
 @pytest.mark.ci
-def test_the_stale_one_of_two_addresses_is_forgotten():
+def test_forget_removes_stale_address_of_replica_listed_twice():
     with Deployment("redis-7.0", replicas=1, node_config=["bind 127.0.0.1 127.0.0.9"], **PATIENT) as deployment:
         deployment.ask_every_second()
         (replica,) = deployment.replicas()
@@ -185,7 +185,7 @@ def test_the_stale_one_of_two_addresses_is_forgotten():
 
 
 @pytest.mark.parametrize("done", [1, *(pytest.param(it, marks=pytest.mark.exhaustive) for it in (0, 2, 3))])
-def test_if_the_master_dies_no_further_sentinel_is_reset_and_a_replica_can_be_promoted(done):
+def test_master_death_during_forget_stops_resets_and_failover_stays_possible(done):
     """Sentinel fails over, unless it elects the one that was just reset. Then the remedy of the result does it."""
     with Deployment("redis-7.0", down_after_ms=5000) as deployment:
         dead, master = kill_replica(deployment), deployment.master()
@@ -212,7 +212,7 @@ def test_if_the_master_dies_no_further_sentinel_is_reset_and_a_replica_can_be_pr
         deployment.wait_for(is_promoted, 150, "a new master")
 
 
-def test_the_remedy_promotes_a_replica_although_one_sentinel_knows_none():
+def test_failover_replaces_dead_master_although_reset_sentinel_knows_no_replicas():
     """The exception, made on purpose: no Sentinel may start a failover by itself, and the first has lost its replicas."""
     with Deployment("redis-7.0", replicas=1, down_after_ms=5000, quorum=2) as deployment:
         master, (replica,) = deployment.master(), deployment.replicas()
@@ -231,7 +231,7 @@ def test_the_remedy_promotes_a_replica_although_one_sentinel_knows_none():
         assert replica.command("ROLE")[0] == "master"
 
 
-def test_a_node_of_another_deployment_is_forgotten_and_not_touched(quick):
+def test_forget_removes_node_of_another_deployment_without_reconfiguring_it(quick):
     with SpareServers(quick) as spares:
         stranger, other_master = quick.replicas()[0], spares.node()
         other_master.command("SET", "their", "data")
@@ -243,7 +243,7 @@ def test_a_node_of_another_deployment_is_forgotten_and_not_touched(quick):
 
 
 @pytest.mark.exhaustive
-def test_the_old_run_id_of_a_sentinel_is_forgotten():
+def test_forget_removes_stale_run_id_of_restarted_sentinel():
     with Deployment("redis-6.0", **PATIENT) as deployment:
         *others, renewed = deployment.sentinels
         renewed.kill()

@@ -19,7 +19,7 @@ from lab.runners.modules import MODULES, PYTHON, environment_of_modules
 
 
 @pytest.mark.exhaustive
-def test_a_move_whose_terminal_is_hung_up_in_the_write_pause_is_finished(tmp_path: Path) -> None:
+def test_switchover_finishes_when_terminal_hangs_up_during_write_pause(tmp_path: Path) -> None:
     sshd, terminal = os.openpty()
     with Deployment(replicas=1) as deployment:
         old = deployment.master()

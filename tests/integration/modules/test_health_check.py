@@ -103,7 +103,7 @@ SHAPES: dict[str, tuple[str, dict[str, Any]]] = {
 
 @pytest.mark.parametrize("spec", specs_to_test(*known_specs()))
 @pytest.mark.ci
-def test_nothing_is_wrong_with_a_healthy_deployment(spec: str) -> None:
+def test_healthy_deployment_passes_checks_before_and_after_switchover(spec: str) -> None:
     """Nothing is wrong before a move, right after it, and before the next one. Then the servers get a pause, and a file that cannot be written."""
     with Deployment(spec, node_config=prefer_node_1) as deployment:
         old, after = _lives_through_a_failover(deployment, check_config_writable=True)
@@ -113,7 +113,7 @@ def test_nothing_is_wrong_with_a_healthy_deployment(spec: str) -> None:
 
 
 @pytest.mark.parametrize("name", SHAPES)
-def test_nothing_is_wrong_with_a_healthy_deployment_of_another_kind(name: str) -> None:
+def test_ipv6_and_multi_master_deployments_pass_checks_around_switchover(name: str) -> None:
     spec, shape = SHAPES[name]
     with Deployment(spec, node_config=prefer_node_1, **shape) as deployment:
         _lives_through_a_failover(deployment)
@@ -121,7 +121,7 @@ def test_nothing_is_wrong_with_a_healthy_deployment_of_another_kind(name: str) -
             assert wrong(look(deployment, master_name=other, patience=3)) == {}
 
 
-def test_nothing_is_wrong_with_cascades() -> None:
+def test_deployment_with_sub_replicas_passes_checks_around_switchover() -> None:
     """Sentinel does not know replicas of replicas. Here one follows the replica that is promoted, and one follows another replica."""
     with (
         Deployment("redis-7.0", node_config=prefer_node_1) as deployment,
@@ -173,12 +173,12 @@ HOST_NAMES = {
 @pytest.mark.parametrize(
     "shape", [{"replicas": 1}, {"replicas": 4, "sentinels": 5}, HOST_NAMES], ids=["small", "large", "names"]
 )
-def test_nothing_is_wrong_with_another_shape(shape: dict[str, Any]) -> None:
+def test_small_large_and_hostname_based_deployments_pass_checks(shape: dict[str, Any]) -> None:
     with Deployment("redis-7.0", **shape) as deployment:
         assert wrong(look(deployment, patience=3)) == {}
 
 
-def test_nothing_is_wrong_over_tls(tmp_path: Path) -> None:
+def test_healthy_tls_deployment_passes_checks(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     with Deployment("redis-7.0", tls=certificates) as deployment:
         result = look(
@@ -325,7 +325,7 @@ def info(process: Process) -> dict[str, Any]:
         return dict(client.info("replication"))
 
 
-def test_a_replica_is_stopped(sick: Deployment) -> None:
+def test_stopped_replica_is_reported_as_unreachable_and_ineligible(sick: Deployment) -> None:
     replica = sick.replicas()[0]
     replica.stop()
     try:
@@ -351,7 +351,7 @@ def test_a_replica_is_stopped(sick: Deployment) -> None:
         replica.start()
 
 
-def test_a_replica_lags(sick: Deployment) -> None:
+def test_lagging_replica_is_reported_as_ineligible(sick: Deployment) -> None:
     replica = sick.replicas()[0]
     replica.command("CLIENT", "PAUSE", "60000", "WRITE")
     try:
@@ -368,7 +368,7 @@ def test_a_replica_lags(sick: Deployment) -> None:
         replica.command("CLIENT", "UNPAUSE")
 
 
-def test_a_replica_is_never_to_be_promoted(sick: Deployment) -> None:
+def test_replica_with_priority_zero_does_not_count_as_eligible(sick: Deployment) -> None:
     replica = sick.replicas()[0]
     with setting(replica, replica_priority=0):
         result = look_at(sick, min_fit_replicas=2)
@@ -395,7 +395,7 @@ def test_a_replica_cannot_log_in_to_the_master(sick: Deployment) -> None:
         assert f"{replica.address} has no link to" in told(result, "replica_follows")
 
 
-def test_a_replica_follows_nobody(sick: Deployment) -> None:
+def test_replica_following_dead_address_is_reported_with_replicaof_remedy(sick: Deployment) -> None:
     replica, master = sick.replicas()[0], sick.master()
     replica.command("REPLICAOF", "127.0.0.1", "1")
     try:
@@ -409,7 +409,7 @@ def test_a_replica_follows_nobody(sick: Deployment) -> None:
         replica.command("REPLICAOF", master.host, str(master.port))
 
 
-def test_a_replica_is_chained(sick: Deployment) -> None:
+def test_replica_chained_behind_another_replica_is_reported(sick: Deployment) -> None:
     (one, other), master = sick.replicas(), sick.master()
     other.command("REPLICAOF", one.host, str(one.port))
     try:
@@ -455,7 +455,7 @@ def test_a_sentinel_is_down_and_then_the_quorum_is_lost(sick: Deployment) -> Non
                 sentinel.command("SENTINEL", "DEBUG", "info-period", "1000")
 
 
-def test_a_sentinel_is_cut_off(sick: Deployment) -> None:
+def test_sentinel_with_wrong_auth_pass_is_critical(sick: Deployment) -> None:
     """The Sentinel can no longer log in to any node. The other Sentinels and the module still reach it."""
     sentinel = sick.sentinels[1]
     sentinel.command("SENTINEL", "SET", "mymaster", "auth-pass", "wrong")
@@ -470,7 +470,7 @@ def test_a_sentinel_is_cut_off(sick: Deployment) -> None:
         sentinel.command("SENTINEL", "SET", "mymaster", "auth-pass", SENTINELS_PASSWORD)
 
 
-def test_a_sentinel_is_not_reached_by_the_others(sick: Deployment) -> None:
+def test_sentinel_unreachable_by_its_peers_is_critical(sick: Deployment) -> None:
     sentinel = sick.sentinels[1]
     for each in sick.sentinels:
         each.command("ACL", "SETUSER", "operator", "on", f">{OUR_PASSWORD}", "&*", "+@all")
@@ -493,7 +493,7 @@ def test_a_sentinel_is_not_reached_by_the_others(sick: Deployment) -> None:
             client.acl_setuser("default", enabled=True, nopass=True)
 
 
-def test_a_sentinel_is_in_tilt(sick: Deployment) -> None:
+def test_sentinel_in_tilt_is_critical(sick: Deployment) -> None:
     sentinel = sick.sentinels[2]
     # Two ticks are always further apart than one millisecond. So each tick lets TILT begin anew, until the trigger is put back.
     sentinel.command("SENTINEL", "DEBUG", "tilt-trigger", "1", "tilt-period", "1000")
@@ -513,7 +513,7 @@ def _is_in_tilt(sentinel: Process) -> bool:
     return bool(sentinel.command("INFO", "sentinel")["sentinel_tilt"])
 
 
-def test_a_sentinel_disagrees(sick: Deployment) -> None:
+def test_sentinel_reporting_different_master_is_critical(sick: Deployment) -> None:
     sentinel, master, replica = sick.sentinels[2], sick.master(), sick.replicas()[0]
     _monitor(sentinel, replica)
     sentinel.command("SENTINEL", "SET", "mymaster", "quorum", "1")
@@ -545,7 +545,7 @@ def _monitor(sentinel: Process, master: Process) -> None:
         sentinel.command("SENTINEL", "SET", "mymaster", option, value)
 
 
-def test_the_master_could_not_follow_a_new_one(sick: Deployment) -> None:
+def test_master_without_masterauth_is_critical(sick: Deployment) -> None:
     master = sick.master()
     with setting(master, masterauth=""):
         result = look_at(sick)
@@ -557,7 +557,7 @@ def test_the_master_could_not_follow_a_new_one(sick: Deployment) -> None:
         assert "CONFIG SET masterauth" in text
 
 
-def test_too_few_replicas_would_be_left(sick: Deployment) -> None:
+def test_unsatisfiable_min_replicas_to_write_is_critical(sick: Deployment) -> None:
     one, other = sick.replicas()
     with setting(one, min_replicas_to_write=3), setting(other, min_replicas_to_write=3):
         result = look_at(sick)
@@ -570,7 +570,7 @@ def test_too_few_replicas_would_be_left(sick: Deployment) -> None:
         assert "refuses writes: 2 of the 3 replicas" in told(result, "min_replicas")
 
 
-def test_an_interrupted_run_left_its_fence_and_its_steering(sick: Deployment) -> None:
+def test_write_block_and_replica_priority_left_by_interrupted_run_are_reported(sick: Deployment) -> None:
     master, replica = sick.master(), sick.replicas()[0]
     with (
         setting(master, min_replicas_to_write=2_000_000_001, min_replicas_max_lag=1_000_000_010),
@@ -591,7 +591,7 @@ def test_an_interrupted_run_left_its_fence_and_its_steering(sick: Deployment) ->
             assert "CONFIG SET replica-priority 90" in told(result, "no_steering")
 
 
-def test_a_pause_is_left_on_the_master(sick: Deployment) -> None:
+def test_client_pause_on_master_is_detected_with_pfcount_or_client_list_permission(sick: Deployment) -> None:
     """The module notices the pause in a way that its user is permitted: its own command is held up, or a command of a Sentinel is."""
     master = sick.master()
     for sentinel in sick.sentinels:
@@ -627,7 +627,7 @@ def _publish_waits(node: Process) -> bool:
         return any("b" in row["flags"] and row["cmd"] == "publish" for row in client.client_list())
 
 
-def test_permissions_are_missing(sick: Deployment) -> None:
+def test_missing_acl_permissions_of_module_and_sentinel_users_are_critical(sick: Deployment) -> None:
     master, replica = sick.master(), sick.replicas()[0]
     for node in sick.nodes():
         node.command("ACL", "SETUSER", "modest", "on", f">{OUR_PASSWORD}", "~*", "&*", "+@all", "-client|pause")
@@ -650,7 +650,7 @@ def test_permissions_are_missing(sick: Deployment) -> None:
             node.command("ACL", "DELUSER", "modest")
 
 
-def test_down_after_leaves_no_time(sick: Deployment) -> None:
+def test_down_after_milliseconds_below_2000_causes_warning(sick: Deployment) -> None:
     sentinel = sick.sentinels[0]
     sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "1900")
     try:
@@ -661,7 +661,7 @@ def test_down_after_leaves_no_time(sick: Deployment) -> None:
         sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "2000")
 
 
-def test_what_is_asked_for_on_request_only(sick: Deployment) -> None:
+def test_check_config_writable_finds_unwritable_files_except_in_check_mode(sick: Deployment) -> None:
     """The module lets servers rewrite their files only on request, and never in check mode."""
     sentinel = sick.sentinels[0]
     with file_replaced_by_a_folder(sentinel):
@@ -675,7 +675,7 @@ def test_what_is_asked_for_on_request_only(sick: Deployment) -> None:
             assert f"{node.address} cannot save its configuration: ERR" in told(result, "node_config_writable")
 
 
-def test_something_wrong_is_looked_at_again_until_it_is_right(sick: Deployment) -> None:
+def test_health_check_retries_until_transient_problem_clears(sick: Deployment) -> None:
     replica = sick.replicas()[0]
     replica.command("CLIENT", "PAUSE", "2500", "WRITE")
     began_s = time.monotonic()
@@ -686,7 +686,7 @@ def test_something_wrong_is_looked_at_again_until_it_is_right(sick: Deployment) 
 # ---- SENTINEL FAILOVER alone -----------------------------------------------------------------------------------------
 
 
-def test_a_failover_goes_on_and_leaves_two_masters_for_a_while() -> None:
+def test_plain_sentinel_failover_is_reported_as_in_progress_then_as_split_brain() -> None:
     """Somebody sends only SENTINEL FAILOVER. While it goes on, the module warns of it. Afterwards the old master still reports the role master."""
     with Deployment(sentinels=3, replicas=2) as deployment:
         before = look(deployment)
@@ -721,7 +721,7 @@ def test_a_failover_goes_on_and_leaves_two_masters_for_a_while() -> None:
 # ---- what it refuses -------------------------------------------------------------------------------------------------
 
 
-def test_it_fails_only_where_nothing_can_be_asked(shared: Deployment) -> None:
+def test_health_check_fails_on_bad_input_or_sentinel_errors_but_not_on_node_errors(shared: Deployment) -> None:
     def error(**options: Any) -> tuple[str, str]:
         result = run_module(
             "health_check",

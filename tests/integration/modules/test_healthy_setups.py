@@ -143,7 +143,7 @@ def complaints_by_seed(deployment: Deployment, seeds: Iterable[int]) -> dict[int
         ),
     ],
 )
-def test_equal_nodes_with_random_users_and_settings(server: str, seeds: int) -> None:
+def test_identical_nodes_with_random_acl_users_and_settings_get_no_findings(server: str, seeds: int) -> None:
     with Deployment(server, down_after_ms=30_000) as deployment:
         assert complaints_by_seed(deployment, range(seeds)) == {}
         result = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
@@ -174,7 +174,7 @@ SETUPS: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0", "valkey-9.1"])
 @pytest.mark.parametrize("name", SETUPS)
-def test_an_ordinary_setup(name: str, server: str) -> None:
+def test_common_healthy_setup_gets_no_findings(name: str, server: str) -> None:
     setup, options = SETUPS[name]
     with Deployment(server, down_after_ms=30_000, **setup) as deployment:
         assert complaints(deployment, **options) == []

@@ -48,7 +48,7 @@ def remedy_of_all_modules(deployment: Deployment, node: Process, status: str) ->
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0", "redis-8.2", "valkey-9.1"])
 @pytest.mark.ci
-def test_only_recover_ends_a_hold(server: str) -> None:
+def test_node_held_against_resync_is_reported_by_modules_and_released_only_by_recover(server: str) -> None:
     with deployment_with_passive_sentinels(server) as deployment:
         deployment.ask_every_second()
         a, b, c = deployment.nodes()

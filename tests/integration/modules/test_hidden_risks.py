@@ -25,7 +25,7 @@ def warnings(result: dict[str, Any]) -> str:
 
 
 @pytest.mark.timeout(300)
-def test_a_handover_without_the_password_names_its_risk_and_how_to_unblock_sentinel() -> None:
+def test_coordinated_switchover_without_password_warns_and_explains_unblocking_sentinel() -> None:
     login = ["requirepass secret", "masterauth secret"]
     with deployment_with_default_timers(
         "valkey-9.1",
@@ -94,7 +94,7 @@ def test_after_a_killed_switchover_sentinel_does_not_promote_a_stale_second_choi
 
 @exhaustive
 @pytest.mark.parametrize("may_set", [True, False])
-def test_a_stale_second_choice_does_not_stop_a_switchover_and_keeps_its_priority(may_set: bool) -> None:
+def test_stale_non_target_replica_does_not_block_switchover_and_keeps_its_priority(may_set: bool) -> None:
     with deployment_with_default_timers(node_config=ranked) as deployment:
         _a, b, c = deployment.nodes()
         leave_second_choice_behind(deployment)
@@ -105,7 +105,7 @@ def test_a_stale_second_choice_does_not_stop_a_switchover_and_keeps_its_priority
         assert (c.address in result["plan"]["steering"]) == may_set
 
 
-def test_a_cordon_or_its_end_that_could_not_be_saved_is_saved_by_the_next_run() -> None:
+def test_rerun_saves_cordon_or_uncordon_after_failed_config_rewrite() -> None:
     with deployment_with_default_timers(replicas=1, sentinels=1, host=["127.0.0.11", "127.0.0.12"]) as deployment:
         replica = deployment.nodes()[1]
         for state, priority in (("present", "2000000100"), ("absent", "100")):
@@ -136,7 +136,7 @@ def test_the_plan_warns_that_node_redis_can_apply_writes_twice() -> None:
             assert ("can apply pipelined writes twice" in warnings(planned)) == (library == "node-redis")
 
 
-def test_a_forgotten_password_is_named_as_the_reason_why_a_target_is_refused() -> None:
+def test_refusal_of_target_names_missing_redis_password_as_cause() -> None:
     with Deployment(
         "valkey-9.1",
         down_after_ms=30_000,

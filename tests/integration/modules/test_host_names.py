@@ -74,7 +74,9 @@ def switch(deployment: Deployment, target: Process, **options: Any) -> None:
 
 @pytest.mark.parametrize("announce", [False, True])
 @pytest.mark.parametrize("server", SERVERS)
-def test_a_healthy_deployment_needs_no_option(server: str, announce: bool, tmp_path: Path) -> None:
+def test_modules_need_no_extra_options_when_only_servers_resolve_master_hostname(
+    server: str, announce: bool, tmp_path: Path
+) -> None:
     with by_name(tmp_path, server, announce=announce) as deployment:
         a, b, _c = deployment.nodes()
         assert b.command("ROLE")[1] == NAMES[0]
@@ -91,7 +93,7 @@ def test_a_healthy_deployment_needs_no_option(server: str, announce: bool, tmp_p
 
 
 @pytest.mark.exhaustive
-def test_the_inventory_has_each_node_once(workspace: Workspace, tmp_path: Path) -> None:
+def test_inventory_lists_replicas_announcing_hostnames_only_once(workspace: Workspace, tmp_path: Path) -> None:
     with by_name(tmp_path, announce=True) as deployment:
         found = list_inventory(workspace, write_source(tmp_path, {"sentinels": deployment.sentinel_addresses}), {})
     assert (found.groups["redis_replicas"], found.warnings) == (set(HOSTS[1:]), "")
@@ -105,7 +107,7 @@ def is_linked(node: Process) -> bool:
     return bool(node.command("ROLE")[3] == "connected")
 
 
-def test_chained_and_foreign_replicas_are_recognised_behind_the_masters_name(tmp_path: Path) -> None:
+def test_replica_is_seen_as_foreign_or_chained_when_master_hostname_points_elsewhere(tmp_path: Path) -> None:
     with by_name(tmp_path, failover_timeout_ms=600_000) as deployment:
         a, b, c = deployment.nodes()
         # The name now leads to another server on the master's port. B keeps its connection to the master.
@@ -139,7 +141,7 @@ def test_chained_and_foreign_replicas_are_recognised_behind_the_masters_name(tmp
 
 
 @pytest.mark.parametrize("server", SERVERS)
-def test_recover_replaces_a_dead_master(server: str, tmp_path: Path) -> None:
+def test_recover_replaces_dead_master_that_replicas_follow_by_hostname(server: str, tmp_path: Path) -> None:
     with by_name(tmp_path, server) as deployment:
         # With this quorum the Sentinels never fail over by themselves.
         for sentinel in deployment.sentinels:
@@ -157,7 +159,7 @@ def test_recover_replaces_a_dead_master(server: str, tmp_path: Path) -> None:
         assert [it.command("GET", "key") for it in (b, c)] == ["kept", "kept"]
 
 
-def test_recover_saves_the_replicas_from_a_master_that_came_back_empty(tmp_path: Path) -> None:
+def test_recover_promotes_replica_when_master_followed_by_hostname_restarts_empty(tmp_path: Path) -> None:
     with by_name(tmp_path, down_after_ms=60_000) as deployment:
         a, b, c = deployment.nodes()
         a.config_path.write_text(f"{a.config_path.read_text()}repl-diskless-sync yes\nrepl-diskless-sync-delay 300\n")
@@ -170,7 +172,7 @@ def test_recover_saves_the_replicas_from_a_master_that_came_back_empty(tmp_path:
         assert deployment.master().command("GET", "key") == "kept"
 
 
-def test_a_controller_that_reaches_only_one_sentinel_gets_one_finding(tmp_path: Path) -> None:
+def test_controller_reaching_only_one_sentinel_gets_one_root_cause_and_address_map_hint(tmp_path: Path) -> None:
     ports = PortReservation(("127.0.0.1",))
     with by_name(tmp_path) as deployment:
         given = deployment.sentinel_addresses[:1]
@@ -219,7 +221,7 @@ def listed_hosts(deployment: Deployment) -> list[list[str]]:
 
 
 @pytest.mark.parametrize("server", SERVERS)
-def test_the_warning_about_the_announced_name_makes_both_directions_work(server: str, tmp_path: Path) -> None:
+def test_remedy_for_unannounced_master_hostname_makes_switchover_and_failback_work(server: str, tmp_path: Path) -> None:
     with monitored_by_name(tmp_path, server) as deployment:
         a, b, _c = deployment.nodes()
         (warning,) = unexpected_checks(succeed(deployment, "health_check", **MAP)["checks"])
@@ -233,7 +235,7 @@ def test_the_warning_about_the_announced_name_makes_both_directions_work(server:
         switch(deployment, a, **MAP)
 
 
-def test_a_master_that_alone_announces_no_name_gets_the_warning_and_an_address_map(tmp_path: Path) -> None:
+def test_master_with_unannounced_unresolvable_hostname_gets_warning_and_address_map_hint(tmp_path: Path) -> None:
     with monitored_by_name(tmp_path, "redis-7.0") as deployment:
         a, *replicas = deployment.nodes()
         refused = run(deployment, "failover", check_mode=True)
@@ -247,7 +249,7 @@ def test_a_master_that_alone_announces_no_name_gets_the_warning_and_an_address_m
 
 @pytest.mark.parametrize("names_the_address", [True, pytest.param(False, marks=pytest.mark.exhaustive)])
 @pytest.mark.parametrize("server", SERVERS)
-def test_the_remedy_for_an_old_master_that_is_listed_twice(
+def test_remedy_for_old_master_listed_by_both_hostname_and_ip_enables_failback(
     server: str, names_the_address: bool, tmp_path: Path
 ) -> None:
     with monitored_by_name(tmp_path, server) as deployment:
@@ -275,7 +277,7 @@ def test_the_remedy_for_an_old_master_that_is_listed_twice(
 
 
 @pytest.mark.playbook
-def test_status_prints_the_warning_about_the_announced_name_once(tmp_path: Path) -> None:
+def test_status_warns_once_about_unannounced_master_hostname(tmp_path: Path) -> None:
     with monitored_by_name(tmp_path, "redis-7.0") as deployment, Workspace() as workspace:
         shown = workspace.run("redis_ha.sentinel.status", {"sentinels": deployment.sentinel_addresses, **MAP}).stdout
     assert " ".join(shown.split()).count("Sentinel knows the master as") == 1, shown

@@ -16,7 +16,7 @@ from lab.runners.modules import run_module
 
 
 @pytest.mark.ci
-def test_a_drain_by_inventory_name_moves_the_master() -> None:
+def test_drain_by_inventory_name_works_when_node_and_sentinel_use_different_addresses() -> None:
     names = InventoryNames({"redis1": [SECOND_ADDRESS, HOSTS[0]]}, announced={"redis1": [SECOND_ADDRESS]})
     with sentinel_on_a_second_address() as deployment:
         given = {"sentinels": deployment.sentinel_addresses, "hosts": ["redis1"]}

@@ -19,7 +19,7 @@ def named(deployment: Deployment) -> dict[str, Any]:
     return {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
 
 
-def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -> None:
+def test_replica_unreachable_only_from_controller_does_not_block_switchover() -> None:
     def priorities(place: ProcessSlot) -> list[str]:
         return [f"replica-priority {0 if place.index == 3 else 100}"]
 
@@ -47,7 +47,7 @@ def test_a_replica_that_only_the_controller_cannot_reach_is_left_to_sentinel() -
 
 
 @pytest.mark.timed
-def test_a_replica_that_is_loading_shows_progress_and_is_told_when_it_has_loaded() -> None:
+def test_loading_replica_shows_progress_and_is_repointed_once_loaded() -> None:
     with Deployment("redis-7.0", down_after_ms=30_000, failover_timeout_ms=600_000) as deployment:
         _old, new, late = deployment.nodes()
         node_faults.fill_with_keys(deployment)

@@ -80,7 +80,7 @@ def look(answer, drops_links):
     ids=["name does not resolve", "port unreachable"],
 )
 @pytest.mark.ci
-def test_without_a_quorum_a_master_that_is_cut_off_is_not_replaced(answer, cause):
+def test_recover_refuses_to_replace_partitioned_master_without_quorum(answer, cause):
     row, refused = look(answer, drops_links=True)
     assert row["state"]["detail"].startswith("No server reaches the master")
     for text in (row["state"]["remedy"], refused["msg"]):
@@ -93,7 +93,7 @@ def test_without_a_quorum_a_master_that_is_cut_off_is_not_replaced(answer, cause
 
 
 @pytest.mark.ci
-def test_a_master_whose_links_survive_the_firewall_gets_a_prompt_refusal():
+def test_recover_refuses_promptly_when_firewalled_master_keeps_existing_connections():
     """With the timeout of this run, waiting for Sentinel would outlast the lab's limit for a module."""
     row, refused = look("icmp-admin-prohibited", drops_links=False)
     assert (row["state"]["name"], "cannot be reached from here" in refused["msg"]) == ("master_unreachable", True), (

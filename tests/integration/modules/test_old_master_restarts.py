@@ -13,7 +13,7 @@ from lab.servers.files import edit_config_file
 LOAD_FOR_TWO_SECONDS = ["key-load-delay 1000", "loading-process-events-interval-bytes 1024"]
 
 
-def test_it_is_demoted_by_the_run_when_it_has_loaded() -> None:
+def test_switchover_demotes_restarted_old_master_once_it_finishes_loading() -> None:
     with Deployment(replicas=1) as deployment:
         old = deployment.master()
         old.command("MSET", *(word for key in range(2000) for word in (key, "v" * 100)))

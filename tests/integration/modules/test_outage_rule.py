@@ -68,7 +68,7 @@ def start_as_advised(node: Process, advice: str) -> None:
 
 @on_every_version
 @pytest.mark.ci
-def test_a_master_with_writes_that_no_replica_has_is_started_and_not_replaced(spec: str) -> None:
+def test_status_and_recover_advise_restarting_dead_master_with_unreplicated_writes(spec: str) -> None:
     with deployment_with_default_timers(spec, quorum=3, node_config=APPEND_ONLY) as deployment:
         a, b, _c = deployment.nodes()
         deployment.sentinels[0].kill()
@@ -89,7 +89,7 @@ def test_a_master_with_writes_that_no_replica_has_is_started_and_not_replaced(sp
 @on_every_version
 @pytest.mark.parametrize("newest", ["replicas", pytest.param("snapshot", marks=exhaustive)])
 @pytest.mark.ci
-def test_a_master_with_only_a_snapshot_is_started_so_that_the_newer_data_win(spec: str, newest: str) -> None:
+def test_advised_restart_of_rdb_only_master_lets_recover_keep_newest_data(spec: str, newest: str) -> None:
     with deployment_with_default_timers(spec, quorum=3) as deployment:
         a, b, c = deployment.nodes()
         deployment.sentinels[0].kill()
@@ -116,7 +116,7 @@ def test_a_master_with_only_a_snapshot_is_started_so_that_the_newer_data_win(spe
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
-def test_a_stale_replica_is_left_to_sentinel_and_the_run_says_so() -> None:
+def test_recover_refuses_stale_replica_and_warns_that_sentinel_will_promote_it() -> None:
     with deployment_with_default_timers(node_config=APPEND_ONLY, down_after_ms=300_000) as deployment:
         a, _b, _c = deployment.nodes()
         _replicated, keys = kill_master_after_its_links(deployment)
@@ -137,7 +137,7 @@ def test_a_stale_replica_is_left_to_sentinel_and_the_run_says_so() -> None:
 
 
 @pytest.mark.ci
-def test_the_printed_start_is_safe_if_only_the_replicas_have_an_append_only_file() -> None:
+def test_advised_master_restart_keeps_data_when_only_replicas_have_aof() -> None:
     with deployment_with_default_timers(
         node_config=lambda place: APPEND_ONLY if place.index else [], down_after_ms=300_000
     ) as deployment:
@@ -154,7 +154,7 @@ def test_the_printed_start_is_safe_if_only_the_replicas_have_an_append_only_file
 
 
 @pytest.mark.ci
-def test_the_first_command_names_the_replica_that_has_every_write() -> None:
+def test_recover_refuses_stale_target_and_suggests_up_to_date_replica_first() -> None:
     with deployment_with_default_timers(down_after_ms=300_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "first", [b, c])
@@ -190,7 +190,7 @@ def test_a_replaced_master_is_started_as_a_replica() -> None:
 
 
 @pytest.mark.ci
-def test_a_dead_host_behind_a_forwarded_tls_port_is_replaced_with_consent(tmp_path: Path) -> None:
+def test_recover_needs_accept_loss_for_dead_master_behind_forwarded_tls_port(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     files = certificates.client_options()
     login = {"tls": True, "ca_certs": files["ssl_ca_certs"]}
@@ -227,7 +227,7 @@ def test_without_a_quorum_the_wait_for_a_dead_master_fits_into_the_timeout() -> 
 
 
 @pytest.mark.ci
-def test_the_result_says_that_a_replica_was_assumed_to_be_current() -> None:
+def test_recover_plan_says_when_replica_is_only_assumed_up_to_date() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "key", [b, c])
@@ -240,7 +240,7 @@ def test_the_result_says_that_a_replica_was_assumed_to_be_current() -> None:
 
 
 @pytest.mark.ci
-def test_a_function_library_is_data() -> None:
+def test_recover_preserves_function_library_when_keyless_master_restarts_empty() -> None:
     with deployment_with_default_timers("redis-7.0") as deployment:
         a, b, c = deployment.nodes()
         a.command("FUNCTION", "LOAD", "#!lua name=jobs\nredis.register_function('one', function() return 1 end)")
@@ -257,7 +257,7 @@ def test_a_function_library_is_data() -> None:
         assert [info(node)["number_of_libraries"] for node in (a, b, c)] == [1, 1, 1]
 
 
-def test_the_last_screen_of_a_brief_refusal_has_the_cause_the_table_and_the_command() -> None:
+def test_brief_recover_refusal_shows_cause_node_table_and_remedy_in_last_40_lines() -> None:
     with deployment_with_default_timers(sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         make_split_brain(deployment)
         refused = recover(deployment, brief=True)

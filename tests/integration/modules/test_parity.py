@@ -140,7 +140,7 @@ def by_module(deployment: Deployment) -> None:
         for spec in specs_to_test("redis-6.0", "redis-7.0", "redis-8.2", "valkey-9.1")
     ],
 )
-def test_every_difference_is_listed(server: str) -> None:
+def test_docs_list_every_client_visible_difference_from_sentinel_failover(server: str) -> None:
     theirs, ours = watch(server, by_sentinel), watch(server, by_module)
     found = differences(theirs, ours)
     assert found - listed() == set()

@@ -45,7 +45,7 @@ def are_roles_saved(deployment: Deployment) -> bool:
 
 @pytest.mark.parametrize("server", SERVERS)
 @pytest.mark.ci
-def test_a_run_that_reports_no_change_leaves_the_files_alone(server: str) -> None:
+def test_runs_reporting_no_change_keep_manual_config_file_edits(server: str) -> None:
     with Deployment(server, host=HOSTS) as deployment:
         old = deployment.master()
         assert ask(deployment, avoid=[old.host])["outcome"] == "switched"
@@ -69,7 +69,7 @@ def test_a_run_that_reports_no_change_leaves_the_files_alone(server: str) -> Non
 
 
 @pytest.mark.parametrize("server", ["redis-7.0", "redis-8.2"])
-def test_a_role_that_was_never_saved_is_saved_once_and_that_is_a_change(server: str) -> None:
+def test_rerun_saves_unsaved_replication_roles_and_reports_changed_once(server: str) -> None:
     with Deployment(server, host=HOSTS) as deployment:
         with unwritable_files(deployment):
             assert ask(deployment, avoid=[HOSTS[0]])["error"] == "left_to_do"
@@ -80,7 +80,7 @@ def test_a_role_that_was_never_saved_is_saved_once_and_that_is_a_change(server: 
 
 
 @pytest.mark.timed
-def test_the_rerun_of_a_drain_that_was_killed_at_the_promotion_of_the_only_replica_saves_its_role() -> None:
+def test_rerun_of_drain_killed_at_promotion_saves_new_roles_to_config_files() -> None:
     with Deployment("redis-7.0", replicas=1, host=HOSTS) as deployment:
         (replica,) = deployment.replicas()
         options = {"sentinels": deployment.sentinel_addresses, "hosts": [HOSTS[0]]}
@@ -96,7 +96,7 @@ def test_the_rerun_of_a_drain_that_was_killed_at_the_promotion_of_the_only_repli
         assert are_roles_saved(deployment)
 
 
-def test_the_remedy_saves_roles_of_which_the_statistics_show_nothing() -> None:
+def test_remedy_for_failed_config_rewrite_saves_roles_on_redis_6_0() -> None:
     with Deployment("redis-6.0", host=HOSTS) as deployment:
         with unwritable_files(deployment):
             result = ask(deployment)

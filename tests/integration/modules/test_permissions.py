@@ -97,7 +97,7 @@ def fail_over(deployment: Deployment, **options: Any) -> dict[str, Any]:
         for it in specs_to_test(*known_specs())
     ],
 )
-def test_the_lines_to_paste_find_a_user_that_only_the_master_has(server: str) -> None:
+def test_recommended_acl_lets_switchover_detect_user_missing_on_replica(server: str) -> None:
     users = {"node_config": [f"user {' '.join(FULL_NODE_USER)}"]}
     login = {"redis_username": "failover", "redis_password": "PASSWORD"}
     if server != "redis-6.0":
@@ -121,7 +121,7 @@ def test_the_lines_to_paste_include_the_minimal_ones() -> None:
 
 @pytest.mark.timed
 @pytest.mark.ci
-def test_they_are_enough(deployment: Deployment) -> None:
+def test_documented_minimal_acl_suffices_for_switchover(deployment: Deployment) -> None:
     allow(deployment.nodes(), NODE_USER)
     allow(deployment.sentinels, SENTINEL_USER)
     result = fail_over(deployment)
@@ -131,7 +131,7 @@ def test_they_are_enough(deployment: Deployment) -> None:
 
 
 @pytest.mark.parametrize("missing", [rule for rule in permissions(NODE_USER) if rule != SELDOM])
-def test_one_less_on_the_nodes_is_named(deployment: Deployment, missing: str) -> None:
+def test_switchover_refuses_and_names_missing_node_permission(deployment: Deployment, missing: str) -> None:
     allow(deployment.nodes(), [rule for rule in NODE_USER if rule != missing])
     allow(deployment.sentinels, SENTINEL_USER)
     master = deployment.master().address
@@ -143,7 +143,7 @@ def test_one_less_on_the_nodes_is_named(deployment: Deployment, missing: str) ->
 
 
 @pytest.mark.timed
-def test_what_is_seldom_needed_is_named_where_it_is(deployment: Deployment) -> None:
+def test_config_set_permission_is_required_only_when_sentinel_must_promote_target(deployment: Deployment) -> None:
     deployment.wait_ready()
     allow(deployment.nodes(), [rule for rule in NODE_USER if rule != SELDOM])
     allow(deployment.sentinels, SENTINEL_USER)
@@ -160,7 +160,7 @@ def test_what_is_seldom_needed_is_named_where_it_is(deployment: Deployment) -> N
     "missing",
     [rule for rule in permissions(SENTINEL_USER) if rule not in (*NEWS, *DISPENSABLE)],
 )
-def test_one_less_on_the_sentinels_is_named(deployment: Deployment, missing: str) -> None:
+def test_switchover_refuses_and_names_missing_sentinel_permission(deployment: Deployment, missing: str) -> None:
     allow(deployment.nodes(), NODE_USER)
     allow(deployment.sentinels, [rule for rule in SENTINEL_USER if rule != missing])
     result = fail_over(deployment)
@@ -170,7 +170,7 @@ def test_one_less_on_the_sentinels_is_named(deployment: Deployment, missing: str
 
 
 @pytest.mark.parametrize("missing", [*NEWS, "allchannels"])
-def test_without_a_way_for_the_news_sentinel_promotes(deployment: Deployment, missing: str) -> None:
+def test_promotion_is_left_to_sentinel_without_pubsub_permissions(deployment: Deployment, missing: str) -> None:
     deployment.wait_ready()
     allow(deployment.nodes(), NODE_USER)
     allow(deployment.sentinels, [rule for rule in SENTINEL_USER if rule != missing])
@@ -188,7 +188,7 @@ def test_without_a_way_for_the_news_sentinel_promotes(deployment: Deployment, mi
 @pytest.mark.parametrize("missing", DISPENSABLE)
 @pytest.mark.timed
 @pytest.mark.exhaustive
-def test_a_run_goes_on_without_what_the_page_says_it_can_do_without(deployment: Deployment, missing: str) -> None:
+def test_switchover_succeeds_without_optional_sentinel_permissions(deployment: Deployment, missing: str) -> None:
     deployment.wait_ready()
     allow(deployment.nodes(), NODE_USER)
     allow(deployment.sentinels, [rule for rule in SENTINEL_USER if rule != missing])
@@ -204,7 +204,7 @@ def test_a_run_goes_on_without_what_the_page_says_it_can_do_without(deployment: 
     assert ("masters" in listed.get("msg", "")) == (missing == "+sentinel|masters"), listed
 
 
-def test_they_are_enough_for_sentinel_to_replace_a_master_that_dies(deployment: Deployment) -> None:
+def test_documented_acls_suffice_for_automatic_sentinel_failover(deployment: Deployment) -> None:
     deployment.wait_ready()
     for sentinel in deployment.sentinels:
         # Sentinel makes a returning master a replica only after it has seen it as a master for four times the publish-period.
@@ -224,7 +224,7 @@ def test_they_are_enough_for_sentinel_to_replace_a_master_that_dies(deployment: 
     assert not refused
 
 
-def test_the_run_promotes_for_a_sentinel_that_may_not(deployment: Deployment) -> None:
+def test_module_promotes_replica_when_acl_denies_slaveof_to_sentinel(deployment: Deployment) -> None:
     """Sentinel does not notice that the node has refused its order. It would wait for failover-timeout, and writes would stand still as long."""
     deployment.wait_ready()
     allow(deployment.nodes(), NODE_USER)
@@ -364,19 +364,19 @@ def documented(certain: bool) -> Steps:
     return {key: frozenset(servers) for key, servers in steps.items()}
 
 
-def test_the_tables_leave_nothing_out(sent: Steps) -> None:
+def test_every_command_sent_by_switchover_is_documented(sent: Steps) -> None:
     said = documented(certain=False)
     surplus = {key: servers - said.get(key, frozenset()) for key, servers in sent.items() if key[2] != TRIED}
     assert {key: servers for key, servers in surplus.items() if servers} == {}
 
 
-def test_the_tables_say_nothing_that_is_not_so(sent: Steps) -> None:
+def test_every_command_documented_as_always_sent_is_sent(sent: Steps) -> None:
     said = documented(certain=True)
     assert {key: servers - sent[key] for key, servers in said.items() if key in sent and servers - sent[key]} == {}
     assert said.keys() - sent.keys() == set()
 
 
-def test_everything_is_tried_before(sent: Steps) -> None:
+def test_every_required_node_command_is_permission_checked_on_all_nodes(sent: Steps) -> None:
     tried = {command: servers for (_kind, command, phase), servers in sent.items() if phase == TRIED}
     said = {command for kind, command, _phase in documented(certain=True) if kind == "node"}
     done_without = {"CLIENT HELP", "MODULE LIST", "ACL LIST", "ACL DRYRUN"}

@@ -40,7 +40,7 @@ def first_and_second_choice(deployment: Deployment) -> list[Process]:
 
 
 @pytest.mark.parametrize("promotion", [pytest.param("program", marks=pytest.mark.timed), "sentinel"])
-def test_the_master_goes_to_the_preferred_host(deployment: Deployment, promotion: str) -> None:
+def test_switchover_promotes_replica_on_preferred_host(deployment: Deployment, promotion: str) -> None:
     _first, second = first_and_second_choice(deployment)
     result = fail_over(deployment, prefer=f"127.0.0.77; {second.address}", promotion=promotion)
     assert (result["outcome"], result["lossless"]) == ("switched", True), result
@@ -58,7 +58,7 @@ def test_a_preferred_host_may_be_given_by_name() -> None:
         assert run_module("drain", hosts="127.0.0.2", **options)["plan"][0]["planned_master"] == wanted.address
 
 
-def test_a_drain_passes_over_a_preferred_replica_that_is_not_eligible_and_says_why(deployment: Deployment) -> None:
+def test_drain_skips_ineligible_preferred_replica_and_reports_reason(deployment: Deployment) -> None:
     first, second = first_and_second_choice(deployment)
     options = {"sentinels": deployment.sentinel_addresses, "hosts": deployment.master().host, "prefer": second.host}
     assert run_module("drain", check_mode=True, **options)["plan"][0]["planned_master"] == second.address
@@ -69,13 +69,13 @@ def test_a_drain_passes_over_a_preferred_replica_that_is_not_eligible_and_says_w
 
 
 @pytest.mark.parametrize(("prefer", "error"), [("127.0.0.77", "hosts_unknown"), ("127.0.0.0/8", "option_invalid")])
-def test_hosts_that_match_nothing_are_refused(deployment: Deployment, prefer: str, error: str) -> None:
+def test_prefer_option_with_unknown_or_invalid_host_is_refused(deployment: Deployment, prefer: str, error: str) -> None:
     result = fail_over(deployment, prefer=prefer)
     assert (result["outcome"], result["changed"], result["error"]) == ("refused", False, error)
     assert result["msg"].startswith("prefer")
 
 
-def test_the_master_stays_in_its_availability_zone(deployment: Deployment) -> None:
+def test_switchover_prefers_replica_in_same_availability_zone_as_master(deployment: Deployment) -> None:
     first, second = first_and_second_choice(deployment)
     for node, zone in ((deployment.master(), "north"), (first, "south"), (second, "north")):
         node.command("CONFIG", "SET", "availability-zone", zone)

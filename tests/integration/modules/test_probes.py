@@ -14,7 +14,7 @@ from lab.servers.replica_priority import priority
 
 
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1"))
-def test_a_probe_changes_no_role_and_no_setting_even_if_multi_is_refused(server):
+def test_permission_probe_changes_no_role_or_priority_even_when_multi_is_denied(server):
     with Deployment(server, replicas=1, sentinels=1, node_config=["replica-priority 42"]) as deployment:
         roles = deployment.roles()
         for permission, is_refused in (("+multi", False), ("-multi", True)):

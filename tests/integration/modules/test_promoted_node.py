@@ -48,7 +48,7 @@ def wait_until_it_writes(deployment: Deployment, client: RoleCachingClient) -> N
 
 
 @pytest.mark.parametrize("server", VERSIONS)
-def test_clients_of_the_replicas_fare_as_under_sentinel(server: str) -> None:
+def test_switchover_disconnects_replica_clients_like_sentinel_failover(server: str) -> None:
     with Deployment(server) as deployment, ExitStack() as stack:
         target, other = deployment.replicas()
         keeper = stack.enter_context(RoleCachingClient(deployment.nodes()))
@@ -71,7 +71,7 @@ def test_clients_of_the_replicas_fare_as_under_sentinel(server: str) -> None:
 
 
 @pytest.mark.timed
-def test_the_promotion_spares_clients_that_follow_the_hello() -> None:
+def test_promotion_closes_old_connections_but_keeps_those_opened_during_write_pause() -> None:
     with Deployment("redis-7.0") as deployment, ExitStack() as stack:
         target = deployment.replicas()[0]
         old = stack.enter_context(connection(target, "SELECT 0"))
@@ -88,7 +88,7 @@ def test_the_promotion_spares_clients_that_follow_the_hello() -> None:
 
 
 @pytest.mark.timed
-def test_late_closes_them_after_the_pause_unless_they_write_by_then() -> None:
+def test_disconnect_clients_late_closes_idle_but_not_writing_clients_of_new_master() -> None:
     with Deployment("redis-7.0") as deployment, ExitStack() as stack:
         target = deployment.replicas()[0]
         keeper = stack.enter_context(RoleCachingClient(deployment.nodes()))
@@ -102,7 +102,7 @@ def test_late_closes_them_after_the_pause_unless_they_write_by_then() -> None:
         assert send_command(writer, "INCR own") == b":2\r\n"
 
 
-def test_more_than_the_pause_has_time_for_are_all_closed() -> None:
+def test_switchover_closes_hundreds_of_connections_on_promoted_replica() -> None:
     with Deployment("redis-7.0") as deployment, ExitStack() as stack:
         target = deployment.replicas()[0]
         many = [stack.enter_context(connection(target, "SELECT 0")) for _each in range(300)]
@@ -111,7 +111,7 @@ def test_more_than_the_pause_has_time_for_are_all_closed() -> None:
 
 
 @pytest.mark.timed
-def test_without_the_permission_the_move_warns_and_its_advice_helps() -> None:
+def test_switchover_warns_with_working_remedy_when_target_denies_client_kill() -> None:
     with Deployment("redis-7.0", node_config=["user mover on >secret +@all"]) as deployment:
         target = deployment.replicas()[0]
         target.command("ACL", "SETUSER", "mover", "-client|kill")
@@ -147,7 +147,7 @@ def test_a_rollback_leaves_no_client_that_takes_the_master_for_a_replica() -> No
 
 @pytest.mark.timed
 @pytest.mark.parametrize("order", ["SENTINEL FAILOVER mymaster", "REPLICAOF NO ONE"], ids=["trigger", "promotion"])
-def test_the_rerun_of_a_killed_move_closes_them(order: str) -> None:
+def test_rerun_of_killed_switchover_disconnects_clients_with_stale_cached_roles(order: str) -> None:
     with Deployment("redis-7.0") as deployment, RoleCachingClient(deployment.nodes()) as keeper:
         options = options_for(deployment, target=deployment.replicas()[0].address)
         with (
@@ -161,7 +161,7 @@ def test_the_rerun_of_a_killed_move_closes_them(order: str) -> None:
         wait_until_it_writes(deployment, keeper)
 
 
-def test_a_drain_closes_them() -> None:
+def test_drain_disconnects_clients_with_stale_cached_roles() -> None:
     with (
         Deployment("redis-7.0", host=("127.0.0.1", "127.0.0.2", "127.0.0.3"), masters=("a", "b")) as deployment,
         RoleCachingClient(deployment.nodes("a")) as first,
@@ -175,7 +175,7 @@ def test_a_drain_closes_them() -> None:
 
 
 @pytest.mark.parametrize("server", VERSIONS)
-def test_a_recovery_closes_them(server: str) -> None:
+def test_recover_disconnects_clients_with_stale_cached_roles(server: str) -> None:
     with deployment_with_passive_sentinels(server) as deployment:
         state = STATES["all_follow_a_dead_address"](deployment)
         for node in deployment.nodes()[1:]:

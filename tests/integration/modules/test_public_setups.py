@@ -114,14 +114,14 @@ def first_run(deployment: CustomDeployment) -> FirstRun:
 @pytest.mark.parametrize(
     "name", [pytest.param(it, marks=() if it in MAIN else pytest.mark.exhaustive) for it in SETUPS]
 )
-def test_the_first_run(name: str) -> None:
+def test_status_dry_run_switchover_and_failback_work_on_published_configs(name: str) -> None:
     with CustomDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():
         seen = first_run(deployment)
     print(name, seen)
     assert seen == EXPECTED[name]
 
 
-def test_a_hidden_replica_is_reported_although_its_name_does_not_resolve() -> None:
+def test_unannounced_replica_is_reported_even_if_its_hostname_does_not_resolve() -> None:
     with CustomDeployment(SETUPS["role-announces-names"]) as deployment:
         deployment.ask_every_second()
         deployment.nodes()[2].command("CONFIG", "SET", "replica-announced", "no")
@@ -135,7 +135,7 @@ def test_a_hidden_replica_is_reported_although_its_name_does_not_resolve() -> No
 
 
 @pytest.mark.exhaustive
-def test_a_replica_is_eligible_as_soon_as_its_first_link_is_up() -> None:
+def test_replica_is_eligible_right_after_first_connecting_to_master() -> None:
     """An immediate failback sometimes meets this state on Redis 6.0. A wrong password makes it last long enough."""
     with CustomDeployment(SETUPS["role-min-replicas"]) as deployment:
         replica = deployment.nodes()[1]
@@ -156,7 +156,7 @@ def test_a_replica_is_eligible_as_soon_as_its_first_link_is_up() -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["role-announces-names", "compose-acl-users", "valkey-compose-short-timeout"])
-def test_the_first_run_with_playbooks(name: str, workspace: Workspace) -> None:
+def test_status_switchover_and_failback_playbooks_work_on_published_configs(name: str, workspace: Workspace) -> None:
     with CustomDeployment(SETUPS[name]) as deployment, deployment.losing_no_write():
         first, second, _third = deployment.nodes()
         given = f"-e sentinels={deployment.sentinel_addresses[0]}"

@@ -149,7 +149,7 @@ def break_and_recover(deployment: Deployment, name: str) -> ExpectedRecovery:
 
 @pytest.mark.parametrize("name", MAIN_STATES)
 @pytest.mark.smoke
-def test_the_newest_node_becomes_the_master(name: str) -> None:
+def test_recover_makes_node_with_newest_data_master(name: str) -> None:
     with deployment_with_passive_sentinels() as deployment:
         break_and_recover(deployment, name)
 
@@ -157,7 +157,7 @@ def test_the_newest_node_becomes_the_master(name: str) -> None:
 @pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("spec", VERSIONS)
-def test_every_state_is_recovered_and_stays_so(spec: str) -> None:
+def test_recover_repairs_every_broken_state_and_sentinels_do_not_undo_it(spec: str) -> None:
     """Afterwards the Sentinels are impatient, and those that were dead return. Whatever they would undo, they do within 30 s."""
     with ExitStack() as stack:
         recovered = []
@@ -186,7 +186,7 @@ def refuses_to_replace_a_master_that_others_hear(deployment: Deployment) -> None
 
 
 @pytest.mark.ci
-def test_a_working_deployment_and_its_neighbour_are_left_alone() -> None:
+def test_recover_leaves_healthy_master_and_nodes_of_other_masters_unchanged() -> None:
     with deployment_with_passive_sentinels(masters=(NAME, "other"), replicas=1) as deployment:
         ours, theirs = deployment.nodes(), deployment.nodes("other")
         refuses_to_replace_a_master_that_others_hear(deployment)
@@ -212,7 +212,7 @@ def test_a_working_deployment_and_its_neighbour_are_left_alone() -> None:
 
 @pytest.mark.parametrize("spec", ["redis-7.0", pytest.param("redis-6.0", marks=pytest.mark.exhaustive)])
 @pytest.mark.smoke
-def test_a_write_before_the_fence_stops_the_recovery(spec: str) -> None:
+def test_recover_stops_when_second_master_accepts_write_after_planning(spec: str) -> None:
     """The first decision needs no accept_loss: the second master is empty. On Redis 6.0 a script writes even after the fence."""
     with deployment_with_passive_sentinels(spec) as deployment:
         a, b, c = deployment.nodes()
@@ -244,7 +244,7 @@ def test_a_write_before_the_fence_stops_the_recovery(spec: str) -> None:
         ("master_came_back_empty_as_a_replica", "redis-8.2"),
     ],
 )
-def test_a_run_that_is_killed_at_any_order_is_finished_by_the_next(name: str, spec: str) -> None:
+def test_rerun_finishes_recovery_killed_at_any_command(name: str, spec: str) -> None:
     number = 1
     while killed_and_finished(name, spec, number):
         number += 1
@@ -252,7 +252,7 @@ def test_a_run_that_is_killed_at_any_order_is_finished_by_the_next(name: str, sp
 
 
 @pytest.mark.ci
-def test_a_run_that_is_killed_after_the_promotion_is_finished_by_the_next() -> None:
+def test_rerun_finishes_recovery_killed_after_promotion() -> None:
     assert killed_and_finished("power_cut_with_snapshots", None, "PUBLISH")
 
 
@@ -287,7 +287,7 @@ def killed_and_finished(name: str, spec: str | None, at: int | str) -> bool:
 
 
 @pytest.mark.ci
-def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
+def test_recover_works_with_documented_acl_and_checks_permissions_before_changing_roles() -> None:
     page = (CHECKOUT / "docs/reference/permissions.md").read_text()
     on_nodes, on_sentinels = (it.split() for it in re.findall(r"^user (failover .+)$", page, re.MULTILINE)[-2:])
     login = {
@@ -326,7 +326,7 @@ def test_the_documented_permissions_are_enough_and_are_tried_first() -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("spec", VERSIONS)
-def test_a_lone_sentinel_is_told_and_gains_no_peer(spec: str) -> None:
+def test_recover_repoints_single_sentinel_without_adding_phantom_peer(spec: str) -> None:
     """The replicas serve no stale data, and so refuse most commands."""
     with deployment_with_passive_sentinels(
         spec, sentinels=1, node_config=["replica-serve-stale-data no"]
@@ -420,7 +420,7 @@ class Servers:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(50))
-def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seed: int) -> None:
+def test_recover_after_random_faults_leaves_one_master_and_discards_only_with_accept_loss(seed: int) -> None:
     with deployment_with_passive_sentinels(VERSIONS[seed % len(VERSIONS)]) as deployment:
         servers = Servers(deployment)
         inject_random_faults(servers, seed)

@@ -31,7 +31,7 @@ def recover(deployment: Deployment, master: Process, **options: Any) -> dict[str
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1"])
-def test_a_later_recovery_beats_an_epoch_that_no_running_sentinel_remembers(server: str) -> None:
+def test_sentinel_returning_with_old_high_epoch_does_not_undo_recovery(server: str) -> None:
     with Deployment(server, down_after_ms=DOWN_AFTER_MS) as deployment:
         deployment.ask_every_second()
         (a, b, c), (*staying, away) = deployment.nodes(), deployment.sentinels
@@ -65,7 +65,9 @@ def test_a_later_recovery_beats_an_epoch_that_no_running_sentinel_remembers(serv
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("is_down", [False, True])
-def test_scripts_hear_of_another_node_only_if_they_must_and_then_in_order(tmp_path: Path, is_down: bool) -> None:
+def test_recovering_same_master_calls_reconfig_scripts_only_if_sentinel_sees_it_down(
+    tmp_path: Path, is_down: bool
+) -> None:
     script, calls = tmp_path / "script", tmp_path / "calls"
     script.write_text(f'#!/bin/sh\necho "$7" >> {calls}\nsleep 0.3\necho "$7" >> {calls}\n')
     script.chmod(0o755)

@@ -112,7 +112,7 @@ def fill(node: Process, order: int = 1) -> None:
     node.command("XREADGROUP", "GROUP", "group", "worker", "STREAMS", "pending", "delivered", ">", ">")
 
 
-def test_equal_data_are_proved_equal_and_each_change_is_counted(nodes: list[Process]) -> None:
+def test_data_comparison_ignores_encoding_and_counts_every_changed_key(nodes: list[Process]) -> None:
     a, b, _c = nodes
     fill(a)
     fill(b, order=-1)
@@ -126,7 +126,7 @@ def test_equal_data_are_proved_equal_and_each_change_is_counted(nodes: list[Proc
         assert compared([a, b]).between(at(a), at(b)) == Difference(different=number, same=count - number), change
 
 
-def test_each_key_of_each_database_is_counted_once(nodes: list[Process]) -> None:
+def test_data_comparison_counts_each_key_of_each_database_once(nodes: list[Process]) -> None:
     a, b, c = nodes
     for node, numbers in ((a, range(1000)), (b, range(300, 1500)), (c, range(1400, 1450))):
         node.command("MSET", *(word for number in numbers for word in (number, number)))
@@ -139,7 +139,7 @@ def test_each_key_of_each_database_is_counted_once(nodes: list[Process]) -> None
     ]
 
 
-def test_a_large_key_is_read_in_pieces_and_a_huge_element_not_at_all(nodes: list[Process]) -> None:
+def test_data_comparison_reads_large_keys_in_chunks_and_skips_huge_elements(nodes: list[Process]) -> None:
     a, b, _c = nodes
     for node in (a, b):
         send(node, ("SADD", "set", *range(20_000)), ("HSET", "huge", 1, "x" * 5_000_000), ("CONFIG", "RESETSTAT"))
@@ -151,7 +151,7 @@ def test_a_large_key_is_read_in_pieces_and_a_huge_element_not_at_all(nodes: list
     assert "hscan" not in calls
 
 
-def test_functions_and_expiring_fields_are_data(nodes: list[Process]) -> None:
+def test_data_comparison_includes_functions_and_hash_field_ttls(nodes: list[Process]) -> None:
     a, b, _c = nodes
     has_functions, has_field_expiry = a.server.version >= (7, 0, 0), a.server.version >= (8, 2, 0)
     for node in (a, b):
@@ -165,7 +165,9 @@ def test_functions_and_expiring_fields_are_data(nodes: list[Process]) -> None:
 
 
 @pytest.mark.parametrize(("command", "is_proof"), [(("SET", "key", 1), False), (("SAVE",), True)])
-def test_a_write_meanwhile_voids_the_proof(nodes: list[Process], command: Command, is_proof: bool) -> None:
+def test_write_during_comparison_prevents_proof_of_equal_data(
+    nodes: list[Process], command: Command, is_proof: bool
+) -> None:
     a, b, _c = nodes
     for node in (a, b):
         node.command("SET", "key", 1)
@@ -175,7 +177,7 @@ def test_a_write_meanwhile_voids_the_proof(nodes: list[Process], command: Comman
 
 
 @pytest.mark.parametrize("rule", ["resetkeys", "-@read", "-@scripting"])
-def test_a_missing_permission_is_named_and_no_key(nodes: list[Process], rule: str) -> None:
+def test_data_comparison_reports_missing_permission_without_leaking_key_names(nodes: list[Process], rule: str) -> None:
     a, b, c = nodes
     scripts = "+eval_ro" if a.server.version >= (7, 0, 0) else "+eval"
     for node in nodes:
@@ -189,7 +191,7 @@ def test_a_missing_permission_is_named_and_no_key(nodes: list[Process], rule: st
     assert found.proves_equal(at(b), at(c))
 
 
-def test_a_replica_that_serves_no_stale_data_is_named(nodes: list[Process]) -> None:
+def test_data_comparison_reports_replica_unreadable_with_serve_stale_data_off(nodes: list[Process]) -> None:
     a, b, _c = nodes
     send(a, ("SET", "key", 1), ("CONFIG", "SET", "replica-serve-stale-data", "no"))
     point_at_dead_master(a)
@@ -197,7 +199,7 @@ def test_a_replica_that_serves_no_stale_data_is_named(nodes: list[Process]) -> N
 
 
 @pytest.mark.exhaustive
-def test_versions_agree_and_a_type_of_a_module_is_never_called_different() -> None:
+def test_data_comparison_works_across_versions_and_counts_module_types_as_unknown() -> None:
     with Deployment("redis-6.0", masters=("a", "b", "c"), replicas=0, sentinels=0) as deployment:
         a, b, c = nodes = deployment.processes
         for node in (b, c):

@@ -42,7 +42,7 @@ from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 @exhaustive
 @on_every_version
-def test_a_master_that_is_cut_off_is_not_replaced_before_the_sentinels_see_it_down(spec: str) -> None:
+def test_recover_does_not_replace_unreachable_master_before_sentinels_mark_it_down(spec: str) -> None:
     with deployment_with_default_timers(spec, down_after_ms=120_000) as deployment, blackhole_address() as nowhere:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])
@@ -58,7 +58,7 @@ def test_a_master_that_is_cut_off_is_not_replaced_before_the_sentinels_see_it_do
 
 @exhaustive
 @on_every_version
-def test_accept_loss_gives_up_a_master_that_may_be_cut_off_only_after_a_power_cut(spec: str) -> None:
+def test_accept_loss_replaces_possibly_partitioned_master_only_after_replicas_restarted(spec: str) -> None:
     with (
         deployment_with_default_timers(spec, node_config=APPEND_ONLY, down_after_ms=600_000) as deployment,
         blackhole_address() as nowhere,
@@ -81,7 +81,7 @@ def test_accept_loss_gives_up_a_master_that_may_be_cut_off_only_after_a_power_cu
 @pytest.mark.parametrize(
     "kind", ["job queue", *(pytest.param(it, marks=exhaustive) for it in ("unreadable", "min-replicas", "loading"))]
 )
-def test_a_master_that_restarts_from_its_append_only_file_is_left_alone(spec: str, kind: str) -> None:
+def test_recover_keeps_master_that_restarted_from_aof(spec: str, kind: str) -> None:
     """Keys that may not be read stand for more keys than the comparison can read in time."""
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
@@ -103,7 +103,7 @@ def test_a_master_that_restarts_from_its_append_only_file_is_left_alone(spec: st
 
 @exhaustive
 @on_every_version
-def test_after_a_forced_failover_the_old_master_keeps_its_writes_and_the_new_one_a_replica(spec: str) -> None:
+def test_recover_after_forced_failover_blocks_resync_of_only_diverged_old_master(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "first", [b, c])
@@ -136,7 +136,7 @@ def test_after_a_forced_failover_the_old_master_keeps_its_writes_and_the_new_one
         *((spec, True, True) for spec in ("redis-6.0", "redis-7.0", "redis-8.0", "valkey-9.1")),
     ],
 )
-def test_an_old_master_that_returns_without_writes_rejoins(
+def test_recover_lets_returning_old_master_without_new_writes_rejoin(
     spec: str, is_restricted: bool, has_tls: bool, tmp_path: Path
 ) -> None:
     certificates = make_certificates(tmp_path) if has_tls else None
@@ -165,7 +165,7 @@ def test_an_old_master_that_returns_without_writes_rejoins(
 
 
 @exhaustive
-def test_a_replica_that_restarts_is_left_alone_after_the_statistics_were_reset() -> None:
+def test_recover_leaves_restarted_replica_unchanged_after_resetstat_on_master() -> None:
     with deployment_with_default_timers(node_config=lambda place: APPEND_ONLY * (place.index > 0)) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "first", [b, c])
@@ -180,7 +180,7 @@ def test_a_replica_that_restarts_is_left_alone_after_the_statistics_were_reset()
 
 @exhaustive
 @on_every_version
-def test_a_master_that_has_started_empty_and_was_given_the_same_keys_is_not_left_alone(spec: str) -> None:
+def test_recover_protects_replica_when_emptied_master_has_same_keys_with_new_values(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1) as deployment:
         a, b = deployment.nodes()
         write_keys(deployment, a, "key", [b], size=50)
@@ -217,7 +217,7 @@ def restart_master_empty(deployment: Deployment, *settings: str, noticed_after_s
 
 @pytest.mark.parametrize("noticed_after_s", [pytest.param(0, marks=exhaustive), pytest.param(1, marks=exhaustive), 5])
 @pytest.mark.ci
-def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_replicas(noticed_after_s: int) -> None:
+def test_recover_protects_replica_data_when_master_restarts_empty_and_takes_writes(noticed_after_s: int) -> None:
     with deployment_with_default_timers() as deployment:
         a, keys = restart_master_empty(deployment, "appendonly yes", noticed_after_s=noticed_after_s)
         for _request in range(100):
@@ -229,7 +229,7 @@ def test_a_master_that_has_started_empty_cannot_have_removed_the_keys_of_its_rep
 
 
 @exhaustive
-def test_a_refusal_beside_an_emptied_master_says_that_its_new_writes_are_at_risk() -> None:
+def test_recover_refusal_urges_action_when_emptied_master_takes_new_writes() -> None:
     with deployment_with_default_timers() as deployment:
         a, keys = restart_master_empty(deployment)
         write_keys(deployment, a, "new", count=5)
@@ -245,7 +245,7 @@ def test_a_refusal_beside_an_emptied_master_says_that_its_new_writes_are_at_risk
 
 @exhaustive
 @on_every_version
-def test_after_a_staggered_reboot_the_run_names_the_silent_master_and_holds_it_when_it_returns(spec: str) -> None:
+def test_recover_after_staggered_reboot_protects_newer_data_of_late_returning_master(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "key", [b, c])
@@ -279,7 +279,7 @@ def test_after_a_staggered_reboot_the_run_names_the_silent_master_and_holds_it_w
 
 
 @exhaustive
-def test_before_redis_6_2_the_result_warns_that_a_save_defeats_the_hold() -> None:
+def test_recover_on_redis_6_0_warns_that_rdb_save_defeats_resync_protection() -> None:
     with deployment_with_default_timers("redis-6.0", node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "key", [b, c], count=500)
@@ -293,7 +293,7 @@ def test_before_redis_6_2_the_result_warns_that_a_save_defeats_the_hold() -> Non
 
 
 @exhaustive
-def test_a_held_node_that_the_sentinels_have_forgotten_is_found_by_nodes() -> None:
+def test_nodes_option_finds_node_held_against_resync_after_sentinel_reset() -> None:
     with deployment_with_default_timers(sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, _c = deployment.nodes()
         make_split_brain(deployment)
@@ -307,7 +307,7 @@ def test_a_held_node_that_the_sentinels_have_forgotten_is_found_by_nodes() -> No
 
 @exhaustive
 @pytest.mark.parametrize("spec", ["redis-7.0", "redis-8.2", "valkey-9.1"])
-def test_the_comparison_leaves_the_idle_times_or_says_that_it_cannot(spec: str) -> None:
+def test_data_comparison_preserves_key_idle_times_or_warns(spec: str) -> None:
     with deployment_with_default_timers(
         spec, node_config=["maxmemory-policy allkeys-lru"], sentinel_master_config=NO_ROLE_CHANGES
     ) as deployment:
@@ -321,7 +321,7 @@ def test_the_comparison_leaves_the_idle_times_or_says_that_it_cannot(spec: str) 
 
 
 @exhaustive
-def test_masters_that_each_have_their_own_sentinel_are_not_called_healthy() -> None:
+def test_recover_detects_and_merges_separate_masters_each_with_own_sentinel() -> None:
     with ExitStack() as stack:
         parts = [stack.enter_context(Deployment(replicas=0, sentinels=1)) for _host in range(3)]
         nodes = [part.master() for part in parts]
@@ -335,7 +335,7 @@ def test_masters_that_each_have_their_own_sentinel_are_not_called_healthy() -> N
 
 
 @exhaustive
-def test_the_manuals_way_to_part_with_a_foreign_master_keeps_its_data() -> None:
+def test_documented_removal_of_another_deployments_master_keeps_its_data() -> None:
     with deployment_with_default_timers("redis-7.0", sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, c = deployment.nodes()
         ours = write_keys(deployment, a, "ours", [b, c])

@@ -132,21 +132,21 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
 @pytest.mark.timeout(300)
 @on_every_version
 @pytest.mark.ci
-def test_the_printed_steps_finish_the_recovery_and_keep_login_and_timers(spec: str) -> None:
+def test_remedy_for_ignored_hellos_finishes_recovery_and_keeps_sentinel_settings(spec: str) -> None:
     with with_password(spec) as deployment:
         assert ("SENTINEL MONITOR" in assert_remedy_finishes(deployment)) is (spec != "redis-6.2")
 
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("option", ["notification-script", pytest.param("client-reconfig-script", marks=exhaustive)])
-def test_sentinels_with_scripts_are_repointed_in_their_files(option: str) -> None:
+def test_remedy_for_ignored_hellos_avoids_sentinel_remove_when_scripts_are_configured(option: str) -> None:
     with with_password(None, f"sentinel {option} {{name}} {shutil.which('true')}") as deployment:
         assert "SENTINEL REMOVE" not in assert_remedy_finishes(deployment)
 
 
 @exhaustive
 @pytest.mark.timeout(400)
-def test_a_sentinel_that_was_down_does_not_bring_the_old_master_back_and_the_next_failover_works() -> None:
+def test_sentinel_down_during_recovery_does_not_restore_old_master_on_return() -> None:
     with with_password(None) as deployment:
         a = deployment.master()
         for sentinel in deployment.sentinels:

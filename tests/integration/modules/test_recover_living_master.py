@@ -44,7 +44,7 @@ def cut_off_first_host(deployment: Deployment) -> None:
     wait_until_seen_down(deployment)
 
 
-def test_without_a_quorum_a_master_that_times_out_is_replaced_only_by_the_printed_command() -> None:
+def test_recover_without_quorum_replaces_frozen_master_only_after_confirmation() -> None:
     with deployment_with_default_timers(quorum=3) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])
@@ -65,7 +65,7 @@ def test_without_a_quorum_a_master_that_times_out_is_replaced_only_by_the_printe
 
 @exhaustive
 @pytest.mark.parametrize("confirmation", [{"accept_loss": True}, {"min_sentinels": 2}], ids=str)
-def test_other_options_also_confirm_that_the_master_is_down(confirmation: dict[str, Any]) -> None:
+def test_accept_loss_or_min_sentinels_lets_recover_replace_frozen_master(confirmation: dict[str, Any]) -> None:
     with deployment_with_default_timers(quorum=3) as deployment:
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "key", [b, c])
@@ -74,7 +74,7 @@ def test_other_options_also_confirm_that_the_master_is_down(confirmation: dict[s
         assert result["outcome"] == "switched", result
 
 
-def test_without_a_quorum_a_master_that_refuses_connections_gets_time_to_restart() -> None:
+def test_recover_without_quorum_waits_for_crashed_master_to_restart() -> None:
     with deployment_with_default_timers(quorum=3, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])
@@ -89,7 +89,7 @@ def test_without_a_quorum_a_master_that_refuses_connections_gets_time_to_restart
         assert_fully_recovered(deployment, a, keys)
 
 
-def test_a_slow_restart_is_waited_for_if_sentinel_would_act_within_the_timeout() -> None:
+def test_recover_waits_for_slow_master_restart_when_down_after_is_within_timeout() -> None:
     with deployment_with_default_timers(node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])
@@ -109,7 +109,7 @@ def test_a_slow_restart_is_waited_for_if_sentinel_would_act_within_the_timeout()
     [APPEND_ONLY, pytest.param(["repl-diskless-sync yes", "repl-diskless-sync-delay 5"], marks=exhaustive)],
     ids=["append-only", "delayed resync"],
 )
-def test_a_run_that_is_killed_before_the_promotion_leaves_the_master_its_replicas(lines: list[str]) -> None:
+def test_recover_killed_before_promotion_leaves_replicas_following_old_master(lines: list[str]) -> None:
     with deployment_with_default_timers(node_config=lines, down_after_ms=300_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])

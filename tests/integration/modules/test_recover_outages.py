@@ -48,7 +48,7 @@ from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 @on_every_version
 @pytest.mark.ci
-def test_a_master_promoted_by_hand_is_held_before_the_refusal(spec: str) -> None:
+def test_recover_protects_manually_promoted_master_from_resync_even_when_refusing(spec: str) -> None:
     with deployment_with_default_timers(spec, sentinel_master_config=NO_ROLE_CHANGES) as deployment:
         a, b, c = deployment.nodes()
         common = write_keys(deployment, a, "common", [b, c])
@@ -87,7 +87,7 @@ def test_a_master_promoted_by_hand_is_held_before_the_refusal(spec: str) -> None
 
 @exhaustive
 @on_every_version
-def test_the_newer_replica_is_held_while_sentinel_leads_it_to_the_older(spec: str) -> None:
+def test_recover_protects_newer_replica_from_resync_after_sentinel_promotes_stale_one(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "first", [b, c])
@@ -113,7 +113,7 @@ def test_the_newer_replica_is_held_while_sentinel_leads_it_to_the_older(spec: st
 
 @exhaustive
 @on_every_version
-def test_replicas_that_load_their_files_do_not_copy_an_empty_master(spec: str) -> None:
+def test_recover_prevents_loading_replicas_from_resyncing_with_empty_master(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c], count=500)
@@ -150,7 +150,7 @@ def test_a_master_that_loads_its_append_only_file_is_waited_for(spec: str) -> No
 @exhaustive
 @on_every_version
 @pytest.mark.parametrize("password", [None, "secret"])
-def test_a_master_that_stalls_is_not_replaced(spec: str, password: str | None) -> None:
+def test_recover_does_not_replace_briefly_frozen_master(spec: str, password: str | None) -> None:
     with deployment_with_default_timers(spec, **(with_password(password) if password else {})) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])
@@ -172,7 +172,7 @@ def with_password(password: str) -> dict[str, Any]:
 
 
 @on_every_version
-def test_a_replica_that_returns_first_is_not_promoted_and_the_others_start_safely(spec: str) -> None:
+def test_recover_refuses_stale_replica_that_boots_first_and_advises_safe_node_startup(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "first", [b, c])
@@ -196,7 +196,7 @@ def test_a_replica_that_returns_first_is_not_promoted_and_the_others_start_safel
 @exhaustive
 @on_every_version
 @pytest.mark.parametrize("prefix", ["new", "key"], ids=["new keys", "changed keys"])
-def test_the_working_master_is_suggested_when_its_replicas_follow_its_old_address(spec: str, prefix: str) -> None:
+def test_recover_suggests_live_master_when_replicas_follow_dead_address(spec: str, prefix: str) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c], count=200)
@@ -212,7 +212,7 @@ def test_the_working_master_is_suggested_when_its_replicas_follow_its_old_addres
 
 @exhaustive
 @on_every_version
-def test_a_rebuilt_master_is_not_preferred_for_its_follower(spec: str) -> None:
+def test_recover_suggests_node_with_full_data_over_rebuilt_master_with_replica(spec: str) -> None:
     with deployment_with_default_timers(spec) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c], count=500)
@@ -233,7 +233,7 @@ def test_a_rebuilt_master_is_not_preferred_for_its_follower(spec: str) -> None:
 @on_every_version
 @exhaustive
 @pytest.mark.parametrize("is_equal", [True, False])
-def test_after_a_power_cut_only_the_data_decide(spec: str, is_equal: bool) -> None:
+def test_recover_after_power_cut_requires_target_only_when_node_data_differs(spec: str, is_equal: bool) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c], count=10)
@@ -261,7 +261,7 @@ def test_after_a_power_cut_only_the_data_decide(spec: str, is_equal: bool) -> No
 
 
 @exhaustive
-def test_serving_a_full_synchronization_is_no_write() -> None:
+def test_recover_does_not_mistake_serving_full_resync_for_new_writes() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
         old = write_keys(deployment, a, "first", [b, c])
@@ -280,7 +280,7 @@ def test_serving_a_full_synchronization_is_no_write() -> None:
 
 @on_every_version
 @pytest.mark.parametrize("files", [APPEND_ONLY, pytest.param([], marks=exhaustive)], ids=["append-only", "snapshot"])
-def test_a_replica_in_a_full_synchronization_is_left_alone_even_if_the_master_is_empty(
+def test_recover_does_not_interrupt_normal_full_resync_even_if_master_deleted_all_keys(
     spec: str, files: list[str]
 ) -> None:
     with deployment_with_default_timers(spec, node_config=[*files, "repl-backlog-size 16kb"]) as deployment:
@@ -305,7 +305,7 @@ def test_a_replica_in_a_full_synchronization_is_left_alone_even_if_the_master_is
 
 
 @exhaustive
-def test_the_first_refusal_names_all_that_accept_loss_would_waive() -> None:
+def test_first_recover_refusal_names_all_dead_and_empty_nodes() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "key", [b, c])
@@ -320,7 +320,7 @@ def test_the_first_refusal_names_all_that_accept_loss_would_waive() -> None:
 
 @exhaustive
 @pytest.mark.parametrize("has_snapshot", [False, True])
-def test_a_repair_by_hand_is_not_called_lossless(has_snapshot: bool) -> None:
+def test_recover_after_manual_promotion_does_not_report_lossless(has_snapshot: bool) -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "first", [b, c])
@@ -348,7 +348,7 @@ def paste(line: str, **environment: str) -> subprocess.CompletedProcess[bytes]:
 
 @exhaustive
 @pytest.mark.parametrize("cause", ["dead nodes", "holds"])
-def test_a_master_without_enough_replicas_is_no_success(cause: str) -> None:
+def test_recover_fails_with_remedy_while_min_replicas_to_write_blocks_writes(cause: str) -> None:
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
         make_split_brain(deployment)
@@ -367,7 +367,7 @@ def test_a_master_without_enough_replicas_is_no_success(cause: str) -> None:
 
 
 @exhaustive
-def test_a_named_master_that_no_sentinel_lists_is_judged() -> None:
+def test_recover_protects_master_given_in_nodes_option_but_unknown_to_sentinels() -> None:
     with deployment_with_default_timers() as deployment, Deployment(replicas=0, sentinels=0) as other:
         write_keys(deployment, deployment.master(), "key")
         write_keys(other, other.master(), "other")
@@ -376,7 +376,7 @@ def test_a_named_master_that_no_sentinel_lists_is_judged() -> None:
 
 
 @exhaustive
-def test_table_and_hold_need_no_sentinel() -> None:
+def test_recover_lists_nodes_and_protects_diverged_data_with_all_sentinels_down() -> None:
     with deployment_with_default_timers() as deployment, Deployment(replicas=1, sentinels=0) as other:
         a, b, c = deployment.nodes()
         stop(*deployment.sentinels)
@@ -400,7 +400,7 @@ def test_table_and_hold_need_no_sentinel() -> None:
 
 
 @exhaustive
-def test_the_printed_save_and_the_hold_work_with_a_password_and_tls(tmp_path: Path) -> None:
+def test_printed_backup_command_and_resync_protection_work_with_password_and_tls(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     with deployment_with_default_timers(tls=certificates, **with_password("secret")) as deployment:
         a, b, _c = deployment.nodes()
@@ -423,7 +423,7 @@ def test_the_printed_save_and_the_hold_work_with_a_password_and_tls(tmp_path: Pa
 
 @exhaustive
 @on_every_version
-def test_a_plan_that_is_not_carried_out_leaves_the_dead_master_to_sentinel(spec: str) -> None:
+def test_plan_only_recover_does_not_block_sentinel_failover(spec: str) -> None:
     with deployment_with_default_timers(
         spec, node_config=["min-replicas-to-write 1"], failover_timeout_ms=20_000
     ) as deployment:
@@ -440,7 +440,7 @@ def test_a_plan_that_is_not_carried_out_leaves_the_dead_master_to_sentinel(spec:
 
 
 @exhaustive
-def test_a_running_transfer_is_ended() -> None:
+def test_recover_aborts_running_full_resync_that_would_erase_diverged_data() -> None:
     with deployment_with_default_timers() as deployment:
         a, b, _c = deployment.nodes()
         _of_a, of_b = make_split_brain(deployment)
@@ -455,7 +455,7 @@ def test_a_running_transfer_is_ended() -> None:
 @exhaustive
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("ends_the_hold", [False, True])
-def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_hold: bool) -> None:
+def test_rerun_after_recover_killed_at_any_command_reports_all_nodes_held_against_resync(ends_the_hold: bool) -> None:
     for number in range(1, 50):
         with deployment_with_default_timers(sentinel_master_config=NO_ROLE_CHANGES) as deployment:
             a, b, c = deployment.nodes()
@@ -492,7 +492,7 @@ def test_a_run_that_is_killed_at_any_order_leaves_no_hold_unreported(ends_the_ho
 
 
 @pytest.mark.ci
-def test_the_marks_of_a_killed_run_of_an_earlier_release_are_read() -> None:
+def test_recover_finishes_killed_run_of_earlier_release() -> None:
     """That run had judged and marked the first node, and promoted the second one, which then forgot their common history."""
     with deployment_with_default_timers() as deployment:
         a, b, c = deployment.nodes()
@@ -512,7 +512,7 @@ def test_the_marks_of_a_killed_run_of_an_earlier_release_are_read() -> None:
 
 
 @exhaustive
-def test_beside_a_stale_master_the_silent_nodes_are_started_held() -> None:
+def test_recover_advises_starting_nodes_with_resync_blocked_when_master_may_be_stale() -> None:
     with deployment_with_default_timers(node_config=APPEND_ONLY) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "first", [b, c])
@@ -539,7 +539,7 @@ def test_beside_a_stale_master_the_silent_nodes_are_started_held() -> None:
 
 @exhaustive
 @on_every_version
-def test_after_a_refusal_sentinel_replaces_the_master_by_a_replica_with_its_new_writes(spec: str) -> None:
+def test_sentinel_failover_after_recover_refusal_promotes_replica_with_latest_writes(spec: str) -> None:
     with deployment_with_default_timers(spec, failover_timeout_ms=20_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "first", [b, c])

@@ -48,9 +48,7 @@ def let_it_age(deployment: Deployment) -> None:
 
 @on_every_version
 @with_either_files
-def test_finished_jobs_on_replicas_that_have_restarted_do_not_speak_against_the_master(
-    spec: str, files: list[str]
-) -> None:
+def test_recover_keeps_master_when_restarted_replicas_still_have_deleted_keys(spec: str, files: list[str]) -> None:
     with deployment_with_default_timers(spec, node_config=files) as deployment:
         a, b, c = deployment.nodes()
         jobs = write_keys(deployment, a, "job", [b, c], count=2000)
@@ -76,7 +74,7 @@ def test_finished_jobs_on_replicas_that_have_restarted_do_not_speak_against_the_
 
 
 @on_every_version
-def test_before_the_master_is_back_from_a_reboot_no_replica_stays_held_and_the_command_names_its_loss(
+def test_recover_during_master_reboot_refuses_and_leaves_replicas_free_to_resync(
     spec: str,
 ) -> None:
     with deployment_with_default_timers(spec, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
@@ -101,7 +99,7 @@ def test_before_the_master_is_back_from_a_reboot_no_replica_stays_held_and_the_c
 @pytest.mark.parametrize(
     "spec", ["redis-6.2", *(pytest.param(it, marks=exhaustive) for it in ("redis-7.0", "valkey-9.1"))]
 )
-def test_two_nodes_are_whole_after_the_master_has_restarted_cleanly_and_loaded_slowly(spec: str) -> None:
+def test_recover_keeps_all_data_of_two_nodes_when_restarted_master_loads_slowly(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
         a, b = deployment.nodes()
         # A node that loads answers after every two megabytes, and sleeps after each key.
@@ -119,7 +117,7 @@ def test_two_nodes_are_whole_after_the_master_has_restarted_cleanly_and_loaded_s
 
 @on_every_version
 @pytest.mark.ci
-def test_the_only_replica_does_not_replace_a_master_whose_snapshot_may_be_newer(spec: str) -> None:
+def test_recover_does_not_promote_only_replica_over_master_loading_newer_rdb(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
         a, b = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b], count=15, size=2**21)
@@ -137,7 +135,7 @@ def test_the_only_replica_does_not_replace_a_master_whose_snapshot_may_be_newer(
 
 @exhaustive
 @on_every_version
-def test_a_replica_that_was_cut_off_does_not_replace_a_master_that_loads_its_snapshot(spec: str) -> None:
+def test_recover_does_not_promote_long_disconnected_replica_over_loading_master(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=[*SNAPSHOTS, "rdbcompression no"]) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c], count=15, size=2**21)
@@ -158,7 +156,7 @@ def test_a_replica_that_was_cut_off_does_not_replace_a_master_that_loads_its_sna
 
 @exhaustive
 @on_every_version
-def test_after_a_cache_was_restarted_one_replica_follows_and_can_take_over(spec: str) -> None:
+def test_recover_after_empty_master_restart_protects_one_replica_and_lets_other_resync(spec: str) -> None:
     with deployment_with_default_timers(spec) as deployment:
         a, b, c = deployment.nodes()
         old = write_keys(deployment, a, "cached", [b, c], count=200)
@@ -174,7 +172,7 @@ def test_after_a_cache_was_restarted_one_replica_follows_and_can_take_over(spec:
 
 @exhaustive
 @pytest.mark.parametrize("deleted", [0, 40])
-def test_a_replica_is_held_for_deletions_that_the_snapshot_of_its_master_lacks(deleted: int) -> None:
+def test_recover_protects_replica_with_deletions_missing_from_masters_rdb(deleted: int) -> None:
     with deployment_with_default_timers("redis-7.0", node_config=SNAPSHOTS) as deployment:
         a, b, c = deployment.nodes()
         keys = sorted(write_keys(deployment, a, "saved", [b, c], count=100))
@@ -193,7 +191,7 @@ def test_a_replica_is_held_for_deletions_that_the_snapshot_of_its_master_lacks(d
 
 
 @on_every_version
-def test_a_restart_from_an_old_snapshot_is_named_in_time_and_when_it_is_too_late(spec: str) -> None:
+def test_master_restart_from_stale_rdb_is_reported_before_and_after_replicas_resync(spec: str) -> None:
     with deployment_with_default_timers(spec, node_config=SNAPSHOTS) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "saved", [b, c], count=200)
@@ -248,7 +246,7 @@ def test_keys_that_were_flushed_after_a_failover_stay_deleted(spec: str, files: 
         assert keys_of(new) == set()
 
 
-def test_the_outage_of_the_manual_goes_as_shown() -> None:
+def test_master_down_runbook_example_matches_real_output() -> None:
     def plain(text: str) -> str:
         return re.sub(r"\b[0-9a-f]{8}\b|\d[\d.]*", "0", " ".join(text.replace(" brief=true", "").split()))
 

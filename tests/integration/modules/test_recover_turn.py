@@ -55,7 +55,7 @@ def test_a_master_whose_host_reboots_is_not_replaced(spec: str, files: list[str]
 
 
 @on_every_version
-def test_a_replica_that_was_cut_off_does_not_replace_a_master_that_restarts(spec: str) -> None:
+def test_recover_waits_for_restarting_master_instead_of_promoting_stale_replica(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1, node_config=APPEND_ONLY, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
         keys = write_keys(deployment, a, "first", [b])
@@ -72,7 +72,7 @@ def test_a_replica_that_was_cut_off_does_not_replace_a_master_that_restarts(spec
 
 
 @exhaustive
-def test_a_sentinel_that_times_out_does_not_make_a_replica_look_cut_off() -> None:
+def test_status_does_not_report_replica_as_stale_because_one_sentinel_times_out() -> None:
     with deployment_with_default_timers(replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
         write_keys(deployment, a, "first", [b])
@@ -84,7 +84,7 @@ def test_a_sentinel_that_times_out_does_not_make_a_replica_look_cut_off() -> Non
 
 
 @exhaustive
-def test_neither_status_nor_failover_promotes_a_replica_that_was_cut_off() -> None:
+def test_plain_failover_to_stale_replica_is_refused_and_not_suggested_by_status() -> None:
     with deployment_with_default_timers(replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
         write_keys(deployment, a, "first", [b])
@@ -103,7 +103,7 @@ def test_neither_status_nor_failover_promotes_a_replica_that_was_cut_off() -> No
 
 @on_every_version
 @pytest.mark.smoke
-def test_a_dead_master_is_left_to_sentinel(spec: str) -> None:
+def test_recover_lets_sentinel_fail_over_dead_master_first(spec: str) -> None:
     with deployment_with_default_timers(spec, down_after_ms=120_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])
@@ -120,7 +120,7 @@ def test_a_dead_master_is_left_to_sentinel(spec: str) -> None:
 
 
 @exhaustive
-def test_the_command_of_status_replaces_a_dead_master_although_sentinel_would_wait_for_minutes() -> None:
+def test_recover_command_printed_by_status_replaces_dead_master_despite_long_down_after() -> None:
     with deployment_with_default_timers(down_after_ms=600_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])
@@ -136,7 +136,7 @@ def test_the_command_of_status_replaces_a_dead_master_although_sentinel_would_wa
 
 @exhaustive
 @on_every_version
-def test_a_master_that_returns_empty_while_the_run_waits_is_not_copied(spec: str) -> None:
+def test_recover_promotes_replica_when_awaited_master_restarts_empty(spec: str) -> None:
     with deployment_with_default_timers(spec, replicas=1, down_after_ms=120_000) as deployment:
         a, b = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b])
@@ -179,7 +179,7 @@ def test_a_master_that_returns_after_the_promotion_is_demoted_and_keeps_its_writ
 
 
 @exhaustive
-def test_a_cancelled_wait_leaves_no_hold_and_target_promotes_at_once() -> None:
+def test_cancelled_recover_unblocks_replicas_and_rerun_with_target_skips_wait() -> None:
     with deployment_with_default_timers(down_after_ms=600_000) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])

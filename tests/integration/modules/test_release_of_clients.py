@@ -55,7 +55,7 @@ def move(deployment: Deployment, actions: dict[str, Any] | None = None, **option
 
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-6.2", "redis-7.0", "redis-8.2", "valkey-9.1"))
 @pytest.mark.ci
-def test_a_blocked_worker_is_closed_and_never_told_unblocked(server: str) -> None:
+def test_switchover_disconnects_blocked_clients_without_unblocked_error(server: str) -> None:
     with Deployment(server) as deployment, ExitStack() as stack:
         old = deployment.master()
         *workers, latecomer = (stack.enter_context(connection(old)) for _each in range(len(POPS) + 1))
@@ -67,7 +67,7 @@ def test_a_blocked_worker_is_closed_and_never_told_unblocked(server: str) -> Non
 
 
 @pytest.mark.parametrize(("rules", "told"), [("+@all", b""), ("+@all -client", b"-UNBLOCKED")])
-def test_a_second_master_is_demoted_with_or_without_the_permission_to_close(rules: str, told: bytes) -> None:
+def test_extra_master_is_demoted_with_or_without_client_kill_permission(rules: str, told: bytes) -> None:
     with Deployment("redis-7.0", replicas=0, sentinels=0, node_config=[f"user mover on >secret {rules}"]) as deployment:
         node = deployment.master()
         pool = ConnectionPool(ConnectionOptions((), node_access=Access(username="mover", password="secret")))
@@ -79,7 +79,7 @@ def test_a_second_master_is_demoted_with_or_without_the_permission_to_close(rule
         assert node.command("ROLE")[0] == "slave"
 
 
-def test_late_leaves_a_blocked_worker_to_the_server() -> None:
+def test_disconnect_clients_late_gives_blocked_client_unblocked_error() -> None:
     with Deployment("redis-7.0") as deployment, connection(deployment.master()) as worker:
         send_blocking_command(deployment, deployment.master(), worker, POPS[0])
         result = move(deployment, disconnect_clients="late")
@@ -88,7 +88,7 @@ def test_late_leaves_a_blocked_worker_to_the_server() -> None:
 
 
 @pytest.mark.ci
-def test_a_write_that_waits_is_refused_or_closed_by_its_library_and_never_runs() -> None:
+def test_paused_write_is_never_applied_and_gets_readonly_or_disconnect_per_library() -> None:
     libraries = {"ioredis": b"", "Lettuce": b"", "redis-py": b"-READONLY", "<b>{{1+1}}": b"-READONLY"}
     with Deployment("valkey-9.1", down_after_ms=20_000) as deployment, ExitStack() as stack:
         old = deployment.master()
@@ -108,7 +108,7 @@ def test_a_write_that_waits_is_refused_or_closed_by_its_library_and_never_runs()
 
 
 @pytest.mark.parametrize("server", ["redis-7.0", pytest.param("redis-6.2.6", marks=pytest.mark.exhaustive)])
-def test_a_library_that_the_server_does_not_show_can_be_named(server: str) -> None:
+def test_client_libraries_option_identifies_clients_when_server_shows_no_lib_name(server: str) -> None:
     users = ["user web on >secret ~* +@all"]
     with Deployment(server, down_after_ms=20_000, node_config=users) as deployment, ExitStack() as stack:
         old = deployment.master()
@@ -139,7 +139,7 @@ def test_an_unknown_library_is_refused_with_the_known_ones() -> None:
 @pytest.mark.timed
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("server", "all_fit"), [("redis-8.2", False), ("valkey-8.1", True)])
-def test_thousands_of_workers_are_closed_or_the_plan_has_warned(server: str, all_fit: bool) -> None:
+def test_thousands_of_blocked_clients_are_disconnected_cleanly_or_plan_warns(server: str, all_fit: bool) -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     with Deployment(server, down_after_ms=5000) as deployment, ExitStack() as stack:
         old = deployment.master()
@@ -154,7 +154,7 @@ def test_thousands_of_workers_are_closed_or_the_plan_has_warned(server: str, all
 
 
 @pytest.mark.timed
-def test_a_held_write_is_refused_only_when_the_sentinels_report_the_new_master() -> None:
+def test_paused_write_gets_readonly_error_but_not_immediately_at_demotion() -> None:
     with Deployment("valkey-9.1") as deployment:
         old = deployment.master()
         with connection(old, "CLIENT SETINFO lib-name jedis") as writer:

@@ -37,7 +37,7 @@ def refused(result, code):
 
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
-def test_a_server_is_attached_removed_and_attached_again(server):
+def test_replica_can_be_attached_removed_and_reattached_idempotently(server):
     with Deployment(server, replicas=1, **PATIENT) as deployment, SpareServers(deployment) as spares:
         deployment.ask_every_second()
         master, new = deployment.master(), spares.node(lines=["replica-priority 7"])
@@ -78,7 +78,7 @@ def test_a_server_is_attached_removed_and_attached_again(server):
         assert replica(deployment, new)["notes"] == []
 
 
-def test_read_only_files_are_found_before_any_change():
+def test_replica_module_refuses_unwritable_config_before_any_change():
     with Deployment("redis-7.0", **PATIENT) as deployment:
         deployment.ask_every_second()
         node = deployment.replicas()[0]
@@ -94,7 +94,7 @@ def test_read_only_files_are_found_before_any_change():
             assert replica(deployment, node)["error"] is None, "a run that changes nothing needs no file"
 
 
-def test_a_server_that_lacks_a_database_in_use_is_refused_before_it_follows():
+def test_attach_refuses_server_with_too_few_databases():
     with (
         Deployment("redis-7.0", replicas=1, node_config=["databases 32"], **PATIENT) as deployment,
         SpareServers(deployment) as spares,
@@ -117,7 +117,7 @@ def test_a_server_that_lacks_a_database_in_use_is_refused_before_it_follows():
 
 
 @pytest.mark.ci
-def test_a_server_that_has_something_to_lose_or_could_not_follow_is_refused():
+def test_unsafe_or_impossible_replica_attach_and_removal_are_refused():
     with (
         Deployment("redis-7.0", masters=("mymaster", "other"), replicas=1, **PATIENT) as deployment,
         SpareServers(deployment) as spares,
@@ -152,7 +152,7 @@ def test_a_server_that_has_something_to_lose_or_could_not_follow_is_refused():
         assert full.command("GET", "own") is None
 
 
-def test_a_server_that_still_copies_ranks_last_and_a_killed_run_is_finished():
+def test_syncing_replica_is_deprioritized_until_rerun_finishes_killed_attach():
     with Deployment("redis-7.0", replicas=1, **PATIENT) as deployment, SpareServers(deployment) as spares:
         deployment.ask_every_second()
         master, new = deployment.master(), spares.node(lines=["replica-priority 1"])
@@ -174,7 +174,7 @@ def test_a_server_that_still_copies_ranks_last_and_a_killed_run_is_finished():
         assert priority(new) == 1
 
 
-def test_a_removal_is_finished_although_it_was_killed_and_sentinel_attaches_the_node_again():
+def test_rerun_finishes_killed_replica_removal_after_sentinel_reattached_node():
     with Deployment("redis-7.0", failover_timeout_ms=3000, **PATIENT) as deployment:
         deployment.ask_every_second()
         old = deployment.replicas()[0]
@@ -190,7 +190,7 @@ def test_a_removal_is_finished_although_it_was_killed_and_sentinel_attaches_the_
 
 
 @pytest.mark.smoke
-def test_the_documented_permissions_are_enough_over_tls(tmp_path):
+def test_replica_removal_and_attach_work_with_documented_acl_over_tls(tmp_path):
     page, certificates = (CHECKOUT / "docs/reference/permissions.md").read_text(), make_certificates(tmp_path)
     on_nodes, on_sentinels = re.findall(r"^user failover .+$", page, re.MULTILINE)[-2:]
     options = {

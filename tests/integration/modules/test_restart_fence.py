@@ -36,7 +36,7 @@ def direct_writer(node):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("server", ["redis-6.0", "redis-7.0", "redis-8.2"])
-def test_the_old_master_keeps_its_data_and_the_replica_takes_no_write(server):
+def test_replica_restarting_empty_mid_switchover_takes_no_writes_and_old_master_keeps_data(server):
     with Deployment(server, replicas=1) as deployment:
         old, (new,) = deployment.master(), deployment.replicas()
         old.command("SET", "kept", "yes")

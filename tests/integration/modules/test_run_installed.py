@@ -19,7 +19,7 @@ exec {python} "$@"
 """
 
 
-def test_a_python_that_cannot_read_the_collection_gets_the_whole_module(workspace, tmp_path):
+def test_module_falls_back_to_normal_transfer_when_python_cannot_read_collection(workspace, tmp_path):
     python, log = tmp_path / "python", tmp_path / "log"
     python.write_text(PYTHON.format(python=workspace.python, log=log))
     python.chmod(0o755)
@@ -32,7 +32,7 @@ def test_a_python_that_cannot_read_the_collection_gets_the_whole_module(workspac
     assert "hunter2" not in output
 
 
-def test_a_python_without_the_environment_gets_the_whole_module_and_shows_no_password(workspace, tmp_path):
+def test_module_runs_without_leaking_password_when_interpreter_clears_environment(workspace, tmp_path):
     python = tmp_path / "python"
     python.write_text(f'#!/bin/sh\nexec env -i {workspace.python} "$@"\n')
     python.chmod(0o755)
@@ -44,7 +44,7 @@ def test_a_python_without_the_environment_gets_the_whole_module_and_shows_no_pas
     assert "hunter2" not in output
 
 
-def test_a_misspelt_option_names_the_module_of_the_task(workspace):
+def test_misspelled_option_error_names_called_module_not_launcher(workspace):
     status, output = workspace.type(
         "ansible localhost -m redis_ha.sentinel.failover -a 'sentinels=127.0.0.1:1 master_name=shop traget=b'"
     )
@@ -53,7 +53,7 @@ def test_a_misspelt_option_names_the_module_of_the_task(workspace):
     assert "run_installed" not in output
 
 
-def test_the_playbook_moves_a_master_under_mitogen(workspace):
+def test_switchover_playbook_works_under_mitogen(workspace):
     plugins = Path(importlib.util.find_spec("ansible_mitogen").origin).parent / "plugins/strategy"
     with Deployment(down_after_ms=10_000) as deployment:
         old = deployment.master()
@@ -66,7 +66,7 @@ def test_the_playbook_moves_a_master_under_mitogen(workspace):
         assert deployment.master() != old
 
 
-def test_the_modules_import_nothing_of_ansible_that_the_launcher_does_not_bring():
+def test_modules_import_only_module_utils_basic_from_ansible():
     paths = (path for folder in ("modules", "module_utils") for path in (CHECKOUT / "plugins" / folder).rglob("*.py"))
     imported = {
         name for path in paths for name in re.findall(r"^ *(?:from|import) (ansible\S*)", path.read_text(), re.M)

@@ -65,7 +65,7 @@ def assert_sentinel_fails_over(deployment: Deployment) -> None:
 
 
 @pytest.mark.parametrize("server", SERVERS)
-def test_the_checks_are_quiet_on_healthy_servers(server: str, tmp_path: Path) -> None:
+def test_sentinel_certificate_and_include_checks_pass_on_healthy_servers(server: str, tmp_path: Path) -> None:
     (tmp_path / "site.conf").write_text("# user nobody on\nmaxmemory 100mb\n")
     with Deployment(
         server, node_config=[f"include {tmp_path}/site.conf", "user app on >secret +@all ~*"]
@@ -79,7 +79,7 @@ def test_the_checks_are_quiet_on_healthy_servers(server: str, tmp_path: Path) ->
 
 
 @pytest.mark.parametrize("server", ["redis-7.0", *further(*(it for it in SERVERS if it != "redis-7.0"))])
-def test_a_password_that_sentinel_has_not_got(server: str) -> None:
+def test_outdated_sentinel_auth_pass_is_reported_and_remedy_restores_failover(server: str) -> None:
     with Deployment(
         server,
         down_after_ms=3000,
@@ -125,7 +125,7 @@ def without_votes(server: str) -> Deployment:
 
 
 @pytest.mark.parametrize("server", ["redis-7.0", *further("redis-8.2", "valkey-9.1")])
-def test_sentinels_that_may_not_ask_for_votes(server: str) -> None:
+def test_acl_denying_sentinel_vote_requests_is_reported_and_remedy_restores_failover(server: str) -> None:
     with without_votes(server) as deployment:
         found = findings(deployment)["sentinel_votes"]
         assert "cannot replace a dead master" in found["detail"]
@@ -144,7 +144,9 @@ def test_sentinels_that_may_not_ask_for_votes(server: str) -> None:
         pytest.param("redis-7.0", ("-acl",), "overdue", marks=pytest.mark.exhaustive),
     ],
 )
-def test_a_failover_that_does_not_come_leads_to_recover(server: str, denied: tuple[str, ...], why: str) -> None:
+def test_status_suggests_recover_when_sentinels_cannot_vote_on_dead_master(
+    server: str, denied: tuple[str, ...], why: str
+) -> None:
     with without_votes(server) as deployment:
         for sentinel in deployment.sentinels:
             sentinel.command("ACL", "SETUSER", "default", *denied)
@@ -164,7 +166,7 @@ def test_a_failover_that_does_not_come_leads_to_recover(server: str, denied: tup
 
 
 @pytest.mark.parametrize("server", ["redis-7.0", *further("redis-8.2", "valkey-9.1")])
-def test_sentinels_that_cannot_save(server: str) -> None:
+def test_switchover_warns_with_working_remedy_when_sentinels_cannot_save_config(server: str) -> None:
     with Deployment(server) as deployment:
         files = {sentinel.config_path: sentinel.config_path.read_text() for sentinel in deployment.sentinels}
         for path in files:
@@ -185,7 +187,9 @@ def test_sentinels_that_cannot_save(server: str) -> None:
 
 
 @pytest.mark.parametrize("server", ["redis-7.0", *further("redis-6.0", "valkey-9.1")])
-def test_a_renewed_certificate_counts_once_it_is_loaded(server: str, tmp_path: Path) -> None:
+def test_certificate_expiry_warning_clears_only_after_renewed_certificate_is_loaded(
+    server: str, tmp_path: Path
+) -> None:
     made = make_certificates(tmp_path)
     tls = {"tls": True, "client_cert_file": str(made.client.cert), "client_key_file": str(made.client.key)}
     trusting = {**tls, "ca_certs": str(made.ca)}
@@ -204,7 +208,7 @@ def test_a_renewed_certificate_counts_once_it_is_loaded(server: str, tmp_path: P
 
 
 @pytest.mark.parametrize("server", ["redis-7.0", *further(*(it for it in SERVERS if it != "redis-7.0"))])
-def test_a_user_in_an_included_file(server: str, tmp_path: Path) -> None:
+def test_acl_user_in_included_file_warns_only_where_restart_would_fail(server: str, tmp_path: Path) -> None:
     included = tmp_path / "users.conf"
     included.write_text(f"user app on >{OLD} ~* +@all\n")
     with Deployment(server, node_config=[f"include {included}"], sentinels=1, replicas=1) as deployment:
@@ -229,7 +233,7 @@ def test_a_user_in_an_included_file(server: str, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("server", ["redis-7.0", *further("redis-6.0", "valkey-9.1")])
-def test_the_example_master_of_a_package(server: str) -> None:
+def test_leftover_example_master_in_sentinel_config_gets_sentinel_remove_remedy(server: str) -> None:
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         example = f"sentinel monitor example 127.0.0.1 {closed.getsockname()[1]} 2"

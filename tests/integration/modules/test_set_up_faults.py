@@ -40,7 +40,7 @@ def findings(deployment: Deployment, name: str, **options: Any) -> list[dict[str
     return [it for it in checks if it["status"] != "ok"]
 
 
-def test_sentinels_of_which_none_may_fail() -> None:
+def test_health_check_warns_when_quorum_tolerates_no_sentinel_failure() -> None:
     with Deployment("redis-7.0", replicas=1, sentinels=2, **PATIENT) as deployment, SpareServers(deployment) as spares:
         (two,) = findings(deployment, "quorum")
         assert (two["status"], two["remedy"]) == ("warning", "Add a third Sentinel, on another host.")
@@ -53,7 +53,7 @@ def test_sentinels_of_which_none_may_fail() -> None:
         assert findings(deployment, "quorum") == []
 
 
-def test_the_address_of_a_replaced_sentinel_is_only_a_warning() -> None:
+def test_stale_address_in_sentinels_option_warns_without_blocking_switchover() -> None:
     with Deployment("redis-7.0", **PATIENT) as deployment, SpareServers(deployment) as spares:
         gone = spares.node()
         gone.kill()
@@ -69,7 +69,7 @@ def test_the_address_of_a_replaced_sentinel_is_only_a_warning() -> None:
 
 
 @pytest.mark.parametrize("server", specs_to_test(*MAIN_SPECS))
-def test_a_master_that_would_be_listed_at_its_outgoing_address(server: str) -> None:
+def test_master_with_different_source_address_gets_replica_announce_ip_warning(server: str) -> None:
     def config(place: ProcessSlot) -> list[str]:
         if place.index:
             return [f"replica-announce-ip {place.host}"]
@@ -88,7 +88,7 @@ def test_a_master_that_would_be_listed_at_its_outgoing_address(server: str) -> N
         assert [A, str(old.port)] in [row[:2] for row in attached]
 
 
-def test_dead_for_names_what_is_not_down_for_long_enough() -> None:
+def test_forget_reports_servers_down_for_less_than_dead_for_option() -> None:
     with Deployment("redis-7.0", **PATIENT) as deployment:
         deployment.ask_every_second()
         dead = deployment.replicas()[0]
@@ -103,7 +103,7 @@ def test_dead_for_names_what_is_not_down_for_long_enough() -> None:
         assert not any(dead.address in listed_by_sentinel(it) for it in deployment.sentinels)
 
 
-def test_a_host_that_is_rebuilt_at_its_address_rejoins_as_the_remedy_says() -> None:
+def test_host_rebuilt_at_same_address_rejoins_by_following_remedy() -> None:
     with Deployment("redis-7.0", host=HOSTS, **PATIENT) as deployment:
         deployment.ask_every_second()
         given, node, sentinel = deployment.sentinel_addresses[1:], deployment.master(), deployment.sentinels[0]
@@ -135,7 +135,7 @@ def test_a_host_that_is_rebuilt_at_its_address_rejoins_as_the_remedy_says() -> N
 
 
 @pytest.mark.exhaustive
-def test_more_masters_than_a_reply_holds() -> None:
+def test_listing_6000_masters_is_refused_but_querying_one_by_name_works() -> None:
     lines = [f"sentinel monitor m{number} 127.0.0.1 1 1" for number in range(6000)]
     with Deployment("redis-7.0", replicas=0, sentinels=0) as deployment, SpareServers(deployment) as spares:
         master = deployment.master()
@@ -154,7 +154,7 @@ def openssl(folder: Path, command: str) -> None:
 
 
 @pytest.mark.timeout(600)
-def test_a_ca_that_python_3_13_rejects(tmp_path: Path) -> None:
+def test_ca_rejected_by_python_3_13_is_reported_with_working_remedy(tmp_path: Path) -> None:
     python = interpreter("3.13", CHECKOUT / ".cache" / "python-3.13.log")
     new_key = "-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"
     openssl(tmp_path, f"req -x509 {new_key} -keyout ca.key -subj /CN=ca -out ca.crt")

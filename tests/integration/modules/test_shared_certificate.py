@@ -33,7 +33,7 @@ def options(certificates: Certificates) -> Iterator[dict[str, Any]]:
         }
 
 
-def test_the_default_is_strict_and_names_the_option_that_works(options: dict[str, Any]) -> None:
+def test_certificate_without_hostname_is_refused_unless_tls_check_hostname_is_false(options: dict[str, Any]) -> None:
     refused = run_module("failover", **options)
     assert (refused["error"], refused["changed"]) == ("sentinel_tls", False)
     assert "set tls_check_hostname=false" in refused["msg"]
@@ -41,7 +41,7 @@ def test_the_default_is_strict_and_names_the_option_that_works(options: dict[str
     assert (result["outcome"], result["lossless"]) == ("switched", True), result["msg"]
 
 
-def test_only_the_given_ca_is_trusted(options: dict[str, Any], certificates: Certificates) -> None:
+def test_ca_certs_option_replaces_system_trust_store(options: dict[str, Any], certificates: Certificates) -> None:
     # SSL_CERT_FILE makes the servers' CA one that the system trusts.
     environment = {"REDIS_TLS_CHECK_HOSTNAME": "false", "SSL_CERT_FILE": str(certificates.ca)}
     refused = run_module("topology_info", environment=environment, **options | {"ca_certs": str(certificates.other_ca)})

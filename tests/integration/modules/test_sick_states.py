@@ -490,7 +490,7 @@ def of_a_replica(asked: Result, node: Process) -> dict[str, tuple[str, str]]:
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("build", "server"), TABLE)
-def test_one_cause_and_a_remedy_that_cures(build: Build, server: str) -> None:
+def test_modules_report_same_cause_and_working_remedy_for_each_fault(build: Build, server: str) -> None:
     with Deployment(server, down_after_ms=NEVER_DOWN_MS) as deployment:
         deployment.ask_every_second()
         if build.__name__ not in broken_deployments.STATES:
@@ -517,7 +517,7 @@ def test_one_cause_and_a_remedy_that_cures(build: Build, server: str) -> None:
         assert build.__name__ in broken_deployments.STATES or len(keys_of(deployment.master())) > node_faults.KEYS
 
 
-def test_status_is_critical_after_a_demotion_and_its_command_finishes_the_move() -> None:
+def test_status_is_critical_after_half_done_switchover_and_prints_command_to_finish() -> None:
     with Deployment(down_after_ms=NEVER_DOWN_MS) as deployment:
         old, new, _other = deployment.nodes()
         old.command("REPLICAOF", new.host, new.port)

@@ -40,7 +40,7 @@ def turn_on_append_only_files(deployment, node):
 
 @on_every_version
 @pytest.mark.parametrize("min_replicas", [0, 1])
-def test_a_master_that_has_restarted_empty(spec, min_replicas):
+def test_status_is_critical_with_working_recover_command_after_master_restarts_empty(spec, min_replicas):
     with deployment_with_default_timers(spec) as deployment:
         master, *replicas = deployment.nodes()
         keys = write_keys(deployment, master, "key", replicas, count=200)
@@ -63,7 +63,7 @@ def test_a_master_that_has_restarted_empty(spec, min_replicas):
 
 
 @on_every_version
-def test_a_master_that_has_restarted_from_its_append_only_file_needs_no_recovery(spec):
+def test_status_suggests_no_recovery_after_master_restarts_from_aof(spec):
     with deployment_with_default_timers(spec) as deployment:
         master, *replicas = deployment.nodes()
         turn_on_append_only_files(deployment, master)
@@ -76,7 +76,7 @@ def test_a_master_that_has_restarted_from_its_append_only_file_needs_no_recovery
 
 
 @on_every_version
-def test_an_old_master_that_returns_from_its_append_only_file_and_takes_writes(spec):
+def test_status_reports_split_brain_when_old_master_returns_and_takes_writes(spec):
     with deployment_with_default_timers(spec) as deployment:
         old, *replicas = deployment.nodes()
         turn_on_append_only_files(deployment, old)
@@ -105,7 +105,7 @@ NO_PREAMBLE = [*APPEND_ONLY, "aof-use-rdb-preamble no"]
         *(pytest.param(it, NO_PREAMBLE, marks=exhaustive) for it in ("redis-6.2", "redis-8.2", "valkey-9.1")),
     ],
 )
-def test_a_clean_restart_is_a_warning_only_if_the_files_were_lost(spec, files, keeps_files):
+def test_status_warns_about_clean_master_restart_only_if_data_files_were_lost(spec, files, keeps_files):
     with deployment_with_default_timers(spec, node_config=files) as deployment:
         master, *replicas = deployment.nodes()
         keys = write_keys(deployment, master, "key", replicas)

@@ -44,7 +44,7 @@ def wait_for_success(deployment: Deployment, *clients: PersistentClient) -> None
 
 
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1"))
-def test_a_writer_behind_haproxy_writes_again_and_a_reader_is_closed_only_once(server: str) -> None:
+def test_writer_behind_haproxy_resumes_after_switchover_and_reader_reconnects_only_once(server: str) -> None:
     with Deployment(server) as deployment, Haproxy(deployment) as proxy:
         old = deployment.master()
         with (
@@ -64,7 +64,9 @@ def test_a_writer_behind_haproxy_writes_again_and_a_reader_is_closed_only_once(s
     [["SET key 1", "EXISTS key"], ["EVAL \"return redis.call('incr', KEYS[1])\" 1 key"], ["BITOP NOT other key"]],
     ids=["a read after the write", "a script", "a rare command"],
 )
-def test_writers_of_other_kinds_write_again(deployment: Deployment, commands: list[str]) -> None:
+def test_lua_bitop_and_read_write_clients_behind_haproxy_resume_after_switchover(
+    deployment: Deployment, commands: list[str]
+) -> None:
     with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port, commands, every_s=0.002) as writer:
         wait_for_success(deployment, writer)
         assert ask(deployment)["outcome"] == "switched"
@@ -72,14 +74,14 @@ def test_writers_of_other_kinds_write_again(deployment: Deployment, commands: li
 
 
 @pytest.mark.ci
-def test_a_writer_that_was_not_refused_before_its_connection_closed_writes_again(deployment: Deployment) -> None:
+def test_infrequent_writer_behind_haproxy_resumes_after_switchover(deployment: Deployment) -> None:
     with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port, every_s=0.3) as writer:
         wait_for_success(deployment, writer)
         assert ask(deployment)["outcome"] == "switched"
         wait_for_success(deployment, writer)
 
 
-def test_the_next_run_sends_away_the_writers_that_a_killed_one_has_left(deployment: Deployment) -> None:
+def test_rerun_disconnects_writers_left_on_old_master_by_killed_switchover(deployment: Deployment) -> None:
     def kill(_run: object) -> None:
         raise SystemExit
 
@@ -100,7 +102,7 @@ def test_the_next_run_sends_away_the_writers_that_a_killed_one_has_left(deployme
     assert [(it["outcome"], it["changed"]) for it in (result, again)] == [("unchanged", True), ("unchanged", False)]
 
 
-def test_nothing_is_waited_for_where_nobody_is_refused(deployment: Deployment) -> None:
+def test_switchover_does_not_repeat_disconnects_when_old_master_has_only_readers(deployment: Deployment) -> None:
     old = deployment.master()
     with Haproxy(deployment) as proxy, PersistentClient(proxy.host, proxy.port, ["EXISTS nothing"]) as reader:
         wait_for_success(deployment, reader)
@@ -111,7 +113,7 @@ def test_nothing_is_waited_for_where_nobody_is_refused(deployment: Deployment) -
     assert old.command("INFO", "commandstats")["cmdstat_client|kill"]["calls"] == 2, "normal clients and subscribers"
 
 
-def test_a_client_that_knows_only_the_old_master_is_given_up_and_named(deployment: Deployment) -> None:
+def test_client_hardcoded_to_old_master_is_reported_without_failing_switchover(deployment: Deployment) -> None:
     old = deployment.master()
     baseline = ask(deployment, "health_check")["snapshot"]
     with PersistentClient(old.host, old.port, ["CLIENT SETNAME shop", "INCR visits"], every_s=0.002) as writer:
@@ -130,7 +132,7 @@ def test_a_client_that_knows_only_the_old_master_is_given_up_and_named(deploymen
     assert [check["status"] for check in checks if check["name"] == "refused_clients"] == ["ok"]
 
 
-def test_a_drain_sends_the_clients_of_all_masters_away_at_the_same_time() -> None:
+def test_drain_disconnects_clients_of_all_old_masters_concurrently() -> None:
     names = ("first", "second")
     with contextlib.ExitStack() as stack:
         deployment = stack.enter_context(
@@ -148,7 +150,7 @@ def test_a_drain_sends_the_clients_of_all_masters_away_at_the_same_time() -> Non
     assert all(client.closed_at_s > last_move_s for client in clients), "one master had to wait for the other"
 
 
-def test_the_forecast_names_the_delay_of_a_proxy_and_the_summary_its_clients() -> None:
+def test_plan_mentions_proxy_delay_and_summary_lists_clients_not_yet_reconnected() -> None:
     with Deployment("redis-7.0") as deployment:
         old = deployment.master()
         with PersistentClient(old.host, old.port) as writer:

@@ -95,7 +95,7 @@ def logged_in(node: Process, **login: Any) -> Iterator[redis.Redis]:
 
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
-def test_nodes_that_are_alike_get_no_warning_and_a_missing_user_is_found(server: str) -> None:
+def test_identical_nodes_get_no_warning_and_missing_acl_user_blocks_switchover(server: str) -> None:
     # Before Redis 7.2 each process lists the single commands in an order of its own.
     commands = "-keys -flushall -flushdb +info +time -sort +lastsave -scan +slowlog -randomkey"
     users = [f"user app on >secret ~app:* +@read +@write +@connection {commands}"]
@@ -113,7 +113,7 @@ def test_nodes_that_are_alike_get_no_warning_and_a_missing_user_is_found(server:
 @pytest.mark.parametrize(
     ("old", "new"), [("redis-6.0", "redis-7.0"), ("redis-7.0", "redis-8.2"), ("redis-7.0", "valkey-9.1")]
 )
-def test_two_versions_get_no_warning_but_the_one_about_versions(old: str, new: str) -> None:
+def test_nodes_of_different_versions_get_only_version_warning(old: str, new: str) -> None:
     users = ["user app on >secret ~app:* +@all -@dangerous"]
     with Deployment(old, replicas=1, sentinels=1, node_config=users) as deployment:
         master, replica = deployment.nodes()
@@ -125,7 +125,7 @@ def test_two_versions_get_no_warning_but_the_one_about_versions(old: str, new: s
 
 
 @pytest.mark.ci
-def test_a_user_that_only_the_master_has() -> None:
+def test_replica_lacking_acl_user_in_use_on_master_is_not_promoted() -> None:
     rules = ("on", ">a-secret-of-the-app", "~*", "+@all")
     with Deployment() as deployment:
         master, first, second = deployment.nodes()
@@ -146,7 +146,7 @@ def test_a_user_that_only_the_master_has() -> None:
             assert application.set("key", "value")
 
 
-def test_sentinel_is_kept_from_choosing_a_replica_that_cannot_take_over() -> None:
+def test_sentinel_is_kept_from_promoting_replica_with_too_low_maxclients() -> None:
     with Deployment(node_config=by_node([], ["maxclients 40", "replica-priority 1"], [])) as deployment:
         master, small, other = deployment.nodes()
         deployment.ask_every_second()
@@ -161,7 +161,7 @@ def test_sentinel_is_kept_from_choosing_a_replica_that_cannot_take_over() -> Non
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("may_set", [True, False])
-def test_a_coordinated_move_leaves_out_a_replica_that_cannot_take_over(may_set: bool) -> None:
+def test_coordinated_switchover_skips_replica_with_too_low_maxclients(may_set: bool) -> None:
     users = [f"user ops on >secret ~* &* +@all{'' if may_set else ' -config|set'}"]
     lines = by_node(users, [*users, "maxclients 40", "replica-priority 1"], users)
     with Deployment("valkey-9.1", node_config=lines) as deployment, ExitStack() as clients:
@@ -186,7 +186,7 @@ def test_a_coordinated_move_leaves_out_a_replica_that_cannot_take_over(may_set: 
 
 
 @pytest.mark.exhaustive
-def test_a_fallback_to_coordinated_leaves_out_a_replica_that_is_too_small() -> None:
+def test_fallback_to_coordinated_strategy_skips_replica_with_too_low_maxmemory() -> None:
     users = ["user ops on >secret ~* &* +@all -client|pause"]
     lines = by_node(users, [*users, "maxmemory 2mb", "replica-priority 1"], users)
     with Deployment("valkey-9.1", node_config=lines) as deployment:
@@ -200,7 +200,7 @@ def test_a_fallback_to_coordinated_leaves_out_a_replica_that_is_too_small() -> N
 
 
 @pytest.mark.ci
-def test_secrets_are_compared_and_never_shown() -> None:
+def test_secrets_differing_between_nodes_are_reported_without_values_or_hashes() -> None:
     secrets = [f"{what}-of-node-{index}" for what in ("password", "phrase", "login") for index in (0, 1)]
 
     def lines(place: ProcessSlot) -> list[str]:
@@ -224,7 +224,7 @@ def test_secrets_are_compared_and_never_shown() -> None:
     assert not re.search("[0-9a-f]{64}", text)
 
 
-def test_the_documented_user_moves_and_says_what_it_could_not_compare() -> None:
+def test_switchover_with_minimal_acl_reports_skipped_user_and_module_comparisons() -> None:
     with Deployment(replicas=1, sentinels=1, node_config=[DOCUMENTED["failover"]]) as deployment:
         login = {"redis_username": "failover", "redis_password": "PASSWORD"}
         (users,) = (it for it in checks(deployment, **login) if it["name"] == "takeover_users")
@@ -240,7 +240,7 @@ def fill(node: Process, keys: int) -> None:
         pipeline.execute(raise_on_error=False)
 
 
-def test_a_replica_that_has_evicted_keys_by_itself() -> None:
+def test_replica_that_evicted_keys_is_promoted_only_with_accept_loss() -> None:
     cache = ["maxmemory 40mb", "maxmemory-policy allkeys-lru", "replica-ignore-maxmemory no"]
     with Deployment(node_config=cache) as deployment:
         master, first, second = deployment.nodes()
@@ -261,7 +261,7 @@ def test_a_replica_that_has_evicted_keys_by_itself() -> None:
         assert "evicted" in moved(deployment, lossless=False, accept_loss=True)["lossless_reason"]
 
 
-def test_an_ordinary_full_cache_moves_there_and_back_without_a_warning() -> None:
+def test_full_lru_cache_switches_over_and_fails_back_without_warning() -> None:
     cache = ["maxmemory 4mb", "maxmemory-policy allkeys-lru", "repl-backlog-size 1mb"]
     with Deployment(replicas=1, sentinels=1, node_config=cache) as deployment:
         deployment.ask_every_second()
@@ -275,7 +275,7 @@ def test_an_ordinary_full_cache_moves_there_and_back_without_a_warning() -> None
 
 
 @pytest.mark.ci
-def test_a_database_that_the_replica_lacks() -> None:
+def test_switchover_refuses_until_replica_has_all_databases_in_use() -> None:
     with Deployment(replicas=1, sentinels=1, node_config=by_node(["databases 32"], [])) as deployment:
         master, replica = deployment.nodes()
         assert found(deployment) == {("takeover_settings", "warning")}
@@ -294,14 +294,14 @@ def test_a_database_that_the_replica_lacks() -> None:
             assert application.get("key") == b"value"
 
 
-def test_a_replica_with_keys_of_its_own() -> None:
+def test_writable_replica_with_extra_keys_is_promoted_only_with_waiver() -> None:
     with Deployment(replicas=1, sentinels=1, node_config=by_node([], ["replica-read-only no"])) as deployment:
         fill(deployment.nodes()[1], 1000)
         assert "keys that the master lacks" in refused(deployment, "takeover_data")["msg"]
         moved(deployment, waivers=["takeover_data"])
 
 
-def test_a_replica_that_saves_nothing_is_passed_over_whatever_its_priority() -> None:
+def test_replica_without_persistence_is_skipped_despite_best_priority() -> None:
     with Deployment(node_config=by_node(["appendonly yes"], ["replica-priority 1"], ["appendonly yes"])) as deployment:
         _master, preferred, other = deployment.nodes()
         assert found(deployment) == {("takeover_settings", "warning")}
@@ -311,7 +311,7 @@ def test_a_replica_that_saves_nothing_is_passed_over_whatever_its_priority() -> 
         assert deployment.master() is other
 
 
-def test_events_and_scripts_of_the_master_alone() -> None:
+def test_keyspace_notifications_and_lua_scripts_missing_on_replica_cause_warnings() -> None:
     with Deployment("redis-7.0", replicas=1, sentinels=1) as deployment:
         master = deployment.master()
         master.command("CONFIG", "SET", "notify-keyspace-events", "Ex")
@@ -328,7 +328,7 @@ def test_events_and_scripts_of_the_master_alone() -> None:
         assert found(deployment) == set()
 
 
-def test_a_dead_master_is_moved_whatever_the_replica_lacks() -> None:
+def test_dead_master_fails_over_even_if_replica_has_too_few_databases() -> None:
     lines = by_node(["databases 32"], [])
     with Deployment(replicas=1, sentinels=1, quorum=1, down_after_ms=60_000, node_config=lines) as deployment:
         master, replica = deployment.nodes()
@@ -378,7 +378,7 @@ def _vector(numbers: random.Random) -> bytes:
 
 @pytest.mark.parametrize("server", specs_to_test("redis-8.2"))
 @pytest.mark.ci
-def test_a_master_that_adds_vectors_is_not_paused(server: str) -> None:
+def test_master_running_vadd_is_fenced_with_min_replicas_instead_of_client_pause(server: str) -> None:
     with Deployment(server, replicas=1, sentinels=1) as deployment:
         if not (deployment.server.family == "redis" and deployment.server.version >= (8, 0, 0)):
             pytest.skip("only Redis 8 has vector sets")
@@ -400,7 +400,7 @@ def test_a_master_that_adds_vectors_is_not_paused(server: str) -> None:
 
 
 @pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-6.2", "redis-7.0"))
-def test_a_replica_that_serves_no_stale_data(server: str) -> None:
+def test_serve_stale_data_off_needs_remedy_before_switchover_only_on_redis_6(server: str) -> None:
     with Deployment(server, node_config=["replica-serve-stale-data no"]) as deployment:
         if deployment.server.version < (6, 2, 0):
             (warning, _of_the_other) = unexpected_checks(checks(deployment))
@@ -422,7 +422,7 @@ def tls_options(certificates: Certificates) -> Result:
     }
 
 
-def test_a_master_that_could_not_follow_over_tls(tmp_path: Path) -> None:
+def test_switchover_refuses_until_master_has_tls_replication_enabled(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     lines = by_node(["tls-replication no", "min-replicas-to-write 1"], ["min-replicas-to-write 1"])
     with Deployment("redis-7.0", replicas=1, sentinels=1, tls=certificates, node_config=lines) as deployment:
@@ -433,7 +433,7 @@ def test_a_master_that_could_not_follow_over_tls(tmp_path: Path) -> None:
         assert deployment.master().command("SET", "key", "value")
 
 
-def test_a_master_above_maxmemory() -> None:
+def test_switchover_refuses_master_above_maxmemory_until_limit_is_raised() -> None:
     with Deployment("redis-7.0", replicas=1, sentinels=1) as deployment:
         fill(deployment.master(), 5000)
         in_sync(deployment)
@@ -447,7 +447,7 @@ def test_a_master_above_maxmemory() -> None:
         moved(deployment)
 
 
-def test_what_sentinels_user_needs_for_a_coordinated_failover() -> None:
+def test_coordinated_switchover_needs_documented_extra_acl_for_sentinel_user() -> None:
     more = re.findall(r"For the strategy `coordinated` \(Valkey 9\), add `(.+?)`", PERMISSIONS)[0].split()
     login = ["sentinel auth-user {name} sentinel", "sentinel auth-pass {name} PASSWORD"]
     with Deployment("valkey-9.1", node_config=[DOCUMENTED["sentinel"]], sentinel_master_config=login) as deployment:
@@ -461,7 +461,7 @@ def test_what_sentinels_user_needs_for_a_coordinated_failover() -> None:
 
 
 @pytest.mark.parametrize("server", [it for it in specs_to_test("valkey-9.1") if it in ("valkey-9.1", "redis-8.8")])
-def test_nodes_that_log_in_by_certificate(server: str, tmp_path: Path) -> None:
+def test_nodes_authenticating_by_tls_certificate_switch_over_without_warning(server: str, tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     lines = ["tls-auth-clients-user CN", "user server on allchannels +@all", "requirepass secret"]
     with Deployment(
@@ -472,7 +472,7 @@ def test_nodes_that_log_in_by_certificate(server: str, tmp_path: Path) -> None:
         moved(deployment, **options)
 
 
-def test_what_the_replicas_user_needs_for_two_channels() -> None:
+def test_dual_channel_replication_needs_documented_extra_acl_for_replica_user() -> None:
     (more,) = re.findall(r"`dual-channel-replication-enabled yes`, add `(.+?)`", PERMISSIONS)
     lines = [DOCUMENTED["replica"], "masteruser replica", "masterauth PASSWORD", "repl-diskless-sync yes"]
     with Deployment("valkey-9.1", replicas=1, sentinels=1, node_config=lines) as deployment:

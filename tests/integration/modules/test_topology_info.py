@@ -71,7 +71,7 @@ def by_address(rows: list[dict[str, Any]]) -> dict[str, dict[str, Any]]:
 
 
 @pytest.mark.ci
-def test_all_masters_as_everybody_sees_them(shared: Deployment) -> None:
+def test_topology_lists_all_masters_as_seen_by_each_sentinel_and_node(shared: Deployment) -> None:
     found = masters(shared)
     assert found.keys() == {"alpha", "beta"}
     for name, master in found.items():
@@ -97,7 +97,7 @@ def test_all_masters_as_everybody_sees_them(shared: Deployment) -> None:
         assert nodes[primary.address]["config_file"] == str(primary.config_path)
 
 
-def test_one_master_and_the_same_in_check_mode(shared: Deployment) -> None:
+def test_master_name_limits_topology_to_one_master_in_check_mode(shared: Deployment) -> None:
     found = masters(shared, master_name="beta", check_mode=True)
     assert found.keys() == {"beta"}
     assert found["beta"]["master"] == shared.master("beta").address
@@ -105,7 +105,7 @@ def test_one_master_and_the_same_in_check_mode(shared: Deployment) -> None:
 
 
 @pytest.mark.ci
-def test_it_only_asks(shared: Deployment) -> None:
+def test_topology_info_sends_only_read_only_commands_to_nodes(shared: Deployment) -> None:
     """The nodes count the commands that they get. The module tries none in MULTI, changes no setting and pauses no client."""
     nodes = [*shared.nodes("alpha"), *shared.nodes("beta")]
     for node in nodes:
@@ -132,7 +132,7 @@ def test_it_only_asks(shared: Deployment) -> None:
         )
 
 
-def test_who_cannot_be_asked_is_listed_with_the_reason(shared: Deployment) -> None:
+def test_unreachable_servers_are_listed_with_their_error(shared: Deployment) -> None:
     (replica,), sentinel = shared.replicas("alpha"), shared.sentinels[1]
     replica.stop()
     sentinel.stop()
@@ -158,12 +158,12 @@ def test_who_cannot_be_asked_is_listed_with_the_reason(shared: Deployment) -> No
         shared.wait_ready()
 
 
-def test_a_wrong_password_for_the_nodes_is_a_finding(shared: Deployment) -> None:
+def test_wrong_node_password_is_reported_per_node_without_failing_task(shared: Deployment) -> None:
     nodes = masters(shared, redis_password="wrong")["alpha"]["nodes"]
     assert {node["error_code"] for node in nodes} == {"auth"}
 
 
-def test_where_they_disagree_there_is_no_master(shared: Deployment) -> None:
+def test_master_is_null_when_sentinels_disagree(shared: Deployment) -> None:
     (replica,), master, sentinel = shared.replicas("beta"), shared.master("beta"), shared.sentinels[1]
 
     def monitor(host: str, port: int) -> None:
@@ -184,7 +184,7 @@ def test_where_they_disagree_there_is_no_master(shared: Deployment) -> None:
         shared.wait_ready()
 
 
-def test_it_fails_only_where_nothing_can_be_asked(shared: Deployment) -> None:
+def test_topology_info_fails_on_bad_input_or_sentinel_errors(shared: Deployment) -> None:
     def error(**options: Any) -> str:
         result = show(shared, **options)
         assert result["failed"], str(result)
@@ -210,7 +210,7 @@ def test_it_fails_only_where_nothing_can_be_asked(shared: Deployment) -> None:
     assert error(sentinels=["not:an:address"]) == "option_invalid"
 
 
-def test_over_tls(tmp_path: Path) -> None:
+def test_topology_info_works_over_tls_and_rejects_untrusted_ca(tmp_path: Path) -> None:
     certificates = make_certificates(tmp_path)
     with Deployment(tls=certificates, replicas=1, sentinels=1) as deployment:
         trusted = {

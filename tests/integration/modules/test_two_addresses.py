@@ -40,7 +40,7 @@ def plan(deployment: Deployment, module: str, **options: Any) -> dict[str, Any]:
     return run_module(module, sentinels=deployment.sentinel_addresses, check_mode=True, **options)
 
 
-def test_no_master_goes_to_the_second_address_of_a_host_to_avoid(deployment: Deployment) -> None:
+def test_avoid_option_excludes_every_ip_of_a_hostname(deployment: Deployment) -> None:
     for free in (B, C, D):
         avoid = [A, *(f"dual-{host[-1]}" for host in (B, C, D) if host != free)]
         result = plan(deployment, "drain", hosts=avoid[:1], avoid=avoid[1:], master_names=["a"])
@@ -48,19 +48,19 @@ def test_no_master_goes_to_the_second_address_of_a_host_to_avoid(deployment: Dep
         assert plan(deployment, "failover", master_name="a", avoid=avoid)["plan"]["new_master"]["host"] == free
 
 
-def test_a_server_may_be_named_by_its_second_address(deployment: Deployment) -> None:
+def test_target_and_expected_master_match_second_ip_of_a_hostname(deployment: Deployment) -> None:
     master, replica = deployment.master("a"), deployment.replicas("a")[-1]
     target, expected = (f"dual-{node.host[-1]}:{node.port}" for node in (replica, master))
     result = plan(deployment, "failover", master_name="a", target=target, expected_master=expected)
     assert (result["outcome"], result["plan"]["new_master"]["host"]) == ("planned", replica.host)
 
 
-def test_a_server_that_is_reached_by_name_is_on_each_address_of_that_name(deployment: Deployment) -> None:
+def test_drain_matches_server_by_any_ip_of_its_mapped_hostname(deployment: Deployment) -> None:
     result = plan(deployment, "drain", hosts=[UNUSED], address_map={A: "named"})
     assert [master["outcome"] for master in result["masters"]] == ["planned", "unchanged"]
 
 
-def test_a_drain_clears_both_addresses(deployment: Deployment) -> None:
+def test_drain_by_hostname_moves_masters_off_both_of_its_ips(deployment: Deployment) -> None:
     assert [deployment.master(name).host for name in "ab"] == [A, B]
     result = run_module("drain", sentinels=deployment.sentinel_addresses, hosts=["both"])
     assert result["counts"] == {"switched": 2}

@@ -25,7 +25,9 @@ def from_elsewhere(place: ProcessSlot) -> list[str]:
 
 
 @pytest.mark.parametrize("promotion", ["auto", pytest.param("sentinel", marks=pytest.mark.exhaustive)])
-def test_the_run_reports_the_outage_while_it_waits_and_the_remedy_ends_it(promotion: str, tmp_path: Path) -> None:
+def test_write_outage_is_reported_live_with_remedy_when_replicas_cannot_reach_new_master(
+    promotion: str, tmp_path: Path
+) -> None:
     entries = tmp_path / "entries"
     entries.touch()
 

@@ -16,7 +16,7 @@ NAMES = ("cart", "shop")
 
 
 @pytest.mark.ci
-def test_the_hosts_of_the_replicas_come_first_and_nothing_is_lost() -> None:
+def test_host_by_host_upgrade_from_redis_to_valkey_loses_no_writes() -> None:
     newer = find_server("valkey-9.1")
     with Deployment("redis-7.0", masters=NAMES, host=(A, B, C), down_after_ms=30_000) as deployment:
         deployment.ask_every_second()

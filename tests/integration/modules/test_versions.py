@@ -41,7 +41,7 @@ def view(process: Process) -> NodeView:
 
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
-def test_which_version_can_copy_a_master(server: str) -> None:
+def test_predicted_full_resync_compatibility_between_versions_matches_real_servers(server: str) -> None:
     others = dict.fromkeys((*MAIN_SPECS, *SPECS, server))
     with Deployment(server, replicas=0, sentinels=0) as deployment, SpareServers(deployment) as spares:
         master = deployment.master()
@@ -73,7 +73,7 @@ WRITES = {
 
 
 @pytest.mark.parametrize("server", specs_to_test(*known_specs()))
-def test_which_version_skips_which_write(server: str) -> None:
+def test_predicted_commands_skipped_by_older_replicas_match_real_servers(server: str) -> None:
     with (
         Deployment("redis-6.0", replicas=0, sentinels=0, node_config=["repl-ping-replica-period 3600"]) as deployment,
         SpareServers(deployment) as spares,
@@ -102,7 +102,7 @@ def test_which_version_skips_which_write(server: str) -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_move_to_a_version_that_skips_writes_is_refused_until_the_remedy_is_followed() -> None:
+def test_failback_to_older_version_that_skipped_writes_is_refused_until_upgraded() -> None:
     newer = find_server("redis-7.0")
     with Deployment("redis-6.0", sentinel_server=newer, replicas=1, sentinels=1, down_after_ms=20000) as deployment:
         deployment.ask_every_second()
@@ -133,7 +133,7 @@ def test_a_move_to_a_version_that_skips_writes_is_refused_until_the_remedy_is_fo
 
 
 @pytest.mark.exhaustive
-def test_redis_is_not_attached_to_a_valkey_that_has_hash_fields_with_a_ttl() -> None:
+def test_attaching_redis_replica_to_valkey_with_hash_field_ttls_is_refused() -> None:
     with Deployment("valkey-9.1", replicas=0, sentinels=1) as deployment, SpareServers(deployment) as spares:
         deployment.master().command("HSETEX", "key", "EX", 900, "FIELDS", 1, "field", "value")
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
@@ -155,7 +155,7 @@ def test_redis_beside_valkey_at_their_defaults_differ_in_no_setting() -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("new", VALKEY_9)
-def test_the_master_stays_off_valkey_9_while_a_redis_stays(new: str) -> None:
+def test_host_replacement_avoids_promoting_valkey_9_while_redis_replicas_remain(new: str) -> None:
     old = "redis-7.2" if "redis-7.2" in SPECS else "redis-7.0"
     with Deployment(old, host=HOSTS, down_after_ms=20000) as deployment, SpareServers(deployment) as spares:
         spares.sentinel(NEW)
@@ -166,7 +166,7 @@ def test_the_master_stays_off_valkey_9_while_a_redis_stays(new: str) -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("server", VALKEY_9)
-def test_redis_8_under_valkey_9(server: str) -> None:
+def test_attaching_redis_8_replica_is_refused_on_valkey_9_0_and_warns_on_later_versions(server: str) -> None:
     with Deployment(server, replicas=1, down_after_ms=20000) as deployment, SpareServers(deployment) as spares:
         deployment.ask_every_second()
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}

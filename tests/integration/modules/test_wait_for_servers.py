@@ -12,7 +12,7 @@ from lab.runners.modules import run_module
 
 
 @pytest.mark.exhaustive
-def test_a_sentinel_of_redis_6_0_may_be_named_by_an_address_that_it_does_not_announce() -> None:
+def test_redis_6_0_sentinel_is_recognized_by_unannounced_address() -> None:
     with Deployment("redis-6.0", sentinel_config=["bind 127.0.0.1 127.0.0.2"]) as deployment:
         announced = deployment.sentinel_addresses
         named = [f"127.0.0.2:{deployment.sentinels[0].port}", *announced[1:]]

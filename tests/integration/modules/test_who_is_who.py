@@ -110,7 +110,7 @@ def monitor(sentinel: Process, name: str, master: Process, quorum: int) -> None:
 
 
 @pytest.mark.parametrize("sentinels", [3, 1], ids=["every Sentinel", "one Sentinel"])
-def test_the_same_sentinels_have_another_name_for_it(deployment: Deployment, sentinels: int) -> None:
+def test_switchover_refuses_master_monitored_under_second_name(deployment: Deployment, sentinels: int) -> None:
     for sentinel in deployment.sentinels[-sentinels:]:
         monitor(sentinel, "other", deployment.master(), min(2, sentinels))
     result = refused(deployment)
@@ -119,7 +119,7 @@ def test_the_same_sentinels_have_another_name_for_it(deployment: Deployment, sen
     assert "other" in check(deployment, "other_names")["detail"]
 
 
-def test_a_name_that_a_failover_has_left_behind_is_finished(deployment: Deployment) -> None:
+def test_failover_under_one_master_name_is_completed_for_second_name_without_loss(deployment: Deployment) -> None:
     """Sentinel fails over under one name. Some 30 s later it would fail over under the other name, too, and lose what was written meanwhile."""
     for sentinel in deployment.sentinels:
         monitor(sentinel, "other", deployment.master(), 2)
@@ -164,7 +164,7 @@ def named(deployment: Deployment, name: str) -> list[str]:
     return [f"{host}:{port}" for host, port in replies]
 
 
-def test_another_name_for_a_replica(deployment: Deployment) -> None:
+def test_switchover_refuses_when_replica_is_monitored_as_master_under_another_name(deployment: Deployment) -> None:
     """A Sentinel that was set up with the address of a replica asks that replica only for INFO, and takes it for a master that is down."""
     monitor(deployment.sentinels[0], "other", deployment.replicas()[0], 3)
     result = refused(deployment)
@@ -185,7 +185,7 @@ def legacy(deployment: Deployment) -> Iterator[Deployment]:
         yield others
 
 
-def test_other_sentinels_watch_it(deployment: Deployment) -> None:
+def test_switchover_refuses_master_also_monitored_by_separate_sentinel_group(deployment: Deployment) -> None:
     with legacy(deployment) as others:
         result = refused(deployment)
         assert result["error"] == "other_names"
@@ -194,7 +194,7 @@ def test_other_sentinels_watch_it(deployment: Deployment) -> None:
         assert "legacy" in check(deployment, "other_names")["detail"]
 
 
-def test_a_sentinel_that_we_cannot_ask_has_another_name_for_it(deployment: Deployment) -> None:
+def test_second_master_name_is_detected_on_sentinel_that_denies_queries(deployment: Deployment) -> None:
     """The nodes show it: the id of this Sentinel is in more of their connections than one name explains."""
     silent = deployment.sentinels[2]
     monitor(silent, "other", deployment.master(), 1)
@@ -258,7 +258,7 @@ def stranger(deployment: Deployment, role: str, *config: str, replicas: int = 1)
         assert not asked & {f"cmdstat_{name}" for name in orders}, asked
 
 
-def test_a_replica_of_another_deployment_stands_in_the_table(own: Deployment) -> None:
+def test_switchover_refuses_when_sentinels_list_replica_of_another_deployment(own: Deployment) -> None:
     with stranger(own, "replica") as node:
         for options in ({}, {"target": node.address}, {"strategy": "plain"}):
             result = refused(own, **options)
@@ -268,7 +268,7 @@ def test_a_replica_of_another_deployment_stands_in_the_table(own: Deployment) ->
         assert node.address in check(own, "foreign_nodes")["detail"]
 
 
-def test_a_master_of_another_deployment_stands_in_the_table(own: Deployment) -> None:
+def test_switchover_refuses_when_sentinels_list_master_of_another_deployment(own: Deployment) -> None:
     with stranger(own, "master", 'rename-command SLAVEOF ""') as node:
         result = refused(own)
         assert result["error"] == "foreign_node"
@@ -277,7 +277,7 @@ def test_a_master_of_another_deployment_stands_in_the_table(own: Deployment) -> 
         assert node.address in check(own, "foreign_nodes")["detail"]
 
 
-def test_a_lone_master_of_another_deployment_is_forgotten_as_the_remedy_says(own: Deployment) -> None:
+def test_remedy_removes_standalone_master_of_another_deployment_from_sentinels(own: Deployment) -> None:
     """It looks like an old master that has restarted, so the remedy must serve both."""
     with stranger(own, "master", replicas=0) as node:
         remedy = refused(own)["remedy"]
@@ -291,7 +291,7 @@ def test_a_lone_master_of_another_deployment_is_forgotten_as_the_remedy_says(own
         assert module("failover", own)["outcome"] == "switched"
 
 
-def test_our_own_old_master_that_came_back_is_no_stranger(deployment: Deployment) -> None:
+def test_returning_old_master_is_reported_as_split_brain_not_as_foreign_node(deployment: Deployment) -> None:
     old, new = deployment.master(), deployment.replicas()[0]
     assert module("failover", deployment, target=new.address)["outcome"] == "switched"
     deployment.wait_ready()
@@ -304,7 +304,7 @@ def test_our_own_old_master_that_came_back_is_no_stranger(deployment: Deployment
         old.command("REPLICAOF", new.host, str(new.port))
 
 
-def test_an_own_replica_that_lost_its_data_is_no_stranger(deployment: Deployment) -> None:
+def test_restarted_replica_is_not_mistaken_for_foreign_node(deployment: Deployment) -> None:
     replica = deployment.replicas()[1]
     replica.kill()
     replica.start()
@@ -322,7 +322,7 @@ def hide(deployment: Deployment, replica: Process, priority: str = "10") -> None
     )
 
 
-def test_a_hidden_replica_is_waited_for(deployment: Deployment) -> None:
+def test_switchover_plan_includes_unannounced_replica_and_loses_no_writes(deployment: Deployment) -> None:
     hidden, shown = deployment.replicas()
     hide(deployment, hidden)
     planned = module("failover", deployment, check_mode=True)
@@ -337,7 +337,7 @@ def test_a_hidden_replica_is_waited_for(deployment: Deployment) -> None:
     assert recording.writes_lost == 0
 
 
-def test_a_hidden_replica_that_is_not_in_step(deployment: Deployment) -> None:
+def test_switchover_refuses_when_unannounced_replica_is_frozen(deployment: Deployment) -> None:
     hidden = deployment.replicas()[0]
     hide(deployment, hidden)
     hidden.pause()
@@ -347,7 +347,9 @@ def test_a_hidden_replica_that_is_not_in_step(deployment: Deployment) -> None:
     assert "replica-announced" in result["remedy"]
 
 
-def test_a_hidden_replica_on_a_host_to_leave(deployment: Deployment) -> None:
+def test_switchover_refuses_if_sentinel_could_promote_unannounced_replica_on_avoided_host(
+    deployment: Deployment,
+) -> None:
     hidden, shown = deployment.replicas()
     hide(deployment, hidden)
     result = refused(deployment, avoid=[deployment.master().host, hidden.host], promotion="sentinel")
@@ -362,7 +364,7 @@ def test_a_hidden_replica_on_a_host_to_leave(deployment: Deployment) -> None:
     assert planned["new_master"]["host"] == shown.host
 
 
-def test_all_replicas_are_hidden(deployment: Deployment) -> None:
+def test_switchover_refuses_when_all_replicas_are_unannounced(deployment: Deployment) -> None:
     for replica in deployment.replicas():
         hide(deployment, replica)
     result = refused(deployment)

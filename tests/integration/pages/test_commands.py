@@ -117,7 +117,7 @@ def led_back(deployment: Deployment) -> bool:
 
 
 @pytest.mark.parametrize(("block", "commands"), TO_RUN, ids=[str(block) for block, _commands in TO_RUN])
-def test_commands(
+def test_documented_shell_commands_succeed_on_real_deployment(
     block: CodeBlock, commands: tuple[str, ...], deployment: Deployment, folder: Path, workspace: Workspace
 ) -> None:
     lead_back(deployment)
@@ -133,7 +133,9 @@ def test_commands(
         assert matches_documented_output(block.page, output), output
 
 
-def test_the_python_example(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+def test_documented_python_example_switches_over_without_loss(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
     lead_back(deployment)
     (block,) = (block for block in BLOCKS if block.page == "docs/guides/switchover.md" and block.language == "python")
     output = run(

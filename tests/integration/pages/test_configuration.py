@@ -59,7 +59,9 @@ def run_play(workspace: Workspace, deployment: Deployment, folder: Path, play: s
 @pytest.mark.parametrize(
     "server", ["redis-7.0", "redis-6.2", "redis-8.2", pytest.param("valkey-9.1", marks=pytest.mark.exhaustive)]
 )
-def test_a_setting(server: str, workspace: Workspace, tmp_path: Path) -> None:
+def test_documented_play_changes_setting_on_all_nodes_without_losing_writes(
+    server: str, workspace: Workspace, tmp_path: Path
+) -> None:
     lines = ["maxmemory 1gb", "# a-secret-of-the-file"]
     with Deployment(
         server, host=HOSTS, down_after_ms=20_000, node_config=lambda it: [*lines, f"replica-announce-ip {it.host}"]
@@ -81,7 +83,7 @@ def test_a_setting(server: str, workspace: Workspace, tmp_path: Path) -> None:
     "server",
     ["redis-7.0", *(pytest.param(it, marks=pytest.mark.exhaustive) for it in ("redis-6.0", "redis-8.2", "valkey-9.1"))],
 )
-def test_a_password(server: str) -> None:
+def test_example_play_rotates_password_without_losing_writes(server: str) -> None:
     with (
         Workspace() as workspace,
         Deployment(
@@ -111,7 +113,7 @@ def test_a_password(server: str) -> None:
         assert_sentinel_fails_over(three, Access(redis_password=NEW))
 
 
-def test_a_rewritten_file_as_the_template_gets_the_settings_and_only_the_new_password() -> None:
+def test_rewritten_config_used_as_template_gets_new_settings_and_drops_old_password() -> None:
     given = json.dumps({"redis_ha_redis_password": NEW, "present_master": "127.0.0.1 1", "redis_settings": {"hz": 11}})
     # Ansible would include the templates that other tests have left in the shared workspace.
     with Workspace() as own:
@@ -132,9 +134,7 @@ def test_a_rewritten_file_as_the_template_gets_the_settings_and_only_the_new_pas
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(900)
-def test_the_first_own_play_checks_after_its_handler_stops_at_a_dead_replica_and_repairs_it(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_documented_patch_play_stops_at_dead_replica_and_can_repair_it(workspace: Workspace, tmp_path: Path) -> None:
     variables, text, *_others = (block.text for block in code_blocks() if block.page == "docs/guides/own-play.md")
     (play,) = yaml.safe_load(text)
     edit = {"debug": {"msg": "patches {{ inventory_hostname }}"}, "changed_when": True, "notify": "Restart"}
@@ -168,7 +168,7 @@ def test_the_first_own_play_checks_after_its_handler_stops_at_a_dead_replica_and
 
 
 @pytest.mark.exhaustive
-def test_a_node_cannot_start_after_a_rewrite_has_repeated_an_included_user(tmp_path: Path) -> None:
+def test_node_cannot_restart_after_config_rewrite_duplicates_included_acl_user(tmp_path: Path) -> None:
     (tmp_path / "users.conf").write_text("user app on >secret allkeys +@all\n")
     with Deployment(replicas=0, sentinels=0, node_config=[f"include {tmp_path}/users.conf"]) as one:
         node = one.master()

@@ -49,7 +49,7 @@ def save_files(page: str, host: ComposeHost) -> None:
             (host.folder / named[1]).write_text(block.text)
 
 
-def test_the_example(host: ComposeHost) -> None:
+def test_compose_example_switches_over_and_fails_back_without_loss(host: ComposeHost) -> None:
     readme = (CHECKOUT / "examples/compose/README.md").read_text()
     up, status, switchover, down = "".join(re.findall(r"```sh\n(.*?)```", readme, re.DOTALL)).splitlines()
     host.type(up)
@@ -66,7 +66,7 @@ def test_the_example(host: ComposeHost) -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_readme(host: ComposeHost) -> None:
+def test_readme_commands_work_on_docker_compose(host: ComposeHost) -> None:
     commands = [it for it in commands_of("README.md") if it.split()[0] in ("ansible", "ansible-playbook")]
     dry_run, play, play_again, status, switchover, ad_hoc = commands
     save_files("README.md", host)
@@ -86,7 +86,7 @@ def test_the_readme(host: ComposeHost) -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_guide_with_compose(host: ComposeHost) -> None:
+def test_container_guide_commands_work_on_docker_compose(host: ComposeHost) -> None:
     up, status, switchover, publish, through_ports, _in_kubernetes = commands_of(GUIDE)
     host.type(up)
     host.wait_ready()
@@ -108,7 +108,7 @@ def test_the_guide_with_compose(host: ComposeHost) -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_guide_with_pod_names(workspace: Workspace) -> None:
+def test_container_guide_command_works_with_kubernetes_pod_hostnames(workspace: Workspace) -> None:
     deployment = CustomDeployment(SETUPS["kubernetes-pod-names"])
     deployment.names |= {
         "sentinel-0.sentinel": deployment.names["sentinel-0.test"],

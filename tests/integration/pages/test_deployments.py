@@ -33,7 +33,9 @@ def roll(workspace: Workspace, folder: Path, check: bool = False, **given: Any) 
     )
 
 
-def test_one_replica(workspace: Workspace, tmp_path: Path) -> None:
+def test_documented_min_replicas_steps_keep_single_replica_master_writable(
+    workspace: Workspace, tmp_path: Path
+) -> None:
     lower, restore = re.findall(
         r"both nodes `(CONFIG SET [^`]+)` and `(CONFIG REWRITE)`", (CHECKOUT / PAGE).read_text()
     )
@@ -67,7 +69,9 @@ def test_one_replica(workspace: Workspace, tmp_path: Path) -> None:
         assert all("min-replicas-to-write 1" in node.config_path.read_text() for node in pair.nodes())
 
 
-def test_a_master_with_sentinels_of_its_own(workspace: Workspace, tmp_path: Path) -> None:
+def test_documented_hooks_drain_master_monitored_by_separate_sentinel_group(
+    workspace: Workspace, tmp_path: Path
+) -> None:
     hooks = {}
     for block in (it for it in code_blocks() if it.page == PAGE):
         file, variable = re.findall(r"^# (\S+), as (\w+)", block.text)[0]

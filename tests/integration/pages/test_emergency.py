@@ -46,7 +46,7 @@ def may_promote_nobody(sentinel: Process) -> bool:
     return all(dict(zip(row[::2], row[1::2], strict=True))["slave-priority"] == "0" for row in rows)
 
 
-def test_a_dead_master_that_is_started_takes_the_newer_writes_from_its_replicas(deployment: Deployment) -> None:
+def test_restarting_dead_master_from_stale_rdb_erases_newer_writes_on_replicas(deployment: Deployment) -> None:
     master, replicas = deployment.master(), deployment.replicas()
     for sentinel in deployment.sentinels:
         sentinel.kill()
@@ -58,7 +58,7 @@ def test_a_dead_master_that_is_started_takes_the_newer_writes_from_its_replicas(
     )
 
 
-def test_the_last_sentinel_moves_a_dead_master_by_the_command_of_the_page(deployment: Deployment) -> None:
+def test_runbook_command_fails_over_dead_master_with_only_one_sentinel_left(deployment: Deployment) -> None:
     old, (last, *others) = deployment.master(), deployment.sentinels
     for sentinel in others:
         sentinel.kill()
@@ -78,7 +78,7 @@ def test_the_last_sentinel_moves_a_dead_master_by_the_command_of_the_page(deploy
     assert deployment.master().command("DBSIZE") == KEYS
 
 
-def test_a_dead_master_is_moved_by_hand(deployment: Deployment) -> None:
+def test_runbook_manual_promotion_replaces_dead_master_and_keeps_data(deployment: Deployment) -> None:
     moved = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")
     assert moved["outcome"] == "switched", "so the Sentinels have an epoch that they would tell each other"
     deployment.wait_ready()

@@ -38,7 +38,7 @@ def workspace() -> Iterator[Workspace]:
         yield own
 
 
-def test_password_refuses_to_lock_out_a_sentinel_that_has_its_own_user(workspace: Workspace) -> None:
+def test_password_play_refuses_when_sentinel_uses_its_own_acl_user(workspace: Workspace) -> None:
     with (
         Deployment(
             replicas=0,
@@ -91,7 +91,7 @@ def test_the_first_diff_compares_with_the_live_servers_and_hides_secrets(workspa
     "server",
     ["redis-7.0", *(pytest.param(it, marks=pytest.mark.exhaustive) for it in ("redis-6.0", "redis-8.2", "valkey-9.1"))],
 )
-def test_a_typo_is_refused_with_the_servers_own_error(server: str, workspace: Workspace) -> None:
+def test_invalid_setting_value_is_refused_with_server_error_message(server: str, workspace: Workspace) -> None:
     with Deployment(server, replicas=0, sentinels=1) as one:
         project = LocalExample(workspace, one)
         assert "WARNING: dir" not in project.run_tasks("redis-1", "review.yml")
@@ -100,7 +100,9 @@ def test_a_typo_is_refused_with_the_servers_own_error(server: str, workspace: Wo
 
 
 @pytest.mark.parametrize("server", ["redis-8.0", pytest.param("redis-8.2", marks=pytest.mark.exhaustive)])
-def test_redis_8_refuses_an_unknown_name_and_leaves_the_running_node_alone(server: str, workspace: Workspace) -> None:
+def test_unknown_setting_on_redis_8_is_refused_without_disturbing_running_node(
+    server: str, workspace: Workspace
+) -> None:
     socket_file, pid_file = workspace.folder / "socket", workspace.folder / "pid"
     lines = [f"unixsocket {socket_file}", f"pidfile {pid_file}"]
     with Deployment(server, replicas=0, sentinels=1, node_config=lines) as one:
@@ -125,7 +127,9 @@ def test_a_failed_restart_shows_the_servers_own_error(workspace: Workspace) -> N
 
 
 @pytest.mark.parametrize(("is_prepared", "keys"), [(True, 1000), (False, 0)])
-def test_a_node_keeps_its_data_when_appendonly_is_turned_on(is_prepared: bool, keys: int, workspace: Workspace) -> None:
+def test_enabling_appendonly_keeps_data_only_with_enable_aof_tasks(
+    is_prepared: bool, keys: int, workspace: Workspace
+) -> None:
     with Deployment(replicas=0, sentinels=1) as one:
         node = one.master()
         node.command("DEBUG", "POPULATE", 1000)
@@ -141,7 +145,7 @@ def test_a_node_keeps_its_data_when_appendonly_is_turned_on(is_prepared: bool, k
 
 
 @pytest.mark.parametrize("auth_clients", [False, pytest.param(True, marks=pytest.mark.exhaustive)])
-def test_a_certificate_must_be_valid_for_clients_only_if_the_servers_ask_for_one(
+def test_server_only_certificate_is_refused_only_with_tls_auth_clients(
     auth_clients: bool, workspace: Workspace, tmp_path: Path
 ) -> None:
     request = (
@@ -160,7 +164,7 @@ def test_a_certificate_must_be_valid_for_clients_only_if_the_servers_ask_for_one
 @pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize("source", ["examples", "tests/lab/releases/example_1_2_0"])
-def test_configure_resumes_when_other_hosts_are_due(source: str, workspace: Workspace) -> None:
+def test_configure_play_resumes_after_failure_and_restarts_each_host_once(source: str, workspace: Workspace) -> None:
     """Users have copied the example of release 1.2.0, which edits the state file. Never update our copy of it."""
     with (
         Deployment(host=HOSTS, down_after_ms=30_000) as three,
@@ -183,7 +187,7 @@ def test_configure_resumes_when_other_hosts_are_due(source: str, workspace: Work
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(1800)
-def test_certificate_loses_no_write_and_restarts_each_host_once(workspace: Workspace, tmp_path: Path) -> None:
+def test_certificate_play_restarts_each_host_once_without_losing_writes(workspace: Workspace, tmp_path: Path) -> None:
     tls = make_certificates(tmp_path, HOSTS, auth_clients=False)
     given = {"tls_folder": str(tmp_path), "redis_ha_tls": True, "redis_ha_ca_certs": str(tls.ca)}
     access = Access(tls=True, ca_certs=str(tls.ca))

@@ -18,7 +18,7 @@ from lab.runners.manual_pages import documented_command
 
 @pytest.mark.timed
 @pytest.mark.exhaustive
-def test_some_of_the_integration_tests(tmp_path: Path) -> None:
+def test_documented_make_command_runs_small_subset_of_integration_tests(tmp_path: Path) -> None:
     find_server("redis-7.0")
     # The pytest that the command starts must not inherit the variables of the pytest that runs this test.
     inherited = {name: value for name, value in environment_of_make().items() if not name.startswith("PYTEST_")}

@@ -94,7 +94,7 @@ def port_of(server: dict[str, Any]) -> int:
     return int(server["address"].rpartition(":")[2])
 
 
-def test_the_deployment_is_as_the_page_shows_it(lab: dict[str, Any]) -> None:
+def test_make_lab_starts_servers_shown_in_tutorial(lab: dict[str, Any]) -> None:
     (text,) = (block.text for block in BLOCKS if block.language == "text" and "Ctrl-C" in block.text)
     shown = re.findall(r"^ +(?:mymaster +)?(master|replica|sentinel) +127\.0\.0\.1:(\d+)$", text, re.MULTILINE)
     nodes = [(node["role"].replace("slave", "replica"), port_of(node)) for node in lab["masters"]["mymaster"]]
@@ -102,7 +102,7 @@ def test_the_deployment_is_as_the_page_shows_it(lab: dict[str, Any]) -> None:
     assert [(role, int(port) - FIRST_PORT + lab["first_port"]) for role, port in shown] == real
 
 
-def test_each_step_does_what_the_page_says(lab: dict[str, Any], shown: list[tuple[CodeBlock, str]]) -> None:
+def test_tutorial_commands_return_documented_results(lab: dict[str, Any], shown: list[tuple[CodeBlock, str]]) -> None:
     first = {"host": "127.0.0.1", "port": lab["first_port"]}
     _exports, status, rehearsed, moved, back, again = (output for _block, output in shown)
     assert f"127.0.0.1:{lab['first_port'] + 2}" in status
@@ -116,7 +116,7 @@ def test_each_step_does_what_the_page_says(lab: dict[str, Any], shown: list[tupl
     assert (unchanged["outcome"], unchanged["changed"]) == ("unchanged", False)
 
 
-def test_the_page_names_fields_that_the_result_has(shown: list[tuple[CodeBlock, str]]) -> None:
+def test_result_fields_named_in_tutorial_exist(shown: list[tuple[CodeBlock, str]]) -> None:
     (result,) = read_results(shown[3][1])
     fields = re.findall(r"^\| `(\w+)` \|", (CHECKOUT / PAGE).read_text(), re.MULTILINE)
     assert len(fields) > 3

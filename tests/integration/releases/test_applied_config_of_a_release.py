@@ -14,5 +14,5 @@ from lab.runners.playbooks import Workspace
 
 @pytest.mark.parametrize("release", releases_with_distinct_file("redis.conf.applied"))
 @pytest.mark.ci
-def test_the_same_settings_give_the_same_file(release: str, workspace: Workspace) -> None:
+def test_example_renders_same_redis_conf_as_earlier_releases(release: str, workspace: Workspace) -> None:
     assert render_applied_config(CHECKOUT, workspace) == read_recorded_file(release, "redis.conf.applied")

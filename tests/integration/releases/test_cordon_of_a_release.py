@@ -17,7 +17,7 @@ from lab.servers.replica_priority import priority
 
 @pytest.mark.parametrize("release", releases_with_distinct_file("cordon.json"))
 @pytest.mark.ci
-def test_it_holds_and_is_lifted(release: str) -> None:
+def test_cordon_set_by_earlier_release_is_honored_and_can_be_lifted(release: str) -> None:
     stored = json.loads(read_recorded_file(release, "cordon.json"))
     with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:
         deployment.ask_every_second()
@@ -36,7 +36,7 @@ def test_it_holds_and_is_lifted(release: str) -> None:
 
 @pytest.mark.parametrize("release", releases_with_distinct_file("cordon-unsaved.json"))
 @pytest.mark.ci
-def test_an_unsaved_one_is_saved_later(release: str) -> None:
+def test_unsaved_cordon_of_earlier_release_is_saved_to_config_by_rerun(release: str) -> None:
     stored = json.loads(read_recorded_file(release, "cordon-unsaved.json"))
     with Deployment(host=HOSTS, replicas=2, sentinels=1, down_after_ms=10_000) as deployment:
         deployment.ask_every_second()

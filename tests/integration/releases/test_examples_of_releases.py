@@ -39,7 +39,7 @@ def ran(deployment: Deployment, workspace: Workspace) -> PlaybookRun:
 
 @pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.ci
-def test_the_examples_of_modules_and_roles_run_and_return_what_they_did(release: str, ran: PlaybookRun) -> None:
+def test_examples_of_earlier_releases_still_run_and_keep_all_result_keys(release: str, ran: PlaybookRun) -> None:
     assert ran.succeeded, ran.stdout[-4000:]
     assert sorted(read_names(release, "results.txt") - result_keys(ran)) == []
 
@@ -59,7 +59,7 @@ def lead_back(deployment: Deployment) -> None:
 
 @pytest.mark.parametrize("command", COMMANDS)
 @pytest.mark.exhaustive
-def test_a_command_that_the_pages_no_longer_show_runs(
+def test_commands_documented_only_in_earlier_releases_still_work(
     command: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     lead_back(deployment)
@@ -74,7 +74,7 @@ def test_a_command_that_the_pages_no_longer_show_runs(
 
 
 @pytest.mark.exhaustive
-def test_health_info_takes_the_defaults_of_its_group_and_runs_in_the_background(
+def test_health_info_supports_group_module_defaults_and_async(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     lead_back(deployment)

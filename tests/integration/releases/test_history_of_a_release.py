@@ -16,7 +16,7 @@ from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.exhaustive
-def test_a_torn_line_hides_no_other_and_does_not_swallow_the_next(workspace: Workspace, tmp_path: Path) -> None:
+def test_old_history_file_with_truncated_line_can_be_read_and_appended_to(workspace: Workspace, tmp_path: Path) -> None:
     path = tmp_path / "moves.jsonl"
     path.write_text(read_recorded_file("1d81442", "history.jsonl")[:-40], encoding="utf-8-sig", newline="\r\n")
     quick = {f"failover_{part}": False for part in ("precheck", "postcheck", "report")}
@@ -37,5 +37,5 @@ def test_a_torn_line_hides_no_other_and_does_not_swallow_the_next(workspace: Wor
 
 
 @pytest.mark.exhaustive
-def test_without_a_file_the_playbook_says_what_is_missing(workspace: Workspace) -> None:
+def test_history_playbook_reports_missing_history_file_option(workspace: Workspace) -> None:
     assert "no file is named" in workspace.run("history.yml", {}).message

@@ -45,7 +45,7 @@ def servers():
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=MARKS.get(name, pytest.mark.exhaustive)) for name in FURTHER]
 )
-def test_a_play_ends_as_on_the_releases(servers, name):
+def test_user_play_has_same_outcome_as_on_earlier_releases(servers, name):
     if name.startswith("a key beside") and tuple(map(int, __version__.split(".")[:2])) < (2, 19):
         pytest.skip("this ansible-core takes the whole dictionary for undefined")
     with CASES[name].site(*servers) as site:
@@ -54,7 +54,7 @@ def test_a_play_ends_as_on_the_releases(servers, name):
 
 
 @pytest.mark.ci
-def test_every_play_is_recorded_of_the_last_release_and_of_those_before():
+def test_outcomes_of_all_compatibility_plays_are_recorded_for_past_releases():
     """If this fails, run `tests/tools/record.py RELEASE --plays NAME`."""
     assert LAST_RELEASE in releases_with_file("plays.json")
     assert recorded_play_names(LAST_RELEASE) == list(CASES)
@@ -63,6 +63,6 @@ def test_every_play_is_recorded_of_the_last_release_and_of_those_before():
 
 
 @pytest.mark.ci
-def test_every_listed_difference_has_its_upgrade_step():
+def test_every_allowed_behavior_change_is_documented_as_upgrade_step_or_bug_fix():
     assert [step.words for step in STEPS if step.words not in upgrade_steps(step.release)] == []
     assert [fix.words for fix in FIXES if fix.words not in bug_fixes(fix.release)] == []

@@ -177,7 +177,7 @@ def run(set_up, collections):
 
 
 @pytest.mark.parametrize("name", SET_UPS)
-def test_a_set_up_ends_as_on_the_last_release_and_shows_no_foreign_value(name, released):
+def test_user_setup_behaves_as_on_last_release_and_leaks_no_unrelated_variables(name, released):
     set_up = SET_UPS[name]
     before, output, _leaks, _changed = run(set_up, released)
     assert (before["status"], before["master"]) == (set_up.status, set_up.master), output

@@ -206,7 +206,9 @@ def looks_wrong(page: Page) -> list[str]:
 
 @pytest.mark.parametrize("width", sorted({width for width, _scheme in VIEWS}))
 @pytest.mark.parametrize("shape", PAGES)
-def test_a_page_is_quiet_whole_and_readable(window: Visit, site: Site, shape: str, width: int) -> None:
+def test_report_renders_legibly_without_console_errors_or_external_requests(
+    window: Visit, site: Site, shape: str, width: int
+) -> None:
     made = shape_pages(shape)
     assert len(made.html.encode()) < 300_000
     seen = visit(window, site, made.html, width)
@@ -227,7 +229,7 @@ def test_a_page_is_quiet_whole_and_readable(window: Visit, site: Site, shape: st
     assert seen.complaints == []
 
 
-def test_what_is_wrong_on_a_page_is_found(window: Visit, site: Site) -> None:
+def test_layout_checks_detect_faint_overlapping_and_clipped_text(window: Visit, site: Site) -> None:
     """The measurements that other tests rely on find a faint text, two overlapping texts, a text with a line through it, and a text outside."""
     page = """<!DOCTYPE html><body style="background: #fff"><p style="color: #999">faint</p>
         <svg class="picture" viewBox="0 0 100 100" width="100" height="100"><path d="M0 15H100" stroke="#000"/>
@@ -239,7 +241,7 @@ def test_what_is_wrong_on_a_page_is_found(window: Visit, site: Site) -> None:
 
 
 @pytest.mark.exhaustive
-def test_pictures_of_a_report_are_taken(tmp_path: Path) -> None:
+def test_screenshot_tool_captures_report_in_every_view(tmp_path: Path) -> None:
     browser_program()
     folder = tmp_path / "pictures"
     done = subprocess.run([sys.executable, "-m", "lab.screenshots", folder, "refused"], capture_output=True, check=True)
@@ -250,14 +252,14 @@ def test_pictures_of_a_report_are_taken(tmp_path: Path) -> None:
 
 
 @pytest.mark.exhaustive
-def test_the_picture_of_a_real_move_is_taken(tmp_path: Path) -> None:
+def test_screenshot_tool_captures_report_of_real_switchover(tmp_path: Path) -> None:
     browser_program()
     picture = tmp_path / "report.png"
     subprocess.run([sys.executable, "-m", "lab.screenshots", "--real", picture], check=True)
     assert 50_000 < picture.stat().st_size < 130_000
 
 
-def test_the_picture_fits_the_page(window: Visit, site: Site) -> None:
+def test_report_shows_narrow_diagram_on_phone_and_wide_diagrams_on_desktop(window: Visit, site: Site) -> None:
     """A phone gets a picture of its own, and a list instead of the diagram."""
     for width, shown in ((PHONE, ["picture narrow"]), (SCREEN, ["picture wide", "picture wide"])):
         seen = visit(window, site, shape_pages("switched").html, width)
@@ -266,7 +268,7 @@ def test_the_picture_fits_the_page(window: Visit, site: Site) -> None:
         assert seen.page.locator("ol.talk").is_visible() is (width == PHONE)
 
 
-def test_patterns_are_drawn_where_the_wide_picture_is_hidden(window: Visit, site: Site) -> None:
+def test_svg_patterns_are_not_defined_inside_diagram_hidden_on_phone(window: Visit, site: Site) -> None:
     """No pattern or symbol may be defined in a hidden picture. Chromium would paint nothing where it is used."""
     seen = visit(window, site, shape_pages("plain").html, PHONE)
     hidden = """() => [...document.querySelectorAll('pattern, symbol')].filter(
@@ -274,7 +276,7 @@ def test_patterns_are_drawn_where_the_wide_picture_is_hidden(window: Visit, site
     assert seen.page.evaluate(hidden) == []
 
 
-def test_every_event_is_behind_a_click(window: Visit, site: Site) -> None:
+def test_event_table_lists_all_events_and_expands_on_click(window: Visit, site: Site) -> None:
     seen = visit(window, site, shape_pages("switched").html, 1280)
     events = seen.page.locator("table.events tbody tr")
     assert events.count() == len(SWITCHED["timeline"])
@@ -289,7 +291,9 @@ MOST_PAPER = {"crowded": 6, "hostile": 12, "long_names": 6}
 
 @pytest.mark.parametrize("shape", PAGES)
 @pytest.mark.exhaustive
-def test_paper(window: Visit, site: Site, tmp_path: Path, shape: str) -> None:
+def test_report_prints_legibly_on_white_a4_within_page_limit(
+    window: Visit, site: Site, tmp_path: Path, shape: str
+) -> None:
     most = MOST_PAPER.get(shape, 2 if 'class="picture' not in shape_pages(shape).html else 5)
     seen = visit(window, site, shape_pages(shape).html, PAPER, "dark")
     paper = tmp_path / f"{shape}.pdf"
@@ -321,7 +325,7 @@ def participants(diagram: str) -> list[str]:
 
 
 @pytest.mark.parametrize("shape", [shape for shape in SHAPES if "```mermaid" in shape_pages(shape).markdown])
-def test_mermaid_draws_the_diagrams(canvas: Visit, shape: str) -> None:
+def test_mermaid_diagrams_of_markdown_report_render_without_errors(canvas: Visit, shape: str) -> None:
     diagrams = re.findall(r"^```mermaid\n(.*?)^```$", shape_pages(shape).markdown, re.DOTALL | re.MULTILINE)
     assert [diagram.split()[0] for diagram in diagrams] == ["stateDiagram-v2", "sequenceDiagram"]
     for diagram in diagrams:

@@ -155,7 +155,7 @@ def play(folder: Path, playbook: str, *words: str, **variables: Any) -> Play:
 
 @pytest.mark.timeout(1200)
 @pytest.mark.exhaustive
-def test_real_runs_are_reported(tmp_path: Path) -> None:
+def test_reports_of_real_runs_show_outcome_and_contain_no_password(tmp_path: Path) -> None:
     with Deployment(
         node_config=[f"requirepass {PASSWORD}", f"masterauth {PASSWORD}"],
         sentinel_master_config=[f"sentinel auth-pass {{name}} {PASSWORD}"],
@@ -210,7 +210,7 @@ def test_in_check_mode_the_report_on_a_plan_is_written(tmp_path: Path) -> None:
 
 
 @pytest.mark.exhaustive
-def test_who_runs_ansible_is_in_the_report(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_report_names_operator_from_variable_or_login_user(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("USER", "rita")
     options = {"report_result": {"outcome": "refused"}, "report_master_name": "orders", "report_formats": ["html"]}
     assert play(tmp_path, REPORT, **options, report_name="user").passed
@@ -223,14 +223,14 @@ def test_who_runs_ansible_is_in_the_report(tmp_path: Path, monkeypatch: pytest.M
 
 
 @pytest.mark.exhaustive
-def test_each_host_has_a_report_of_its_own_though_the_masters_have_one_name(tmp_path: Path) -> None:
+def test_hosts_with_same_master_name_get_separate_reports_without_run_once(tmp_path: Path) -> None:
     options = {"report_result": {"outcome": "refused"}, "report_master_name": "orders", "report_formats": ["html"]}
     assert play(tmp_path, REPORT, **options, report_run_once=False).passed
     names = sorted(re.sub(r"\d{8}T\d{6}Z", "TIME", path.name) for path in (tmp_path / "reports").iterdir())
     assert names == ["orders-one.invalid-TIME.html", "orders-two.invalid-TIME.html"]
 
 
-def test_hostile_names_make_harmless_files(tmp_path: Path) -> None:
+def test_unsafe_report_names_are_sanitized_in_file_names(tmp_path: Path) -> None:
     names = ["../../../etc/<script>x{{ 7 * 7 }}", "日本"]
     hostile = [{"__ansible_unsafe": name} for name in names]
     ended = play(tmp_path, REPORTS_BY_NAME, report_result={"outcome": "refused"}, names=hostile)
@@ -242,7 +242,7 @@ def test_hostile_names_make_harmless_files(tmp_path: Path) -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_result_is_demanded(tmp_path: Path) -> None:
+def test_report_role_requires_result_and_master_name(tmp_path: Path) -> None:
     ended = play(tmp_path, REPORT)
     assert not ended.passed
     assert "missing required arguments: report_master_name, report_result" in ended.output

@@ -16,7 +16,7 @@ PROJECT = Path(__file__).parent / "project"
 
 
 @pytest.mark.exhaustive
-def test_nothing_is_moved_wherever_the_keyword_stands(workspace: Workspace) -> None:
+def test_check_mode_keyword_on_play_role_block_or_import_prevents_switchover(workspace: Workspace) -> None:
     with Deployment(replicas=1, host=("127.0.0.2", "127.0.0.3")) as deployment:
         old = deployment.master()
         given = {

@@ -29,7 +29,7 @@ PLAY = """
 """
 
 
-def test_only_what_is_set_reaches_the_modules_and_text_stays_text(workspace, tmp_path):
+def test_connection_options_lookup_omits_unset_values_and_preserves_strings(workspace, tmp_path):
     (tmp_path / "show.yml").write_text(PLAY)
     run = workspace.run("show.yml", {}, project=tmp_path)
     assert "redis_ha_sentinels is set, but 'not_defined' in it is undefined" in run.message

@@ -30,7 +30,9 @@ def two_hosts() -> Iterator[Deployment]:
 
 
 @pytest.mark.exhaustive
-def test_check_mode_shows_who_would_go_where_and_then_they_go(two_hosts: Deployment, workspace: Workspace) -> None:
+def test_drain_playbook_plans_in_check_mode_then_switches_masters_and_exports_result(
+    two_hosts: Deployment, workspace: Workspace
+) -> None:
     answers = {"sentinels": ",".join(two_hosts.sentinel_addresses), "drain_hosts": A}
     old = {name: two_hosts.master(name).address for name in NAMES}
     planned = workspace.run("drain.yml", answers, check=True)
@@ -63,7 +65,7 @@ def test_check_mode_shows_who_would_go_where_and_then_they_go(two_hosts: Deploym
 
 
 @pytest.mark.exhaustive
-def test_a_master_that_is_left_fails_the_play(two_hosts: Deployment, workspace: Workspace) -> None:
+def test_drain_playbook_fails_when_masters_remain_on_host(two_hosts: Deployment, workspace: Workspace) -> None:
     run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": f"{A},{B}"})
     assert run.status == "failed"
     assert "refused" in run.message
@@ -73,14 +75,16 @@ def test_a_master_that_is_left_fails_the_play(two_hosts: Deployment, workspace: 
 
 
 @pytest.mark.exhaustive
-def test_a_host_that_nobody_has_stops_it(two_hosts: Deployment, workspace: Workspace) -> None:
+def test_drain_playbook_fails_for_unknown_host(two_hosts: Deployment, workspace: Workspace) -> None:
     run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": "127.0.0.77"})
     assert run.status == "failed"
     assert "no server is on 127.0.0.77" in run.message
 
 
 @pytest.mark.exhaustive
-def test_an_option_of_the_move_is_given_by_its_own_name(two_hosts: Deployment, workspace: Workspace) -> None:
+def test_drain_and_fleet_playbooks_honor_unprefixed_not_after_deadline(
+    two_hosts: Deployment, workspace: Workspace
+) -> None:
     """`not_after` is past, so nothing is moved. Each deployment of a fleet takes the same options."""
     old, sentinels = {name: two_hosts.master(name) for name in NAMES}, ",".join(two_hosts.sentinel_addresses)
     given = {"drain_hosts": old[NAMES[0]].host, "not_after": "2020-01-01T00:00:00Z"}
@@ -94,7 +98,7 @@ def test_an_option_of_the_move_is_given_by_its_own_name(two_hosts: Deployment, w
 
 
 @pytest.mark.exhaustive
-def test_masters_go_back_while_a_sentinel_is_down_if_that_is_accepted(
+def test_failback_with_sentinel_down_requires_lowered_min_sentinels(
     two_hosts: Deployment, workspace: Workspace
 ) -> None:
     places = {name: two_hosts.replicas(name)[0].address for name in NAMES}
@@ -127,7 +131,7 @@ END = """\
 
 
 @pytest.mark.exhaustive
-def test_a_maintenance_whose_masters_cannot_be_given_back_is_handed_on_all_the_same(
+def test_rolling_maintenance_exports_result_even_when_failback_fails(
     two_hosts: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     state = Record(
@@ -147,7 +151,7 @@ def test_a_maintenance_whose_masters_cannot_be_given_back_is_handed_on_all_the_s
 
 
 @pytest.mark.exhaustive
-def test_where_the_host_of_the_module_was_lost_it_is_said_what_to_do(
+def test_drain_advises_rerun_when_delegate_host_is_lost(
     two_hosts: Deployment, workspace: Workspace, losing_host: str
 ) -> None:
     host = two_hosts.master(NAMES[0]).host
@@ -160,7 +164,7 @@ def test_where_the_host_of_the_module_was_lost_it_is_said_what_to_do(
 
 @pytest.mark.timed
 @pytest.mark.exhaustive
-def test_a_run_of_which_the_module_was_killed_is_run_again_and_loses_nothing(
+def test_rerun_finishes_drain_killed_at_promotion_without_losing_writes(
     two_hosts: Deployment, workspace: Workspace
 ) -> None:
     """The module is killed at the first promotion, before the other Sentinels have been told. That is the worst moment."""

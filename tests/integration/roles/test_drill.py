@@ -64,7 +64,7 @@ def drill_as_typed(workspace: Workspace, deployment: Deployment, master: Process
 
 
 @pytest.mark.ci
-def test_it_times_every_part_and_gives_everything_back(
+def test_drill_times_each_sentinel_failover_phase_and_fails_back(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     old = deployment.master()
@@ -123,9 +123,7 @@ def test_the_write_pause_includes_the_wait_for_min_replicas_to_write(workspace: 
 
 
 @pytest.mark.exhaustive
-def test_a_job_of_awx_refuses_a_deployment_that_nobody_allowed_to_be_hurt(
-    deployment: Deployment, workspace: Workspace
-) -> None:
+def test_awx_drill_job_refuses_without_drill_allowed(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     answers = survey_answers(
         "drill",
@@ -144,7 +142,7 @@ def test_a_job_of_awx_refuses_a_deployment_that_nobody_allowed_to_be_hurt(
 
 
 @pytest.mark.exhaustive
-def test_a_master_that_does_not_stop_is_started_all_the_same_and_named(
+def test_drill_fails_and_still_runs_start_command_when_master_does_not_stop(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     old = deployment.master()
@@ -157,7 +155,7 @@ def test_a_master_that_does_not_stop_is_started_all_the_same_and_named(
 
 
 @pytest.mark.exhaustive
-def test_the_master_goes_back_while_a_sentinel_is_down_if_that_is_accepted(
+def test_drill_fails_back_with_sentinel_down_when_min_sentinels_allows(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     old, down = deployment.master(), deployment.sentinels[2]
@@ -181,7 +179,7 @@ exec sh -c "$command"
 
 
 @pytest.mark.exhaustive
-def test_where_the_host_is_lost_with_its_master_both_commands_are_told_that_are_left_to_run(
+def test_drill_gives_restart_and_failback_commands_when_master_host_becomes_unreachable(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     old, lost, ssh = deployment.master(), tmp_path / "lost", tmp_path / "ssh"
@@ -222,7 +220,7 @@ sh -c "$command" || exit
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("what", ["delegate", "connection of the stop command"])
-def test_the_master_is_started_again_and_the_run_reports_whatever_is_lost(what, workspace, tmp_path):
+def test_drill_restarts_master_and_reports_after_losing_ssh_connection(what, workspace, tmp_path):
     lost, started, ssh = tmp_path / "lost", tmp_path / "started", tmp_path / "ssh"
     ssh.write_text((SSH if what == "delegate" else SSH_THAT_BREAKS_ONCE).format(lost=lost))
     ssh.chmod(0o755)
@@ -252,7 +250,7 @@ def test_the_master_is_started_again_and_the_run_reports_whatever_is_lost(what, 
 
 
 @pytest.mark.exhaustive
-def test_a_delegate_lost_after_the_precheck_stops_nothing_and_the_run_reports(deployment, workspace, tmp_path):
+def test_drill_fails_without_stopping_master_when_delegate_is_lost_after_precheck(deployment, workspace, tmp_path):
     history, touched, ssh = tmp_path / "history", tmp_path / "touched", tmp_path / "ssh"
     # The role writes the history's pending file between the pre-check and the drill's first step.
     ssh.write_text(SSH.format(lost=f"{tmp_path}/.*.pending"))

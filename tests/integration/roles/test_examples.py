@@ -52,7 +52,7 @@ def wanted(deployment: Deployment, **more: Any) -> dict[str, Any]:
 
 
 @pytest.mark.exhaustive
-def test_alerts_are_silenced_before_the_move_and_come_back_however_it_ends(
+def test_example_hooks_create_alertmanager_silence_and_remove_it_on_success_or_failure(
     deployment: Deployment, workspace: Workspace, tmp_path: Path, alertmanager: tuple[str, list[tuple[str, str, Any]]]
 ) -> None:
     url, asked = alertmanager
@@ -82,7 +82,7 @@ def test_alerts_are_silenced_before_the_move_and_come_back_however_it_ends(
 
 
 @pytest.mark.exhaustive
-def test_the_figures_of_a_run_are_there_for_node_exporter(
+def test_example_hook_writes_switchover_metrics_for_node_exporter(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     before_s = int(time.time())

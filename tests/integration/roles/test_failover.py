@@ -65,7 +65,7 @@ def command_line(workspace: Workspace, variables: dict[str, Any]) -> list[str]:
 
 
 @pytest.mark.smoke
-def test_the_playbook_moves_the_master_and_shows_as_little_as_it_can(deployment: Deployment) -> None:
+def test_playbook_switches_master_with_concise_output(deployment: Deployment) -> None:
     with Workspace(pipelining=False) as workspace:
         move_and_show(deployment, workspace)
 
@@ -119,7 +119,7 @@ def patient_sentinels(deployment: Deployment) -> Iterator[None]:
     [(TRIGGER, "switched"), pytest.param(FAREWELL, "unchanged", marks=pytest.mark.exhaustive)],
     ids=["before the trigger", "after the promotion"],
 )
-def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_move_it_again(
+def test_role_retries_killed_module_once_without_second_switchover(
     moment: str, outcome: str, deployment: Deployment, workspace: Workspace
 ) -> None:
     old = deployment.master()
@@ -150,7 +150,7 @@ def test_a_module_that_was_killed_is_run_once_more_which_finishes_and_does_not_m
 
 
 @pytest.mark.exhaustive
-def test_a_master_that_is_at_another_node_after_an_interruption_is_no_success(
+def test_retry_after_interruption_fails_when_master_is_not_requested_target(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     target, elsewhere = deployment.replicas()
@@ -175,7 +175,7 @@ def test_a_master_that_is_at_another_node_after_an_interruption_is_no_success(
 
 
 @pytest.mark.exhaustive
-def test_a_module_whose_host_was_lost_is_run_once_more(
+def test_role_retries_switchover_once_after_losing_delegate_host(
     deployment: Deployment, workspace: Workspace, losing_host: str
 ) -> None:
     old = deployment.master()
@@ -198,7 +198,7 @@ HOST = "localhost"
 
 @pytest.mark.parametrize("killed", [False, True], ids=["to its end", "killed"])
 @pytest.mark.exhaustive
-def test_the_truth_is_told_where_ansible_masks_every_address(
+def test_result_stays_correct_when_ansible_masks_hostname_equal_to_password(
     killed: bool, masked: Deployment, workspace: Workspace
 ) -> None:
     old = masked.master()
@@ -281,7 +281,7 @@ def nobody() -> Iterator[tuple[str, list[object]]]:
 
 
 @pytest.mark.exhaustive
-def test_names_that_nobody_knows_are_refused_all_at_once_before_any_server_is_asked(
+def test_misspelled_variables_are_all_refused_before_contacting_any_server(
     nobody: tuple[str, list[object]], workspace: Workspace
 ) -> None:
     address, asked = nobody
@@ -294,7 +294,7 @@ def test_names_that_nobody_knows_are_refused_all_at_once_before_any_server_is_as
 
 
 @pytest.mark.exhaustive
-def test_names_in_the_inventory_are_looked_at_as_well_and_can_be_declared_somebody_elses(
+def test_unknown_prefixed_inventory_variable_is_refused_unless_allowlisted(
     nobody: tuple[str, list[object]], workspace: Workspace
 ) -> None:
     address, asked = nobody
@@ -312,7 +312,9 @@ def test_names_in_the_inventory_are_looked_at_as_well_and_can_be_declared_somebo
 
 
 @pytest.mark.exhaustive
-def test_moves_are_on_record_and_shown_as_a_table(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+def test_switchovers_and_refusals_are_recorded_and_shown_by_history_playbook(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
     """A relative path begins in the folder in which Ansible was started."""
     record = "moves.jsonl"
     old = deployment.master()
@@ -335,7 +337,7 @@ def test_moves_are_on_record_and_shown_as_a_table(deployment: Deployment, worksp
 
 
 @pytest.mark.exhaustive
-def test_check_mode_plans_and_reports_the_plan(deployment: Deployment, workspace: Workspace) -> None:
+def test_check_mode_reports_plan_without_switchover_or_hooks(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", {**answers(deployment), **handlers()}, check=True)
     assert run.succeeded, run.stdout
@@ -348,7 +350,9 @@ def test_check_mode_plans_and_reports_the_plan(deployment: Deployment, workspace
 
 
 @pytest.mark.exhaustive
-def test_hooks_find_plan_result_and_report(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+def test_hooks_can_read_plan_result_and_report_path(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
     """Run the example of docs/guides/maintenance-window.md, with a file of the folder `project` for each task file that it names."""
     old = deployment.master()
     (window,) = (block.text for block in code_blocks() if block.text.startswith("# window.yml\n"))
@@ -366,7 +370,7 @@ def test_hooks_find_plan_result_and_report(deployment: Deployment, workspace: Wo
 
 
 @pytest.mark.exhaustive
-def test_hooks_before_can_speak_against_it(deployment: Deployment, workspace: Workspace) -> None:
+def test_failing_before_hook_vetoes_switchover(deployment: Deployment, workspace: Workspace) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", {**answers(deployment), **handlers(veto=True), "failover_precheck": False})
     assert run.status == "failed"
@@ -380,7 +384,7 @@ def test_hooks_before_can_speak_against_it(deployment: Deployment, workspace: Wo
 
 
 @pytest.mark.exhaustive
-def test_after_a_failed_check_somebody_is_called_though_the_history_cannot_be_written(
+def test_failure_hook_runs_after_failed_postcheck_even_if_history_is_unwritable(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     for node in deployment.nodes():
@@ -402,7 +406,7 @@ def test_after_a_failed_check_somebody_is_called_though_the_history_cannot_be_wr
 
 
 @pytest.mark.exhaustive
-def test_a_tasks_file_that_ansible_cannot_read_ends_the_run_before_the_move(
+def test_invalid_hook_file_fails_run_before_switchover(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     old = deployment.master()
@@ -417,7 +421,9 @@ def test_a_tasks_file_that_ansible_cannot_read_ends_the_run_before_the_move(
 
 
 @pytest.mark.smoke
-def test_a_failed_precheck_ends_it_and_is_reported(deployment: Deployment, workspace: Workspace) -> None:
+def test_failed_precheck_prevents_switchover_and_appears_in_report(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     old = deployment.master()
     run = workspace.run("failover.yml", answers(deployment, precheck_min_fit_replicas=3, precheck_patience=0))
     assert run.status == "failed"
@@ -432,14 +438,16 @@ def test_a_failed_precheck_ends_it_and_is_reported(deployment: Deployment, works
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("precheck", [True, False])
-def test_a_misspelt_name_fails_once_with_the_names_that_exist(deployment, workspace, precheck):
+def test_misspelled_master_name_gives_one_error_listing_known_names(deployment, workspace, precheck):
     run = workspace.run("failover.yml", answers(deployment, failover_precheck=precheck) | {"master_name": "mymastr"})
     assert (run.status, summary(run)["error"], "'mymaster'" in run.message) == ("failed", "master_unknown", True)
     assert run.stdout.count("Use a name that exists") <= 2
 
 
 @pytest.mark.exhaustive
-def test_a_plan_that_is_refused_before_a_hook_fails_once(deployment: Deployment, workspace: Workspace) -> None:
+def test_refused_plan_gives_one_error_when_before_hook_is_configured(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     given = answers(deployment, expected_master=deployment.replicas()[0].address)
     run = workspace.run("failover.yml", {**given, "failover_before_tasks": str(PROJECT / "before.yml")})
     assert (summary(run)["error"], "as expected" in run.message) == ("expected_master_mismatch", True)
@@ -468,7 +476,9 @@ def test_a_check_that_was_waived_is_no_problem_in_the_report(deployment: Deploym
 
 
 @pytest.mark.exhaustive
-def test_it_fails_with_the_message_of_the_module(deployment: Deployment, workspace: Workspace) -> None:
+def test_playbook_fails_with_module_message_when_switchover_is_refused(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     old, other = deployment.master(), deployment.replicas()[0]
     run = workspace.run("failover.yml", answers(deployment, expected_master=other.address, failover_precheck=False))
     assert run.status == "failed"
@@ -481,7 +491,7 @@ def test_it_fails_with_the_message_of_the_module(deployment: Deployment, workspa
 
 
 @pytest.mark.exhaustive
-def test_a_replica_killed_half_way_is_named_with_what_to_do(deployment: Deployment, workspace: Workspace) -> None:
+def test_replica_killed_during_switchover_is_reported_with_remedy(deployment: Deployment, workspace: Workspace) -> None:
     target, victim = deployment.replicas()
     wanted = answers(
         deployment,
@@ -541,7 +551,7 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
 
 
 @pytest.mark.exhaustive
-def test_hosts_that_stand_for_deployments_of_their_own_are_moved_in_parallel(workspace: Workspace) -> None:
+def test_each_host_switches_its_own_master_when_run_once_is_false(workspace: Workspace) -> None:
     names = ("orders", "carts")
     with Deployment(masters=names, replicas=1, down_after_ms=2000) as deployment:
         old = {name: deployment.master(name) for name in names}
@@ -574,7 +584,9 @@ class TestConfirmation:
 
     @pytest.mark.parametrize("word", ["yes", "no"])
     @pytest.mark.exhaustive
-    def test_only_yes_moves_it(self, word: str, deployment: Deployment, workspace: Workspace) -> None:
+    def test_confirmation_prompt_allows_switchover_only_on_yes(
+        self, word: str, deployment: Deployment, workspace: Workspace
+    ) -> None:
         deployment.wait_ready()
         old, replicas = deployment.master(), deployment.replicas()
         program, *words = self.command(deployment, workspace)
@@ -600,7 +612,9 @@ class TestConfirmation:
             assert "Not confirmed. Nothing was changed." in (terminal.before or "")
 
     @pytest.mark.exhaustive
-    def test_without_a_terminal_nothing_is_moved(self, deployment: Deployment, workspace: Workspace) -> None:
+    def test_confirmation_without_terminal_refuses_switchover(
+        self, deployment: Deployment, workspace: Workspace
+    ) -> None:
         old = deployment.master()
         done = subprocess.run(
             self.command(deployment, workspace),
@@ -616,7 +630,7 @@ class TestConfirmation:
         assert deployment.master() is old
 
     @pytest.mark.exhaustive
-    def test_under_ansible_runner_it_says_why_it_does_not_ask(
+    def test_confirmation_under_ansible_runner_fails_with_explanation(
         self, deployment: Deployment, workspace: Workspace
     ) -> None:
         old = deployment.master()

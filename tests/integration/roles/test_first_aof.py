@@ -65,7 +65,7 @@ def writing_its_first_file(deployment: Deployment, node: Process) -> Iterator[No
     [it if it == "redis-7.0" else pytest.param(it, marks=pytest.mark.exhaustive) for it in specs_to_test(*MAIN_SPECS)],
 )
 @pytest.mark.timed
-def test_a_switchover_prefers_another_replica_or_warns(server: str) -> None:
+def test_switchover_avoids_or_warns_about_replica_still_writing_first_aof(server: str) -> None:
     with started(server) as three:
 
         def failover(**options: Any) -> dict[str, Any]:
@@ -117,7 +117,7 @@ def restart(workspace: Workspace, folder: Path, three: Deployment, node: Process
         return workspace.run("rolling_maintenance.yml", {**given, **more}, inventory=inventory(workspace))
 
 
-def test_rolling_maintenance_stops_before_the_host_and_resumes_when_the_file_is_complete(
+def test_rolling_maintenance_does_not_restart_node_until_first_aof_is_written(
     workspace: Workspace, tmp_path: Path
 ) -> None:
     with started() as three, ThreadPoolExecutor() as pool:

@@ -63,7 +63,7 @@ def run(workspace: Workspace, inventory: str, **given: object) -> PlaybookRun:
 
 
 @pytest.mark.ci
-def test_one_run_moves_all_and_one_that_is_refused_stops_no_other(fleet: Fleet, workspace: Workspace) -> None:
+def test_fleet_switches_other_deployments_when_one_is_refused(fleet: Fleet, workspace: Workspace) -> None:
     old = {name: fleet[name].master().address for name in NAMES}
     asked = inventory(fleet, wiki="failover_expected_master=127.0.0.1:1")
     moved = as_typed(workspace, "-e fleet_role=failover --forks 10", asked)
@@ -96,7 +96,9 @@ def test_one_run_moves_all_and_one_that_is_refused_stops_no_other(fleet: Fleet, 
 
 
 @pytest.mark.exhaustive
-def test_a_deployment_that_asks_for_a_check_is_not_moved_for_the_first_one(fleet: Fleet, workspace: Workspace) -> None:
+def test_deployment_set_to_precheck_is_not_switched_when_first_is_set_to_failover(
+    fleet: Fleet, workspace: Workspace
+) -> None:
     old = {name: fleet[name].master() for name in ("shop", "wiki")}
     hosts = inventory(fleet, tuple(old), shop="fleet_role=failover", wiki="fleet_role=precheck")
     # A survey's blank answer does not hide the inventory's value.
@@ -108,7 +110,7 @@ def test_a_deployment_that_asks_for_a_check_is_not_moved_for_the_first_one(fleet
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("first", "second", "check"), [("precheck", "failover", False), ("failover", "drain", True)])
-def test_a_run_that_changes_nothing_only_warns_of_another_role(
+def test_read_only_fleet_run_only_warns_about_differing_fleet_role(
     fleet: Fleet, workspace: Workspace, first: str, second: str, check: bool
 ) -> None:
     old = {name: fleet[name].master() for name in ("search", "chat")}
@@ -121,7 +123,7 @@ def test_a_run_that_changes_nothing_only_warns_of_another_role(
 
 
 @pytest.mark.exhaustive
-def test_one_yes_confirms_every_plan_of_a_batch(fleet: Fleet, workspace: Workspace, tmp_path: Path) -> None:
+def test_one_confirmation_covers_all_deployments_of_batch(fleet: Fleet, workspace: Workspace, tmp_path: Path) -> None:
     old = {name: fleet[name].master() for name in ("shop", "wiki")}
     hosts = tmp_path / "deployments.ini"
     hosts.write_text(inventory(fleet, tuple(old)))
@@ -133,9 +135,7 @@ def test_one_yes_confirms_every_plan_of_a_batch(fleet: Fleet, workspace: Workspa
 
 
 @pytest.mark.exhaustive
-def test_hosts_are_emptied_in_the_deployments_that_are_named_and_in_no_other(
-    fleet: Fleet, workspace: Workspace
-) -> None:
+def test_fleet_drain_changes_only_selected_deployments(fleet: Fleet, workspace: Workspace) -> None:
     old = {name: fleet[name].master() for name in NAMES}
     hosts = {"192.0.2.21": old["shop"].host, "198.51.100.21": old["search"].host}
     assert len(set(hosts.values())) == 1, "the other host of each is left to move to"
@@ -145,7 +145,7 @@ def test_hosts_are_emptied_in_the_deployments_that_are_named_and_in_no_other(
 
 
 @pytest.mark.exhaustive
-def test_slices_are_put_together_by_the_job_after_them_and_a_batch_in_which_one_failed_is_the_last_of_its_slice(
+def test_failed_batch_stops_its_job_slice_and_fleet_report_merges_all_slices(
     fleet: Fleet, workspace: Workspace, tmp_path: Path
 ) -> None:
     """AWX gives each slice some hosts of the inventory. The next node of the workflow gets what all slices have handed on."""
@@ -178,7 +178,7 @@ def test_slices_are_put_together_by_the_job_after_them_and_a_batch_in_which_one_
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("serial", ["1", "2,1"], ids=["alone in a later batch", "beside one that goes on"])
-def test_a_deployment_whose_hook_is_unreachable_has_failed_and_its_batch_is_the_last(
+def test_unreachable_host_in_hook_fails_deployment_and_stops_later_batches(
     fleet: Fleet, workspace: Workspace, tmp_path: Path, serial: str
 ) -> None:
     """No rescue sees an unreachable host, and Ansible runs no further task for it."""
@@ -200,7 +200,7 @@ def test_a_deployment_whose_hook_is_unreachable_has_failed_and_its_batch_is_the_
 
 
 @pytest.mark.exhaustive
-def test_a_blank_answer_for_the_formats_stands_for_the_default(fleet: Fleet, workspace: Workspace) -> None:
+def test_blank_report_formats_falls_back_to_html_and_markdown(fleet: Fleet, workspace: Workspace) -> None:
     """The second batch also writes the report before it begins."""
     hosts, blank = inventory(fleet, ("shop", "chat")), {"report_formats": ""}
     checked = run(workspace, hosts, fleet_role="precheck", fleet_serial="1", report_name="all", **blank)

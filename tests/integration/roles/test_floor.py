@@ -80,7 +80,9 @@ def handed_on(shown: str) -> dict[str, Any]:
 
 @pytest.mark.timeout(1200)
 @pytest.mark.ci
-def test_the_playbook_of_the_archive_moves_a_master_without_loss(programs: Path, tmp_path: Path) -> None:
+def test_built_collection_switches_over_on_oldest_supported_ansible_and_redis_py(
+    programs: Path, tmp_path: Path
+) -> None:
     run(["ansible-galaxy", "collection", "build", CHECKOUT], programs, tmp_path)
     (archive,) = tmp_path.glob("*.tar.gz")
     run(["ansible-galaxy", "collection", "install", archive, "--offline", "-p", "installed"], programs, tmp_path)
@@ -99,7 +101,7 @@ def test_the_playbook_of_the_archive_moves_a_master_without_loss(programs: Path,
 
 @pytest.mark.timeout(1200)
 @pytest.mark.ci
-def test_every_result_is_undefined_until_its_role_has_run(programs: Path, tmp_path: Path) -> None:
+def test_result_variables_stay_undefined_before_roles_run_on_oldest_ansible(programs: Path, tmp_path: Path) -> None:
     """An import gives the play a role's variables at once. The oldest ansible-core evaluates them differently."""
     namespace = tmp_path / "installed/ansible_collections/redis_ha"
     namespace.mkdir(parents=True)
@@ -112,7 +114,7 @@ def test_every_result_is_undefined_until_its_role_has_run(programs: Path, tmp_pa
 
 
 @pytest.mark.ci
-def test_it_is_what_was_asked_for_and_nothing_else(programs: Path) -> None:
+def test_minimum_version_environment_has_only_oldest_ansible_core_and_redis_py(programs: Path) -> None:
     """The environment also holds the packages that ansible-core itself needs."""
     code = (
         "import importlib.metadata as it; print(*sorted(d.name.lower() + '==' + d.version for d in it.distributions()))"

@@ -37,6 +37,6 @@ CALLS = {
 
 
 @pytest.mark.parametrize(("call", "patched"), CALLS.values(), ids=CALLS)
-def test_only_hosts_of_replicas_pass_the_guard(own, call, patched):
+def test_documented_when_condition_never_lets_play_patch_master_host(own, call, patched):
     ended = own.run(play(vars={"failover_avoid": LEAVE}, tasks=[call, ASK, {**NEXT, "when": GUARD}]))
     assert (ended.status, ended.went_on) == (0, dict.fromkeys(patched, "slave"))

@@ -27,7 +27,7 @@ CALLING = """
 """
 
 
-def test_a_failed_hook_after_the_move_fails_the_run_and_the_move_stands(deployment, workspace, tmp_path):
+def test_failed_after_hook_fails_run_without_undoing_switchover(deployment, workspace, tmp_path):
     old = deployment.master()
     (tmp_path / "after.yml").write_text(FAILING)
     (tmp_path / "failure.yml").write_text(CALLING)
@@ -51,7 +51,7 @@ def test_a_failed_hook_after_the_move_fails_the_run_and_the_move_stands(deployme
 
 
 @pytest.mark.exhaustive
-def test_the_message_of_a_hook_with_no_log_is_not_passed_on(deployment, workspace, tmp_path):
+def test_error_of_no_log_hook_stays_out_of_result_and_reports(deployment, workspace, tmp_path):
     (tmp_path / "secret.yml").write_text(SECRET)
     given = {
         "sentinels": deployment.sentinel_addresses[0],

@@ -15,7 +15,7 @@ exhaustive = pytest.mark.exhaustive
 
 
 @pytest.mark.parametrize("run_once", [True, pytest.param(False, marks=exhaustive)])
-def test_each_host_keeps_the_fact_that_a_hook_has_delegated_to_it(own, run_once):
+def test_facts_delegated_by_hook_keep_their_per_host_values(own, run_once):
     for_each_host = {"loop": "{{ ansible_play_batch }}", "delegate_to": "{{ item }}", "delegate_facts": True}
     hook = [{"set_fact": {"old": "{{ item }}", "new": "{{ item }}"}, **for_each_host}, {"set_fact": {"shared": "all"}}]
     own.write("hook.yml", hook)
@@ -57,7 +57,7 @@ def test_delegated_fact_is_filled_in_only_on_hosts_without_a_value(own, run_once
     [(["east3"], 0, 0), pytest.param(["east2", "127.0.0.31"], 2, 1, marks=exhaustive)],
     ids=["another host", "the target's host"],
 )
-def test_a_default_for_avoid_stops_a_move_only_to_those_hosts(own, avoid, status, master):
+def test_avoid_in_module_defaults_blocks_switchover_only_to_avoided_hosts(own, avoid, status, master):
     defaults = {"redis_ha.sentinel.failover": {"avoid": avoid}}
     ended = own.run(
         play(role_task("failover"), hosts="east1", module_defaults=defaults, vars={"failover_target": "east1"})
@@ -65,7 +65,7 @@ def test_a_default_for_avoid_stops_a_move_only_to_those_hosts(own, avoid, status
     assert (ended.status, own.east.master()) == (status, own.east.nodes()[master])
 
 
-def test_the_module_warns_if_avoid_keeps_it_from_reaching_the_target(own):
+def test_module_warns_when_avoid_option_makes_switchover_to_target_a_no_op(own):
     target, master, other = own.east.nodes()
     asked = {"sentinels": own.east.sentinel_addresses, "master_name": "mymaster", "target": target.address}
     result = run_module("failover", **asked, avoid=[other.host])

@@ -14,7 +14,7 @@ from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.parametrize("moves", [1000, pytest.param(100_000, marks=pytest.mark.exhaustive)])
-def test_it_shows_the_newest_moves_and_says_how_to_see_all(moves: int, workspace: Workspace, tmp_path: Path) -> None:
+def test_long_history_shows_newest_80_rows_unless_verbose(moves: int, workspace: Workspace, tmp_path: Path) -> None:
     records = (json.dumps({"master_name": f"m{number}", "outcome": "switched"}) for number in range(moves))
     (tmp_path / "moves.jsonl").write_text("\n".join([*["torn"] * 20, *records]))
     command = f"ansible-playbook redis_ha.sentinel.history -e history_file={tmp_path}/moves.jsonl"

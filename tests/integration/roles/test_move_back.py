@@ -17,7 +17,7 @@ pytestmark = pytest.mark.timeout(900)
 
 
 @pytest.mark.ci
-def test_a_master_goes_back_to_another_node_of_its_host(deployment, workspace):
+def test_failback_works_between_nodes_on_same_host(deployment, workspace):
     old, target = deployment.master(), deployment.replicas()[-1]
     history = workspace.folder / "history.jsonl"
     given = {
@@ -44,7 +44,7 @@ class OnOnePort(Deployment):
 
 
 @pytest.mark.exhaustive
-def test_a_target_is_found_by_redis_ha_address_if_ssh_goes_through_the_masters_host(workspace):
+def test_failback_resolves_target_by_redis_ha_address_rather_than_ansible_host(workspace):
     with OnOnePort(host=HOSTS, down_after_ms=30_000) as three:
         three.ask_every_second()
         master, target, _other = three.nodes()

@@ -39,7 +39,7 @@ def test_a_failback_passes_the_options_to_the_module(deployment: Deployment, wor
 
 
 @pytest.mark.exhaustive
-def test_a_rolling_maintenance_passes_them_on_both_ways(
+def test_rolling_maintenance_passes_switchover_options_to_drain_and_failback(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     (tmp_path / "tasks.yml").write_text(json.dumps([{"name": "Maintain", "ansible.builtin.debug": {}}]))

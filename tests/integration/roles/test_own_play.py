@@ -40,7 +40,7 @@ def show(label, *expressions):
         pytest.param({"failover_not_after": "0300"}, "east1,east2", "option_invalid", marks=exhaustive),
     ],
 )
-def test_ignore_errors_only_lets_the_play_go_on(own, gate, hosts, error):
+def test_ignore_errors_continues_play_but_does_not_bypass_switchover_refusal(own, gate, hosts, error):
     own.write("veto.yml", VETO)
     told = show("RESULT", "failover_result is succeeded", "failover_result.error")
     ended = own.run(play(role_task("failover", ignore_errors=True), told, hosts=hosts, vars=gate))
@@ -49,14 +49,14 @@ def test_ignore_errors_only_lets_the_play_go_on(own, gate, hosts, error):
 
 
 @exhaustive
-def test_a_failure_outlasts_a_skipped_include_of_the_role(own):
+def test_failed_result_survives_later_skipped_include_of_role(own):
     calls = (role_task("failover", ignore_errors=True), role_task("failover", "include_role", when=False))
     ended = own.run(play(*calls, show("RESULT", "failover_result is succeeded"), hosts="east2", vars=NOT_READY))
     assert (ended.moves, ended.shown("RESULT")) == (0, ["False"])
 
 
 @exhaustive
-def test_a_first_hook_that_loses_its_host_stops_every_host_under_ignore_unreachable(own):
+def test_unreachable_host_in_before_hook_stops_all_hosts_despite_ignore_unreachable(own):
     own.write("ssh", "#!/bin/sh\nexit 255\n").chmod(0o755)
     own.write(
         "hook.yml",
@@ -74,13 +74,13 @@ def test_a_first_hook_that_loses_its_host_stops_every_host_under_ignore_unreacha
 
 @exhaustive
 @pytest.mark.parametrize(("variables", "moves"), [({}, 1), (NOT_READY, 0)])
-def test_a_start_at_the_move_runs_the_guards_too(own, variables, moves):
+def test_start_at_task_does_not_bypass_precheck(own, variables, moves):
     ended = own.run(play(role_task("failover"), vars=variables), words="--start-at-task 'Move the master'")
     assert (ended.moves, bool(ended.went_on)) == (moves, bool(moves))
 
 
 @exhaustive
-def test_a_start_at_the_move_of_the_playbook_does_not_forget_the_limit(own):
+def test_start_at_task_still_selects_deployment_by_limit(own):
     ended = own.type(
         "ansible-playbook -i hosts redis_ha.sentinel.failover --limit west --start-at-task 'Move the master'"
     )
@@ -90,7 +90,7 @@ def test_a_start_at_the_move_of_the_playbook_does_not_forget_the_limit(own):
 # ---- every host counts -----------------------------------------------------------------------------------------------
 
 
-def test_the_master_leaves_all_hosts_of_a_batch_in_one_move(own):
+def test_one_switchover_moves_master_off_all_hosts_of_serial_batch(own):
     told = show("RESULT", "failover_result.msg is search('was moved')", "report_files.html is file")
     ended = own.run(play(role_task("failover"), told, serial=2, vars={"failover_avoid": LEAVE}))
     assert (ended.status, ended.moves, ended.went_on, ended.shown("RESULT")) == (0, 1, REPLICAS, ["True True"] * 2)
@@ -98,7 +98,7 @@ def test_the_master_leaves_all_hosts_of_a_batch_in_one_move(own):
 
 
 @exhaustive
-def test_a_free_strategy_is_refused_and_its_remedy_works(own):
+def test_free_strategy_is_refused_unless_serial_is_1(own):
     free = play(role_task("failover"), strategy="free", vars={"failover_avoid": LEAVE})
     ended = own.run(free)
     assert (ended.status, ended.moves, ended.went_on, "or serial: 1" in ended.text) == (2, 0, {}, True)
@@ -106,20 +106,20 @@ def test_a_free_strategy_is_refused_and_its_remedy_works(own):
 
 
 @exhaustive
-def test_a_free_strategy_is_refused_for_hosts_that_name_different_sentinels_of_one_deployment(own):
+def test_free_strategy_is_refused_when_hosts_use_different_sentinels_of_one_deployment(own):
     given = {"redis_ha_sentinels": "{{ own_sentinel }}", "redis_ha_run_once": False, "failover_avoid": LEAVE}
     ended = own.run(play(role_task("failover"), strategy="free", vars=given))
     assert (ended.status, ended.moves, ended.went_on, "for the same deployment" in ended.text) == (2, 0, {}, True)
 
 
-def test_the_precheck_looks_at_every_deployment(own):
+def test_precheck_covers_every_deployment_of_play(own):
     own.write("group_vars/west", NOT_READY)
     ended = own.run(play(hosts="east1,east2,west1,west2", roles=["redis_ha.sentinel.precheck"]))
     assert (ended.status, ended.went_on) == (2, AS_BEFORE)
 
 
 @exhaustive
-def test_several_deployments_are_refused_and_the_remedy_moves_each_once(own):
+def test_play_with_multiple_deployments_is_refused_unless_run_once_is_false(own):
     both = play(role_task("failover"), hosts="east1,east2,west1,west2", vars={"failover_avoid": LEAVE})
     ended = own.run(both)
     assert (ended.status, ended.moves, ended.went_on, "redis_ha_run_once: false" in ended.text) == (2, 0, {}, True)
@@ -128,7 +128,7 @@ def test_several_deployments_are_refused_and_the_remedy_moves_each_once(own):
 
 
 @exhaustive
-def test_a_failed_login_does_not_make_one_deployment_of_two_that_share_a_host(own):
+def test_failed_sentinel_login_does_not_merge_two_deployments_sharing_a_host(own):
     stale = {"redis_ha_sentinel_username": "nobody", "redis_ha_sentinel_password": "stale-password"}
     own.write("host_vars/east2", {**stale, "redis_ha_sentinels": f"east2:{own.east.sentinels[1].port}"})
     west = own.west.sentinels[0]
@@ -140,7 +140,7 @@ def test_a_failed_login_does_not_make_one_deployment_of_two_that_share_a_host(ow
 
 
 @exhaustive
-def test_hosts_that_disagree_are_refused_until_they_agree(own):
+def test_hosts_of_one_deployment_with_different_targets_are_refused(own):
     ended = own.run(play(role_task("failover"), vars={"failover_target": "{{ inventory_hostname }}"}))
     assert (ended.status, ended.moves, ended.went_on) == (2, 0, {})
     assert "east1 and east2 belong to one deployment, but differ in failover_target" in ended.text
@@ -160,40 +160,40 @@ def test_hosts_that_disagree_are_refused_until_they_agree(own):
     ],
     ids=["own Sentinel", "own delegate", "not once", "one names none", "one is silent"],
 )
-def test_hosts_that_reach_one_deployment_in_their_own_ways_move_it_once(own, variables):
+def test_hosts_with_different_connection_settings_switch_shared_master_once(own, variables):
     ended = own.run(play(role_task("failover"), vars={**variables, "failover_avoid": LEAVE}))
     assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
 
 @exhaustive
-def test_a_condition_may_choose_a_host_that_is_not_the_first(own):
+def test_role_switches_over_when_condition_skips_first_host(own):
     ended = own.run(play(role_task("failover", when="inventory_hostname == 'east2'"), vars={"failover_avoid": LEAVE}))
     assert (ended.status, ended.moves, ended.went_on["east2"], len(ended.went_on)) == (0, 1, "slave", 2)
 
 
 @exhaustive
-def test_a_role_that_is_skipped_is_silent(own):
+def test_skipped_roles_print_no_warnings(own):
     ended = own.run(
         play(*(role_task(name, when=False) for name in ("failover", "drain", "precheck", "drill", "report")))
     )
     assert (ended.status, ended.went_on, "[WARNING]" in ended.text) == (0, AS_BEFORE, False)
 
 
-def test_a_playbook_that_is_skipped_is_silent(own):
+def test_skipped_imported_playbook_prints_no_warnings_or_errors(own):
     ended = own.run({**playbook("rolling_maintenance"), "when": False}, play(), words="--limit east")
     assert (ended.status, ended.went_on) == (0, AS_BEFORE)
     assert not re.search(r"WARNING|ERROR|undefined", ended.text)
 
 
 @exhaustive
-def test_an_include_that_runs_once_stands_for_all_hosts(own):
+def test_run_once_include_shares_result_and_failure_with_all_hosts(own):
     once = role_task("failover", "include_role", run_once=True)
     assert own.run(play(once, vars=NOT_READY)).went_on == {}
     assert own.run(play(once, show("RESULT", "failover_result.outcome"))).shown("RESULT") == ["switched"] * 2
 
 
 @exhaustive
-def test_an_include_that_runs_once_is_refused_if_another_host_is_to_be_left(own):
+def test_run_once_include_is_refused_when_avoid_option_differs_per_host(own):
     call = role_task("failover", "include_role", vars={"failover_avoid": LEAVE})
     ended = own.run(play({**call, "run_once": True}))
     assert (ended.status, ended.went_on, "Remove run_once" in ended.text) == (2, {}, True)
@@ -201,7 +201,7 @@ def test_an_include_that_runs_once_is_refused_if_another_host_is_to_be_left(own)
 
 
 @exhaustive
-def test_a_condition_that_the_move_changes_is_refused_or_warned_of_unless_it_stands_on_an_include(own):
+def test_when_condition_on_current_master_is_refused_or_warned_except_on_include_role(own):
     master = "{{ lookup('redis_ha.sentinel.master', 'mymaster', sentinels=redis_ha_sentinels, result='parts') }}"
     variables = {"master": master, "failover_avoid": LEAVE, "drain_hosts": LEAVE}
     keywords = {"when": "master.host == redis_ha_address", "vars": variables}
@@ -214,7 +214,7 @@ def test_a_condition_that_the_move_changes_is_refused_or_warned_of_unless_it_sta
 
 
 @exhaustive
-def test_hooks_run_once_and_every_host_gets_what_they_register(own):
+def test_hooks_run_once_and_share_registered_variables_with_all_hosts(own):
     own.write("hook.yml", [{"command": "echo 4711", "register": "silence"}, show("HOOK", "1")])
     ended = own.run(
         play(role_task("failover"), show("SILENCE", "silence.stdout"), vars={"failover_before_tasks": "hook.yml"})
@@ -223,7 +223,7 @@ def test_hooks_run_once_and_every_host_gets_what_they_register(own):
 
 
 @exhaustive
-def test_a_host_of_other_sentinels_without_a_master_name_is_told_what_to_set(own):
+def test_host_of_other_deployment_without_master_name_fails_alone_with_hint(own):
     own.write("web", f"web1 redis_ha_sentinels={own.west.sentinel_addresses[0]}\n")
     ended = own.run(play(hosts="east1,east2,web1", roles=["redis_ha.sentinel.failover"]), words="-i web")
     assert (ended.status, ended.moves, set(ended.went_on)) == (2, 1, {"east1", "east2"})
@@ -231,7 +231,7 @@ def test_a_host_of_other_sentinels_without_a_master_name_is_told_what_to_set(own
 
 
 @exhaustive
-def test_the_module_moves_once_behind_an_include_under_a_free_strategy(own):
+def test_module_in_included_tasks_switches_once_under_free_strategy(own):
     own.write(
         "move.yml", [{"redis_ha.sentinel.failover": {"sentinels": "{{ own_sentinel }}", "master_name": "mymaster"}}]
     )
@@ -244,7 +244,7 @@ def test_the_module_moves_once_behind_an_include_under_a_free_strategy(own):
 
 
 @exhaustive
-def test_a_short_name_that_guards_is_refused_and_another_gets_a_warning(own):
+def test_role_refuses_unprefixed_safety_variables_and_warns_about_unprefixed_target(own):
     with_role = play(hosts="east2", roles=["redis_ha.sentinel.failover"])
     ended = own.run(with_role, words="-e avoid=east3 -e expected_master=192.0.2.1:1 -e confirm=true")
     assert (ended.status, ended.moves, "takes failover_avoid" in ended.text) == (2, 0, True)
@@ -252,7 +252,7 @@ def test_a_short_name_that_guards_is_refused_and_another_gets_a_warning(own):
     assert (ended.status, own.east.master().host[-1], "takes failover_target" in ended.text) == (0, "1", True)
 
 
-def test_a_later_play_sees_nothing_of_localhost_that_the_playbook_has_used(own):
+def test_playbook_does_not_leak_localhost_variables_into_later_plays(own):
     own.write("host_vars/localhost", {"colour": "red", "precheck_min_fit_replicas": "{{ wanted }}", "wanted": 2})
     own.write("roles/paint/defaults/main.yml", {"colour": "green"})
     own.write("roles/paint/tasks/main.yml", [show("COLOUR", "colour", "wanted is defined")])
@@ -261,7 +261,7 @@ def test_a_later_play_sees_nothing_of_localhost_that_the_playbook_has_used(own):
 
 
 @exhaustive
-def test_localhost_is_the_fallback_for_options_and_hooks_and_a_failure_stops_later_plays(own):
+def test_limited_playbook_falls_back_to_localhost_variables_and_failure_stops_later_plays(own):
     own.write("hook.yml", [show("HOOK", "ticket", "teams[1]", "retries + 1")])
     lent = {
         "ticket": "CHG-{{ inventory_hostname }}",
@@ -310,7 +310,7 @@ def test_a_hook_can_call_a_module_though_the_python_of_localhost_lacks_redis_py(
         ({"timeout": 60}, 1, ""),
     ],
 )
-def test_module_defaults_for_a_move_are_followed_or_refused(own, defaults, moves, said):
+def test_failback_role_applies_module_defaults_or_warns_about_them(own, defaults, moves, said):
     back = {"move_back_targets": {"mymaster": own.east.nodes()[0].address}}
     ended = own.run(
         play(role_task("move_back"), hosts="east1", vars=back, module_defaults={"redis_ha.sentinel.drain": defaults})
@@ -324,7 +324,7 @@ def failover_with_defaults(defaults, hosts="east1", **keywords):
     )
 
 
-def test_the_master_leaves_every_host_that_module_defaults_avoid(own):
+def test_switchover_honors_per_host_avoid_option_from_module_defaults(own):
     ended = own.run(failover_with_defaults({"avoid": LEAVE}, hosts="east1,east2"))
     assert (ended.status, ended.moves, ended.went_on) == (0, 1, REPLICAS)
 
@@ -341,7 +341,7 @@ def test_the_master_leaves_every_host_that_module_defaults_avoid(own):
         ({"avoid": "{{ nowhere }}"}, {}, 2, "undefined"),
     ],
 )
-def test_module_defaults_say_where_to_move_unless_a_variable_does(own, defaults, variables, status, said):
+def test_role_uses_module_defaults_unless_role_variable_overrides_them(own, defaults, variables, status, said):
     ended = own.run(failover_with_defaults(defaults, vars=variables), words="--check")
     assert (ended.status, said in ended.text) == (status, True)
 
@@ -354,7 +354,7 @@ def workflow_job(own, plays, artifacts=None, check=False):
 
 
 @exhaustive
-def test_each_deployment_of_a_play_is_bound_by_its_approved_plan(own):
+def test_each_deployment_of_play_is_checked_against_its_own_approved_plan(own):
     plays = [play(role_task("failover"), hosts="east1,east2,west1")]
     approved = workflow_job(own, plays, check=True).artifacts
     moves = {plan["moves"][0]["master"]: plan["moves"][0] for plan in approved.values()}
@@ -369,7 +369,7 @@ def test_each_deployment_of_a_play_is_bound_by_its_approved_plan(own):
 
 
 @exhaustive
-def test_an_approved_plan_does_not_refuse_a_later_batch_for_the_move_of_an_earlier_one(own):
+def test_approved_plan_allows_later_batch_after_earlier_batch_switched_master(own):
     plays = [play(role_task("failover"), hosts="east2,east1", serial=1, vars={"failover_avoid": LEAVE})]
     approved = workflow_job(own, plays, check=True).artifacts
     assert len(approved) == 1
@@ -379,7 +379,7 @@ def test_an_approved_plan_does_not_refuse_a_later_batch_for_the_move_of_an_earli
 
 
 @exhaustive
-def test_other_hosts_and_other_variables_of_the_site_do_not_disturb(own):
+def test_playbook_tolerates_unrelated_variables_and_templates_other_hosts_at_most_once(own):
     address = (
         f"{{{{ lookup('pipe', 'echo ' ~ inventory_hostname ~ ' >>{own.workspace.folder}/asked; echo 192.0.2.1') }}}}"
     )
@@ -410,7 +410,7 @@ def test_a_second_rolling_maintenance_leaves_the_hosts_of_the_first_alone(own):
 
 
 @exhaustive
-def test_a_host_whose_name_looks_like_a_pattern_is_selected(own):
+def test_host_with_wildcard_in_its_name_is_selected_literally(own):
     variables = {"redis_ha_sentinels": own.west.sentinel_addresses[0], "redis_ha_master_name": "mymaster"}
     own.write("odd", {"odd": {"hosts": {"east*": {}}, "vars": variables}})
     ended = own.run(
@@ -422,7 +422,7 @@ def test_a_host_whose_name_looks_like_a_pattern_is_selected(own):
 
 
 @exhaustive
-def test_the_password_in_the_command_of_a_drill_is_shown_nowhere(own):
+def test_password_in_drill_command_is_masked_in_output_and_reports(own):
     secret = "hush-4711"
     failing = "sh -c 'echo wrong password {{ redis_ha_redis_password }} >&2; exit 1'"
     commands = {
@@ -443,7 +443,7 @@ def test_the_password_in_the_command_of_a_drill_is_shown_nowhere(own):
 
 
 @exhaustive
-def test_status_names_each_deployment_of_a_limit(own):
+def test_status_names_each_deployment_selected_by_limit(own):
     ended = own.type("ansible-playbook -i hosts redis_ha.sentinel.status --limit east,west")
     assert sorted(re.findall(r"The deployment of (\w+)", ended.text)) == ["east1", "west1"]
 
@@ -469,7 +469,7 @@ def test_a_patching_play_of_the_page_never_patches_the_master(own, name):
 
 
 @exhaustive
-def test_the_page_patches_the_host_of_the_master_last_with_one_switchover(own):
+def test_documented_play_patches_master_host_last_with_one_switchover(own):
     find = of_the_page(own, "Find the host of the master", "east")
     ended = own.run(find, of_the_page(own, "Patch the hosts of mymaster", "patch_first:patch_last"))
     assert (ended.status, ended.moves, list(ended.went_on)) == (0, 1, ["east1", "east3", "east2"])
@@ -477,7 +477,7 @@ def test_the_page_patches_the_host_of_the_master_last_with_one_switchover(own):
 
 
 @exhaustive
-def test_the_play_of_the_page_says_why_a_drain_was_refused(own):
+def test_documented_patch_play_reports_refused_drain_and_skips_patching(own):
     ended = own.run(
         of_the_page(own, "Patch hosts that have several masters", "east2"), words="-e drain_min_sentinels=4"
     )
@@ -485,7 +485,7 @@ def test_the_play_of_the_page_says_why_a_drain_was_refused(own):
 
 
 @exhaustive
-def test_the_play_of_the_page_moves_no_master_unless_all_deployments_are_ready(own):
+def test_documented_play_switches_no_master_unless_all_deployments_pass_precheck(own):
     both = of_the_page(own, "Leave the first host of every deployment", "east,west")
     both["vars"]["failover_avoid"] = both["vars"]["failover_avoid"].replace("1$", "2$")
     own.write("group_vars/west", NOT_READY)

@@ -30,7 +30,7 @@ def answers(deployment: Deployment, **more: Any) -> dict[str, Any]:
 
 
 @pytest.mark.exhaustive
-def test_a_marker_is_seen_on_every_replica_and_expires(deployment: Deployment, workspace: Workspace) -> None:
+def test_marker_key_reaches_every_replica_and_has_ttl(deployment: Deployment, workspace: Workspace) -> None:
     wanted = answers(
         deployment, postcheck_marker="true", postcheck_marker_key_prefix="proof:", postcheck_marker_ttl=600
     )
@@ -48,7 +48,7 @@ def test_a_marker_is_seen_on_every_replica_and_expires(deployment: Deployment, w
 
 
 @pytest.mark.exhaustive
-def test_a_marker_that_cannot_be_written_fails_the_check(deployment: Deployment, workspace: Workspace) -> None:
+def test_postcheck_fails_when_master_rejects_marker_key(deployment: Deployment, workspace: Workspace) -> None:
     master = deployment.master()
     master.command("CONFIG", "SET", "maxmemory", "1", "maxmemory-policy", "noeviction")
     try:
@@ -61,7 +61,7 @@ def test_a_marker_that_cannot_be_written_fails_the_check(deployment: Deployment,
     assert run.result("Verify that a test write")["master"]["port"] == master.port
 
 
-def test_the_result_of_a_marker_shows_which_replica_lacks_the_key(deployment: Deployment) -> None:
+def test_marker_result_names_replica_where_key_cannot_be_read(deployment: Deployment) -> None:
     lacks, has = deployment.replicas()
     lacks.command("ACL", "SETUSER", "default", "-get")
     try:
@@ -78,7 +78,7 @@ def test_the_result_of_a_marker_shows_which_replica_lacks_the_key(deployment: De
     assert run_module("replication_marker", sentinels=deployment.sentinel_addresses, master_name="mymaster")["arrived"]
 
 
-def test_a_marker_for_a_master_that_does_not_run_is_written_once_it_runs() -> None:
+def test_marker_write_fails_while_master_is_down_and_succeeds_after_restart() -> None:
     # Sentinel must not replace the master meanwhile.
     with Deployment("redis-7.0", down_after_ms=60_000) as deployment:
         master = deployment.master()
@@ -91,9 +91,7 @@ def test_a_marker_for_a_master_that_does_not_run_is_written_once_it_runs() -> No
         assert run_module("replication_marker", **asked, timeout=30, ttl=60)["arrived"]
 
 
-def test_a_replica_that_has_not_come_in_time_is_named_with_what_to_do(
-    deployment: Deployment, workspace: Workspace
-) -> None:
+def test_postcheck_timeout_names_unreachable_replica_with_remedy(deployment: Deployment, workspace: Workspace) -> None:
     away = deployment.replicas()[0]
     away.kill()
     try:
@@ -150,7 +148,7 @@ def longest_silence_s(run: PlaybookRun) -> float:
 
 @pytest.mark.timeout(1200)
 @pytest.mark.exhaustive
-def test_a_replica_that_needs_a_full_resync_of_500_mb_is_waited_for(
+def test_postcheck_waits_for_500_mb_full_resync_and_shows_progress(
     workspace: Workspace, seen_down: Callable[[Deployment, Process], bool]
 ) -> None:
     # The delays, in microseconds for each key, make the full resynchronization last until the wait has been shown, and then as long as on a network.

@@ -22,7 +22,9 @@ def answers(deployment: Deployment, **more: Any) -> dict[str, Any]:
 
 
 @pytest.mark.exhaustive
-def test_a_healthy_deployment_passes_and_hands_its_master_on(deployment: Deployment, workspace: Workspace) -> None:
+def test_precheck_passes_healthy_deployment_and_exports_expected_master(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     run = workspace.run("precheck.yml", answers(deployment))
     assert run.succeeded, run.stdout
     assert run.artifacts == {
@@ -40,7 +42,7 @@ def test_a_healthy_deployment_passes_and_hands_its_master_on(deployment: Deploym
 
 
 @pytest.mark.exhaustive
-def test_the_role_works_in_check_mode_from_an_inventory_with_a_python_that_cannot_be_used(
+def test_precheck_works_in_check_mode_despite_broken_inventory_python_interpreter(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     inventory = (
@@ -66,7 +68,7 @@ def broken(deployment: Deployment, seen_down: Callable[[Deployment, Process], bo
 
 
 @pytest.mark.exhaustive
-def test_everything_that_fails_is_told_at_once_and_can_be_waived_by_name(
+def test_precheck_reports_all_failures_at_once_and_accepts_waivers_by_name(
     broken: Deployment, workspace: Workspace
 ) -> None:
     wanted = answers(broken, precheck_min_fit_replicas=2, precheck_patience=0)

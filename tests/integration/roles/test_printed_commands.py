@@ -38,7 +38,7 @@ def failback_in(output):
     return re.findall(r"^failback +(.*?)\r?$", output, re.MULTILINE)[-1]
 
 
-def test_the_record_is_whole_and_has_no_foreign_value(deployment, workspace):
+def test_output_report_and_history_omit_values_of_unrelated_extra_vars(deployment, workspace):
     names = {
         "report_name": "CHG1-{{ report_master_name }}-{{ report_result.outcome }}{{ report_failure }}",
         "report_title": "{{ nowhere_defined }}",
@@ -126,7 +126,7 @@ def kill_master(deployment):
     )
 
 
-def test_the_failback_of_an_ad_hoc_call_runs_on_its_host(staging, workspace):
+def test_failback_printed_by_ad_hoc_call_works_and_runs_on_inventory_host(staging, workspace):
     old = staging.master()
     options = "sentinels={{ redis_ha_sentinels }} master_name=mymaster redis_password={{ redis_ha_redis_password }}"
     output = succeed(workspace, f"ansible stg2 {SITE} -m redis_ha.sentinel.failover -a '{options}'")
@@ -137,7 +137,7 @@ def test_the_failback_of_an_ad_hoc_call_runs_on_its_host(staging, workspace):
 
 
 @pytest.mark.parametrize("looking", ["status", pytest.param("precheck", marks=pytest.mark.exhaustive)])
-def test_the_recovery_that_a_playbook_advises_can_be_pasted(staging, workspace, looking):
+def test_recover_command_printed_by_status_or_precheck_works_when_pasted(staging, workspace, looking):
     replicas = staging.replicas()
     for sentinel in staging.sentinels:
         sentinel.command("SENTINEL", "SET", "mymaster", "quorum", "4")
@@ -148,7 +148,7 @@ def test_the_recovery_that_a_playbook_advises_can_be_pasted(staging, workspace, 
 
 
 @pytest.mark.exhaustive
-def test_the_move_of_a_dead_master_that_status_advises_can_be_pasted(staging, workspace):
+def test_failover_command_printed_by_status_replaces_dead_master_when_pasted(staging, workspace):
     replicas = staging.replicas()
     kill_master(staging)
     output = paste(workspace, offers(succeed(workspace, playbook("status")), "failover")[0])
@@ -157,7 +157,7 @@ def test_the_move_of_a_dead_master_that_status_advises_can_be_pasted(staging, wo
 
 
 @pytest.mark.exhaustive
-def test_a_failback_with_a_hook_asks_for_the_withheld_variable(staging, workspace):
+def test_printed_failback_with_hook_requires_redacted_extra_var_again(staging, workspace):
     old = staging.master()
     failback = failback_in(
         succeed(workspace, f"{playbook('failover')} -e failover_after_tasks=hook.yml -e ticket=MARKER")
@@ -171,7 +171,7 @@ def test_a_failback_with_a_hook_asks_for_the_withheld_variable(staging, workspac
 
 
 @pytest.mark.exhaustive
-def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
+def test_command_suggested_by_refused_recover_works_when_pasted(staging, workspace):
     node_faults.block_sentinel_role_changes(staging)
     state = broken_deployments.two_masters_were_written_to(staging)
     target = state.options["target"]
@@ -183,7 +183,7 @@ def test_an_offer_of_a_refused_recovery_can_be_pasted(staging, workspace):
     assert keys_of(staging.master()) >= state.keys
 
 
-def test_an_ad_hoc_refusal_prints_its_commands_in_one_form_only(staging, workspace):
+def test_ad_hoc_refusal_prints_commands_for_original_host_not_localhost(staging, workspace):
     """Ansible prints the message twice. Neither may hold a command for localhost, which lacks the inventory and the password."""
     node_faults.block_sentinel_role_changes(staging)
     broken_deployments.two_masters_were_written_to(staging)

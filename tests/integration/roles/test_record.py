@@ -111,7 +111,7 @@ def protected(name):
         yield deployment
 
 
-def test_a_failover_that_was_killed_is_on_record_and_its_failback_can_be_pasted(workspace):
+def test_rerun_records_killed_switchover_in_history_and_prints_working_failback(workspace):
     """The password is in a vault, the name of the master has a vertical bar, and the file of the run names a host to leave and a hook."""
     name = "shop|eu"
     with protected(name) as deployment:
@@ -145,7 +145,7 @@ def test_a_failover_that_was_killed_is_on_record_and_its_failback_can_be_pasted(
     assert not list(workspace.folder.glob(".*.pending"))
 
 
-def test_a_missing_hook_is_named_and_the_report_is_an_artifact(workspace):
+def test_missing_hook_file_is_reported_and_report_is_exported_as_artifact(workspace):
     given = {"sentinels": "127.0.0.1:1", "master_name": "shop", "failover_precheck": False}
     run = workspace.run("failover.yml", {**given, "failover_after_tasks": "after.yml"})
     assert run.message.startswith("failover_after_tasks: the file after.yml was not found. Searched: ")
@@ -229,7 +229,7 @@ def test_a_rolling_maintenance_that_was_killed_with_the_second_host_down_resumes
     ],
     ids=["before the drain", "at the drain", "after the drain", "at the end"],
 )
-def test_a_rolling_maintenance_resumes_from_every_stage(two_masters, workspace, kills, repeated):
+def test_rolling_maintenance_resumes_after_kill_at_every_stage(two_masters, workspace, kills, repeated):
     """Each run resumes, and is killed one stage later. A kill is a task, and how often it begins in that run."""
     before = places(two_masters)
     write(workspace, {"work.yml": f"- shell: echo {{{{ inventory_hostname }}}} >> {workspace.folder}/log\n"})
@@ -244,7 +244,7 @@ def test_a_rolling_maintenance_resumes_from_every_stage(two_masters, workspace, 
 
 
 @pytest.mark.exhaustive
-def test_a_move_that_is_half_done_is_finished_and_the_printed_commands_work(two_masters, workspace):
+def test_rolling_rerun_finishes_killed_switchover_and_prints_working_resume_and_failback(two_masters, workspace):
     before = places(two_masters)
     for sentinel in two_masters.sentinels:
         sentinel.command("SENTINEL", "SET", "shop", "down-after-milliseconds", "600000")
@@ -298,7 +298,7 @@ def test_the_failback_of_a_drill_has_the_options_that_the_drill_needed(deploymen
 
 
 @pytest.mark.exhaustive
-def test_the_failback_of_one_deployment_of_a_fleet_finds_its_password(workspace):
+def test_failback_printed_by_fleet_uses_deployment_password_from_inventory(workspace):
     with protected("mymaster") as deployment:
         old = deployment.master()
         own = f"redis_ha_sentinels={deployment.sentinel_addresses[0]} redis_ha_master_name=mymaster redis_ha_redis_password={PASSWORD}"

@@ -32,7 +32,9 @@ def deployment() -> Iterator[Deployment]:
 
 
 @pytest.mark.smoke
-def test_every_master_that_needs_it_is_recovered(deployment: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+def test_recover_playbook_repairs_only_broken_master_and_writes_report_and_history(
+    deployment: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
     dead, replica = deployment.nodes()
     inventory = "localhost ansible_connection=local\n[redis]\n" + "".join(
         f"redis-{number} ansible_host={host}\n" for number, host in enumerate(HOSTS[:2])
@@ -57,7 +59,7 @@ def test_every_master_that_needs_it_is_recovered(deployment: Deployment, workspa
 
 
 @pytest.mark.exhaustive
-def test_a_refusal_a_dry_run_and_a_missing_confirmation_change_nothing(
+def test_recover_promotes_nothing_when_refused_unconfirmed_or_in_check_mode(
     deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     replica = deployment.nodes()[1]
@@ -75,7 +77,7 @@ def test_a_refusal_a_dry_run_and_a_missing_confirmation_change_nothing(
 
 
 @pytest.mark.parametrize("role", ["recover", "move_back"])
-def test_each_host_may_stand_for_a_deployment_of_its_own(role, workspace, tmp_path):
+def test_recover_and_failback_roles_support_one_deployment_per_host(role, workspace, tmp_path):
     with (
         deployment_with_passive_sentinels(replicas=1, host=HOSTS) as one,
         deployment_with_passive_sentinels(replicas=1, host=HOSTS) as two,

@@ -66,7 +66,7 @@ def result_of(run: PlaybookRun) -> dict[str, Any]:
     return result
 
 
-def test_the_workflow_holds_shows_the_loss_and_recovers_after_the_approval(
+def test_workflow_protects_diverged_node_shows_data_loss_and_recovers_after_approval(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     master, second, replica = deployment.nodes()
@@ -90,7 +90,7 @@ def test_the_workflow_holds_shows_the_loss_and_recovers_after_the_approval(
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("approver", ["workflow", "prompt"])
 @pytest.mark.parametrize("change", ["node", "loss", "more writes"])
-def test_another_node_or_another_loss_is_refused(
+def test_recover_refuses_when_target_or_data_loss_differs_from_approved_plan(
     approver: str, change: str, deployment: Deployment, workspace: Workspace
 ) -> None:
     master, newest, stale = deployment.nodes()
@@ -123,7 +123,7 @@ def test_another_node_or_another_loss_is_refused(
 
 
 @pytest.mark.exhaustive
-def test_a_node_is_held_before_the_prompt_and_stays_beside_the_master(
+def test_diverged_node_is_protected_before_prompt_and_keeps_data_with_keep_diverged(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     master, second, _replica = deployment.nodes()
@@ -153,7 +153,9 @@ def test_a_declined_plan_leaves_no_hold_on_the_replica_that_sentinel_promotes(wo
 
 
 @pytest.mark.exhaustive
-def test_a_named_master_that_no_sentinel_lists_is_not_ignored(deployment: Deployment, workspace: Workspace) -> None:
+def test_recover_playbook_protects_master_given_in_nodes_but_unknown_to_sentinels(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     master, second, replica = deployment.nodes()
     diverge(deployment, second)
     write_keys(deployment, master, "later", [replica])
@@ -169,7 +171,9 @@ def test_a_named_master_that_no_sentinel_lists_is_not_ignored(deployment: Deploy
 
 
 @pytest.mark.exhaustive
-def test_table_and_hold_need_no_sentinel(deployment: Deployment, workspace: Workspace) -> None:
+def test_recover_playbook_compares_and_protects_diverged_data_with_all_sentinels_down(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     master, second, replica = nodes = deployment.nodes()
     diverge(deployment, second)
     write_keys(deployment, master, "later", [replica])
@@ -183,7 +187,7 @@ def test_table_and_hold_need_no_sentinel(deployment: Deployment, workspace: Work
 
 
 @pytest.mark.exhaustive
-def test_a_plan_says_that_the_loss_grows_and_the_run_counts_again(deployment: Deployment) -> None:
+def test_recover_plan_warns_of_growing_data_loss_and_real_run_recounts_keys(deployment: Deployment) -> None:
     master, second, replica = deployment.nodes()
     diverge(deployment, second)
     write_keys(deployment, master, "later", [replica])
@@ -201,7 +205,7 @@ def test_a_plan_says_that_the_loss_grows_and_the_run_counts_again(deployment: De
 
 
 @pytest.mark.exhaustive
-def test_a_refused_workflow_names_its_answers_and_its_command_recovers(
+def test_refused_recovery_workflow_prints_survey_answers_and_working_command(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     _master, second, _replica = deployment.nodes()
@@ -223,7 +227,7 @@ def shows_the_comparison(output: str) -> bool:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("way", ["localhost", "away", "delegate"])
-def test_the_comparison_is_on_the_terminal(
+def test_recover_prints_data_comparison_when_run_locally_remotely_or_delegated(
     way: str, deployment: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     master, second, replica = deployment.nodes()

@@ -87,7 +87,7 @@ def killed_afterwards(workspace, variables):
 @pytest.mark.timeout(1200)
 @pytest.mark.parametrize("kills", [False, pytest.param(True, marks=pytest.mark.exhaustive)], ids=["at once", "killed"])
 @pytest.mark.ci
-def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace, tmp_path):
+def test_host_is_replaced_under_load_without_losing_writes(kills, deployment, spares, workspace, tmp_path):
     old, (old_sentinel, *staying) = {name: deployment.master(name) for name in NAMES}, deployment.sentinels
     new = {name: spares.node(NEW) for name in NAMES}
     staying.append(spares.sentinel(NEW))
@@ -138,7 +138,7 @@ def test_a_host_is_replaced_without_a_loss(kills, deployment, spares, workspace,
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(900)
-def test_a_plan_changes_nothing_and_a_server_that_could_not_take_over_stops_the_run(deployment, spares, workspace):
+def test_replace_host_plans_in_check_mode_and_stops_when_new_node_lacks_acl_user(deployment, spares, workspace):
     new = {name: spares.node(NEW) for name in NAMES}
     master = deployment.master("jobs")
     master.command("ACL", "SETUSER", "shop", "on", ">secret", "+@all", "~*")
@@ -179,7 +179,7 @@ def test_a_dead_host_is_replaced_by_the_command_of_the_page(deployment, spares, 
     )
 
 
-def test_the_plan_refuses_what_a_later_step_would_fail_on(deployment, spares):
+def test_replace_host_plan_refuses_bad_input_and_unusable_servers_up_front(deployment, spares):
     new = {"cache": spares.node(NEW), "jobs": spares.node(NEW, server="valkey-9.1")}
     found = info(deployment, new)
     assert found["nodes"] == [
@@ -214,7 +214,9 @@ def test_the_plan_refuses_what_a_later_step_would_fail_on(deployment, spares):
     [("SENTINEL FAILOVER", False), ("SENTINEL FAILOVER", True), ("REPLICAOF NO ONE", True)],
     ids=["before the trigger", "after the trigger", "after the promotion"],
 )
-def test_a_move_that_was_killed_halfway_is_finished(command, delivered, deployment, spares, workspace):
+def test_replace_host_finishes_killed_switchover_without_losing_writes(
+    command, delivered, deployment, spares, workspace
+):
     new, sentinels = {name: spares.node(NEW) for name in NAMES}, deployment.sentinel_addresses
     for name in NAMES:
         assert run_module("replica", sentinels=sentinels, master_name=name, address=new[name].address)["changed"]

@@ -91,7 +91,7 @@ def masters(fleet: Deployment) -> dict[str, str]:
 
 @pytest.mark.timeout(2400)
 @pytest.mark.exhaustive
-def test_the_servers_of_some_hosts_are_restarted_by_a_run_that_stopped_and_one_that_went_on_and_nothing_is_lost(
+def test_failed_rolling_restart_resumes_and_restarts_each_host_once_without_loss(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     """The hosts redis-1 and redis-3 have a master, and redis-5 has none. The scenario `rolling_maintenance` restarts all hosts of its fleet."""
@@ -158,7 +158,7 @@ def move_back_as_typed(fleet: Deployment, workspace: Workspace, state: Path) -> 
 
 
 @pytest.mark.exhaustive
-def test_a_run_whose_hosts_are_limited_does_not_say_that_all_are_done(
+def test_rolling_maintenance_fails_when_limit_excludes_requested_hosts(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     given = {"sentinels": fleet.sentinel_addresses[0], "rolling_maintenance_tasks": "restart"}
@@ -174,7 +174,7 @@ def test_a_run_whose_hosts_are_limited_does_not_say_that_all_are_done(
 
 
 @pytest.mark.smoke
-def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
+def test_rolling_maintenance_stops_at_host_whose_servers_stay_down_and_resumes_there(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     only = {"rolling_hosts": "redis-5", "rolling_stall_timeout": 3, "rolling_postcheck": False}
@@ -200,7 +200,7 @@ def test_a_host_whose_servers_do_not_come_back_stops_it_and_it_goes_on_there(
 
 
 @pytest.mark.exhaustive
-def test_a_run_that_has_left_the_only_replica_cordoned_resumes(workspace: Workspace, tmp_path: Path) -> None:
+def test_rolling_maintenance_resumes_when_only_replica_was_left_cordoned(workspace: Workspace, tmp_path: Path) -> None:
     work, state = tmp_path / "work.yml", tmp_path / "state.json"
     given = {"rolling_cordon": True, "rolling_min_replicas": 0, "rolling_maintenance_tasks": str(work)}
     with Deployment(replicas=1, host=HOSTS[:3], down_after_ms=5000) as pair:
@@ -217,7 +217,9 @@ def test_a_run_that_has_left_the_only_replica_cordoned_resumes(workspace: Worksp
 
 
 @pytest.mark.exhaustive
-def test_the_host_in_hand_is_cordoned_until_it_is_done(fleet: Deployment, workspace: Workspace, tmp_path: Path) -> None:
+def test_host_stays_cordoned_until_its_maintenance_succeeds(
+    fleet: Deployment, workspace: Workspace, tmp_path: Path
+) -> None:
     work = tmp_path / "work.yml"
     there = [node for name in NAMES for node in fleet.nodes(name) if node.host == HOSTS[0]]
     only = {"rolling_hosts": "redis-1", "rolling_cordon": True, "rolling_maintenance_tasks": str(work)}
@@ -258,7 +260,7 @@ def test_a_host_stays_up_if_the_drain_was_killed(fleet: Deployment, workspace: W
 
 
 @pytest.mark.exhaustive
-def test_a_sentinel_that_is_down_stops_no_other_host_if_that_is_accepted(
+def test_rolling_maintenance_with_sentinel_down_requires_lowered_min_sentinels(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     down = next(sentinel for sentinel in fleet.sentinels if sentinel.host == HOSTS[4])
@@ -281,7 +283,7 @@ def test_a_sentinel_that_is_down_stops_no_other_host_if_that_is_accepted(
 
 
 @pytest.mark.exhaustive
-def test_a_host_that_nobody_has_is_refused_before_anything_is_done(
+def test_rolling_maintenance_refuses_host_missing_from_inventory(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     run = roll(workspace, fleet, "http://127.0.0.1:1", tmp_path / "state.json", rolling_hosts="redis-9")
@@ -290,7 +292,7 @@ def test_a_host_that_nobody_has_is_refused_before_anything_is_done(
 
 
 @pytest.mark.exhaustive
-def test_a_state_file_that_cannot_be_read_is_not_taken_for_none(
+def test_rolling_maintenance_refuses_unreadable_state_file(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     """The tests may run as root, who can read every file. So a folder stands for the file."""
@@ -322,7 +324,7 @@ def test_a_host_is_not_done_before_the_handlers_of_its_maintenance(
 
 
 @pytest.mark.exhaustive
-def test_in_check_mode_the_command_says_the_order_and_does_nothing(
+def test_rolling_check_mode_prints_host_order_and_changes_nothing(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     state = tmp_path / "state.json"
@@ -338,7 +340,7 @@ def order_said_by(run: PlaybookRun) -> list[str]:
 
 
 @pytest.mark.exhaustive
-def test_in_check_mode_the_job_of_awx_says_the_order_and_does_nothing(
+def test_awx_rolling_job_in_check_mode_prints_host_order_and_changes_nothing(
     fleet: Deployment, workspace: Workspace, tmp_path: Path
 ) -> None:
     answers = survey_answers(
@@ -360,9 +362,7 @@ LINES_OF_4227E575 = 358
 
 
 @pytest.mark.exhaustive
-def test_a_restart_of_three_hosts_without_edits_is_short_and_names_the_hosts(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_rolling_restart_output_is_concise_and_shows_inventory_names(workspace: Workspace, tmp_path: Path) -> None:
     with (
         Deployment(replicas=2, host=HOSTS[:3], down_after_ms=15_000) as three,
         DowntimeTracker(three) as away,
@@ -380,9 +380,7 @@ def test_a_restart_of_three_hosts_without_edits_is_short_and_names_the_hosts(
 
 
 @pytest.mark.exhaustive
-def test_a_hook_of_one_host_runs_in_its_place_and_its_failure_stops_the_whole_batch(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_per_host_hooks_run_in_order_and_hook_failure_stops_whole_batch(workspace: Workspace, tmp_path: Path) -> None:
     """Only Sentinels are on redis-4 and redis-5, so they go together."""
     for stage in ("before", "maintenance", "after", "failure"):
         task = {"name": f"Hook {stage}", "fail" if stage == "after" else "debug": {"msg": "{{ inventory_hostname }}"}}
@@ -404,7 +402,7 @@ def test_a_hook_of_one_host_runs_in_its_place_and_its_failure_stops_the_whole_ba
 
 @pytest.mark.exhaustive
 @pytest.mark.timeout(900)
-def test_a_last_replica_that_skips_writes_is_upgraded_with_the_waiver_of_the_upgrade_steps(
+def test_waiver_allows_upgrading_last_old_version_replica_that_skips_writes(
     workspace: Workspace, tmp_path: Path
 ) -> None:
     newer = find_server("redis-7.0")

@@ -109,9 +109,7 @@ def append_on_this_host(site: Site, line: str) -> dict[str, Any]:
     return {"raw": f"for file in {files}; do echo '{line}' >>$file; done"}
 
 
-def test_templates_and_the_edits_of_hooks_survive_cordons_and_the_failback_of_several_masters(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_config_edits_by_templates_and_hooks_survive_cordon_and_failback(workspace: Workspace, tmp_path: Path) -> None:
     with site_of(workspace, tmp_path, masters=("shop", "cart"), mixed=True) as site:
         before = {name: site.deployment.master(name) for name in ("shop", "cart")}
         site.template()
@@ -135,9 +133,7 @@ def test_templates_and_the_edits_of_hooks_survive_cordons_and_the_failback_of_se
                 )
 
 
-def test_a_run_that_is_killed_at_each_host_applies_the_edit_when_it_is_resumed(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_pending_config_edit_is_applied_after_run_is_killed_at_each_host(workspace: Workspace, tmp_path: Path) -> None:
     with site_of(workspace, tmp_path) as site:
         master, *replicas = site.nodes
         site.template()
@@ -152,7 +148,7 @@ def test_a_run_that_is_killed_at_each_host_applies_the_edit_when_it_is_resumed(
         assert site.restarter.started_with[master] == site.deployment.master().port
 
 
-def test_a_corrected_value_of_a_nested_file_reaches_the_host_that_was_done(
+def test_resumed_run_restarts_finished_host_again_when_included_config_changed(
     workspace: Workspace, tmp_path: Path
 ) -> None:
     limits, outer = tmp_path / "limits.conf", tmp_path / "outer.conf"
@@ -181,7 +177,9 @@ def test_the_tasks_find_a_role_of_the_user_by_roles_path(workspace: Workspace, t
         assert (run.succeeded, len(run.results("Work of the role"))) == (True, 1), run.stdout
 
 
-def test_the_result_names_a_node_whose_file_the_tasks_have_reset(workspace: Workspace, tmp_path: Path) -> None:
+def test_node_restarted_as_master_after_tasks_removed_replicaof_is_reported(
+    workspace: Workspace, tmp_path: Path
+) -> None:
     with site_of(workspace, tmp_path) as site:
         node = site.nodes[0]
         reset = {"lineinfile": {"path": "{{ node_file }}", "regexp": "^replicaof", "state": "absent"}}
@@ -196,7 +194,9 @@ def test_the_result_names_a_node_whose_file_the_tasks_have_reset(workspace: Work
 
 
 @pytest.mark.parametrize("place", ["inventory", "playbook"])
-def test_a_password_that_the_playbook_cannot_see_is_explained(workspace: Workspace, tmp_path: Path, place: str) -> None:
+def test_playbook_explains_why_group_vars_password_was_not_loaded(
+    workspace: Workspace, tmp_path: Path, place: str
+) -> None:
     play = {"import_playbook": PLAYBOOK, "vars": {"rolling_maintenance_tasks": "restart"}}
     with Deployment(
         host=HOSTS,
@@ -222,7 +222,7 @@ def test_a_password_that_the_playbook_cannot_see_is_explained(workspace: Workspa
         assert status == 0, output
 
 
-def test_the_plan_names_a_host_that_is_out_of_reach_and_other_hosts_are_not_asked(
+def test_run_warns_that_config_edits_are_lost_on_inaccessible_or_unselected_hosts(
     workspace: Workspace, tmp_path: Path
 ) -> None:
     with site_of(workspace, tmp_path) as site:
@@ -246,9 +246,7 @@ def test_the_plan_names_a_host_that_is_out_of_reach_and_other_hosts_are_not_aske
         assert ["200000000" in node.config_path.read_text() for node in site.nodes] == [False, True, False]
 
 
-def test_each_host_is_asked_at_its_own_address_if_that_is_made_from_its_name(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_templated_ansible_host_is_resolved_separately_for_each_host(workspace: Workspace, tmp_path: Path) -> None:
     ssh = tmp_path / "ssh"
     ssh.write_text("#!/bin/sh\necho \"$@\" | grep -o '[^ ]*[.]invalid' >&2\nexit 255\n")
     ssh.chmod(0o755)
@@ -265,7 +263,7 @@ def test_each_host_is_asked_at_its_own_address_if_that_is_made_from_its_name(
     ]
 
 
-def test_a_refused_drain_puts_the_edits_back_and_is_not_reported_again_by_the_next_run(
+def test_refused_drain_restores_config_edits_and_is_not_reported_again_on_resume(
     workspace: Workspace, tmp_path: Path
 ) -> None:
     with site_of(workspace, tmp_path) as site:
@@ -283,7 +281,7 @@ def test_a_refused_drain_puts_the_edits_back_and_is_not_reported_again_by_the_ne
 
 
 @pytest.mark.parametrize("is_waived", [False, True])
-def test_the_master_stays_on_the_last_node_that_has_a_user(
+def test_rolling_restart_stops_before_draining_last_node_with_unsaved_acl_user(
     workspace: Workspace, tmp_path: Path, is_waived: bool
 ) -> None:
     for host in HOSTS:
@@ -306,7 +304,9 @@ def test_the_master_stays_on_the_last_node_that_has_a_user(
 
 
 @pytest.mark.parametrize("gate", ["plan", "confirmation", "deadline", "hook", "drain", "health"])
-def test_no_keyword_of_a_play_opens_a_gate(workspace: Workspace, tmp_path: Path, gate: str) -> None:
+def test_ignore_errors_and_ignore_unreachable_do_not_bypass_rolling_safety_checks(
+    workspace: Workspace, tmp_path: Path, gate: str
+) -> None:
     _limit, *plays = yaml.safe_load((CHECKOUT / "playbooks/rolling_maintenance.yml").read_text())
     for play in plays:
         play.update(ignore_errors=True, ignore_unreachable=True)
@@ -330,9 +330,7 @@ def test_no_keyword_of_a_play_opens_a_gate(workspace: Workspace, tmp_path: Path,
 
 
 @pytest.mark.parametrize("newer", ["redis-8.2", "valkey-9.1"])
-def test_an_upgraded_replica_is_rolled_back_by_the_steps_of_the_manual(
-    workspace: Workspace, tmp_path: Path, newer: str
-) -> None:
+def test_documented_downgrade_steps_restore_upgraded_replica(workspace: Workspace, tmp_path: Path, newer: str) -> None:
     with site_of(workspace, tmp_path, server="redis-7.0", node_config=["appendonly yes", "save 3600 1"]) as site:
         three = site.deployment
         node, sentinel = servers = [it for it in three.processes if it.host == HOSTS[1]]
@@ -356,9 +354,7 @@ def test_an_upgraded_replica_is_rolled_back_by_the_steps_of_the_manual(
         assert node.command("DBSIZE") == 1
 
 
-def test_the_example_master_of_the_package_is_refused_with_a_remedy_that_works(
-    workspace: Workspace, tmp_path: Path
-) -> None:
+def test_leftover_example_master_blocks_rolling_maintenance_until_removed(workspace: Workspace, tmp_path: Path) -> None:
     with site_of(workspace, tmp_path) as site, PortReservation(HOSTS) as unused:
         port = unused.take()
         for sentinel in site.deployment.sentinels:

@@ -68,7 +68,9 @@ def restarted(node: Process) -> tuple[float, int | None]:
 
 
 @pytest.mark.ci
-def test_both_nodes_of_a_move_keep_edit_owner_and_mode_and_get_their_new_roles(pair: tuple[Process, Process]) -> None:
+def test_restored_configs_keep_edits_owner_and_mode_and_get_new_replication_roles(
+    pair: tuple[Process, Process],
+) -> None:
     master, replica = pair
     owner = 12345 if os.geteuid() == 0 else os.geteuid()
     for node in pair:
@@ -82,7 +84,7 @@ def test_both_nodes_of_a_move_keep_edit_owner_and_mode_and_get_their_new_roles(p
     assert (restarted(master), restarted(replica)) == ((200, replica.port), (200, None))
 
 
-def test_a_file_is_left_alone_unless_it_is_rewritten_and_within_reach(pair: tuple[Process, Process]) -> None:
+def test_script_skips_config_not_rewritten_or_not_belonging_to_node(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     edit(replica)
     before = [node.config_path.stat() for node in pair]
@@ -94,7 +96,7 @@ def test_a_file_is_left_alone_unless_it_is_rewritten_and_within_reach(pair: tupl
     assert call("look", master) == "unreachable FILE"
 
 
-def test_a_move_leaves_no_trace_in_a_file_but_the_role(pair: tuple[Process, Process]) -> None:
+def test_config_restored_after_switchover_differs_only_in_replicaof(pair: tuple[Process, Process]) -> None:
     def seen(node: Process) -> tuple[str, list[str]]:
         return call("look", node), [it for it in node.config_path.read_text().splitlines() if "replicaof" not in it]
 
@@ -107,7 +109,7 @@ def test_a_move_leaves_no_trace_in_a_file_but_the_role(pair: tuple[Process, Proc
     assert list(map(seen, pair)) == before
 
 
-def test_a_template_without_a_role_gets_the_present_one(pair: tuple[Process, Process]) -> None:
+def test_templated_config_without_replicaof_gets_current_master(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     replica.config_path.write_text(replica.config_path.read_text().replace("replicaof", "# replicaof"))
     call("copy", replica)
@@ -119,7 +121,7 @@ def test_a_template_without_a_role_gets_the_present_one(pair: tuple[Process, Pro
     ("line", "cordoned", "plain"),
     [("", 2_000_000_100, 100), ("\nSlave-Priority 50", 2_000_000_050, 50), ("\nreplica-priority 0", 0, 0)],
 )
-def test_a_cordon_and_an_edited_priority_both_stay(
+def test_restored_config_keeps_both_cordon_and_edited_replica_priority(
     pair: tuple[Process, Process], line: str, cordoned: int, plain: int
 ) -> None:
     _master, node = pair
@@ -132,7 +134,7 @@ def test_a_cordon_and_an_edited_priority_both_stay(
         assert (restarted(node)[0], priority(node)) == (200, expected)
 
 
-def test_no_leftover_of_an_interrupted_move_comes_back(pair: tuple[Process, Process]) -> None:
+def test_restored_config_drops_temporary_settings_of_interrupted_switchover(pair: tuple[Process, Process]) -> None:
     master, _replica = pair
     edit(master, "replica-priority 1000000100\nmin-replicas-to-write 2000000000\nmaxmemory 200mb")
     call("copy", master)
@@ -147,7 +149,9 @@ def include(node: Process, path: Path | str) -> None:
 
 
 @pytest.mark.parametrize("way", ["absolute", "relative", "nested", "deleted"])
-def test_an_edit_of_an_included_file_stays(pair: tuple[Process, Process], tmp_path: Path, way: str) -> None:
+def test_edit_of_included_config_file_survives_switchover(
+    pair: tuple[Process, Process], tmp_path: Path, way: str
+) -> None:
     master, replica = pair
     if way == "deleted" and master.command("INFO")["redis_version"].startswith("6."):
         pytest.skip("Redis 6 takes no pattern in an include")
@@ -165,7 +169,7 @@ def test_an_edit_of_an_included_file_stays(pair: tuple[Process, Process], tmp_pa
     assert restarted(master) == (0 if way == "deleted" else 200, replica.port)
 
 
-def test_an_included_value_that_an_earlier_rewrite_overrides_is_named(
+def test_included_setting_overridden_by_earlier_config_rewrite_is_reported(
     pair: tuple[Process, Process], tmp_path: Path
 ) -> None:
     master, _replica = pair
@@ -180,7 +184,7 @@ def test_an_included_value_that_an_earlier_rewrite_overrides_is_named(
     assert (words(master), restarted(master)[0]) == (["kept"], 200)
 
 
-def test_the_same_edit_after_a_killed_run_needs_no_merge(pair: tuple[Process, Process]) -> None:
+def test_repeating_same_config_edit_after_killed_run_causes_no_conflict(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     # A rewrite spells these three otherwise. That of Redis 6.0 really drops an empty `save`.
     master.config_path.write_text(master.config_path.read_text().replace('save ""', "save 3600 1"))
@@ -202,7 +206,7 @@ def test_the_same_edit_after_a_killed_run_needs_no_merge(pair: tuple[Process, Pr
 
 @pytest.mark.parametrize("is_put_back", [False, True])
 @pytest.mark.ci
-def test_the_copies_of_release_1_1_0_are_opened(pair: tuple[Process, Process], is_put_back: bool) -> None:
+def test_config_backup_left_by_release_1_1_0_is_restored(pair: tuple[Process, Process], is_put_back: bool) -> None:
     """That release has made a plain copy, and may have been killed while it wrote the file that was to replace the node's."""
     master, replica = pair
     edit(master)
@@ -217,7 +221,7 @@ def test_the_copies_of_release_1_1_0_are_opened(pair: tuple[Process, Process], i
 
 
 @pytest.mark.parametrize("megabytes", [200, 300])
-def test_the_copy_of_a_killed_run_counts_unless_the_file_was_templated_since(
+def test_config_backup_of_killed_run_is_restored_unless_file_was_templated_since(
     pair: tuple[Process, Process], megabytes: int
 ) -> None:
     master, replica = pair
@@ -233,7 +237,7 @@ def test_the_copy_of_a_killed_run_counts_unless_the_file_was_templated_since(
     assert restarted(master) == (megabytes, replica.port)
 
 
-def test_a_slow_move_of_a_killed_run_is_not_taken_for_an_edit(pair: tuple[Process, Process]) -> None:
+def test_late_config_rewrite_by_killed_run_is_not_mistaken_for_user_edit(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     for node in pair:
         node.command("CONFIG", "REWRITE")
@@ -246,7 +250,7 @@ def test_a_slow_move_of_a_killed_run_is_not_taken_for_an_edit(pair: tuple[Proces
     assert (restarted(master), restarted(replica)) == ((100, replica.port), (100, None))
 
 
-def test_a_later_edit_and_the_copy_of_a_killed_run_are_both_kept(pair: tuple[Process, Process]) -> None:
+def test_conflicting_config_edit_and_backup_of_killed_run_are_both_kept(pair: tuple[Process, Process]) -> None:
     master, replica = pair
     edit(master)
     call("copy", master)

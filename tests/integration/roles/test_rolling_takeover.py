@@ -58,7 +58,7 @@ def cordoned(deployment):
     return [priority(node) > 100 for node in deployment.nodes()]
 
 
-def test_health_check_lists_only_a_replica_that_needs_a_repair(three):
+def test_health_check_lists_only_replica_with_low_maxmemory_as_promotion_blocker(three):
     def blockers():
         result = run_module("health_check", sentinels=three.sentinel_addresses, master_name="mymaster", patience=0)
         return [(row["address"], row["error"]) for row in result["promotion_blockers"]]
@@ -69,7 +69,7 @@ def test_health_check_lists_only_a_replica_that_needs_a_repair(three):
     assert blockers() == [(replica.address, "target_too_small")]
 
 
-def test_a_harmful_setting_reaches_only_the_first_replica(three, roll):
+def test_rollout_of_too_low_maxmemory_stops_after_first_replica(three, roll):
     stopped = roll(three, TOO_SMALL)
     assert limits(three) == [0, TOO_SMALL, 0], stopped.stdout
     assert stopped.artifacts["redis_ha_rolling"]["stage"] == "takeover"
@@ -78,7 +78,7 @@ def test_a_harmful_setting_reaches_only_the_first_replica(three, roll):
 
 
 @exhaustive
-def test_a_rerun_stops_again_until_the_setting_is_corrected(three, roll):
+def test_rerun_keeps_stopping_until_too_low_maxmemory_is_corrected(three, roll):
     for _attempt in range(2):
         assert (roll(three, TOO_SMALL).status, limits(three)) == ("failed", [0, TOO_SMALL, 0])
         assert cordoned(three) == [False, True, False]
@@ -88,7 +88,7 @@ def test_a_rerun_stops_again_until_the_setting_is_corrected(three, roll):
 
 
 @exhaustive
-def test_a_corrected_run_repairs_replicas_that_are_all_too_small(three, roll):
+def test_corrected_rerun_repairs_too_low_maxmemory_on_all_replicas(three, roll):
     waived = roll(three, TOO_SMALL, waivers="fit_replicas")
     assert (waived.status, limits(three)) == ("failed", [0, TOO_SMALL, TOO_SMALL]), waived.stdout
     assert "Warning: a replica of mymaster cannot take over" in waived.stdout

@@ -35,7 +35,7 @@ def without_files() -> Iterator[Deployment]:
         yield started
 
 
-def test_remedies_work_on_nodes_without_a_file(without_files: Deployment) -> None:
+def test_remedies_work_on_nodes_without_config_file(without_files: Deployment) -> None:
     def remedies() -> dict[str, str]:
         checks = run_module("health_check", **options(without_files))["checks"]
         return {check["name"]: check["remedy"] for check in checks if check["status"] != "ok"}
@@ -51,7 +51,9 @@ def test_remedies_work_on_nodes_without_a_file(without_files: Deployment) -> Non
 
 
 @pytest.mark.parametrize("precheck", [True, pytest.param(False, marks=pytest.mark.exhaustive)])
-def test_missing_files_are_mentioned_once(without_files: Deployment, workspace: Workspace, precheck: bool) -> None:
+def test_missing_config_files_are_reported_once(
+    without_files: Deployment, workspace: Workspace, precheck: bool
+) -> None:
     without_files.wait_ready()
     run = workspace.run("failover.yml", options(without_files, failover_precheck=precheck, failover_postcheck=precheck))
     assert run.succeeded, run.stdout
@@ -101,7 +103,7 @@ FURTHER_REFUSALS = [
         *(pytest.param(*case, marks=pytest.mark.exhaustive) for case in FURTHER_REFUSALS),
     ],
 )
-def test_the_first_error_has_the_cause_and_the_summary_has_the_code(
+def test_refused_playbook_shows_cause_in_first_error_and_error_code_in_summary(
     deployment: Deployment, workspace: Workspace, playbook: str, variables: dict[str, Any], cause: str, code: str
 ) -> None:
     deployment.wait_ready()
@@ -112,7 +114,9 @@ def test_the_first_error_has_the_cause_and_the_summary_has_the_code(
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("playbook", ["precheck", "status"])
-def test_checks_that_passed_are_named_only_with_v(deployment: Deployment, workspace: Workspace, playbook: str) -> None:
+def test_passed_checks_are_listed_only_in_verbose_mode(
+    deployment: Deployment, workspace: Workspace, playbook: str
+) -> None:
     deployment.wait_ready()
     variables = " ".join(f"-e {name}={value}" for name, value in options(deployment).items())
     brief, verbose = (
@@ -137,7 +141,7 @@ def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, wo
 
 
 @pytest.mark.ci
-def test_protected_mode_is_named_once_without_advice_on_variables(workspace: Workspace) -> None:
+def test_protected_mode_is_reported_once_without_group_vars_hint(workspace: Workspace) -> None:
     protected = Deployment("redis-7.0", replicas=0, sentinels=1, sentinel_config=["protected-mode yes"])
     with protected, RemoteClientProxy(protected.sentinels[0]) as elsewhere:
         message = workspace.run("redis_ha.sentinel.status", {"sentinels": elsewhere.address}).message
@@ -146,7 +150,9 @@ def test_protected_mode_is_named_once_without_advice_on_variables(workspace: Wor
 
 
 @pytest.mark.ci
-def test_the_first_refusal_of_tls_servers_names_all_that_is_needed(workspace: Workspace, tmp_path: Path) -> None:
+def test_plaintext_connection_to_tls_servers_fails_listing_all_needed_tls_options(
+    workspace: Workspace, tmp_path: Path
+) -> None:
     made = make_certificates(tmp_path)
     needed = {
         "tls": True,

@@ -30,7 +30,7 @@ def programs(request, tmp_path):
 
 
 @pytest.mark.ci
-def test_secrets_and_escapes(programs):
+def test_runs_leak_no_secrets_and_print_no_terminal_escape_codes(programs):
     node_config = [f"rename-command REPLICAOF {RENAMED}"]
     with (
         Deployment("redis-7.0", replicas=1, sentinels=1, node_config=node_config) as deployment,

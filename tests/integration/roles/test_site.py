@@ -143,7 +143,7 @@ def test_the_limit_selects_the_deployment_and_hooks_stay_on_the_controller(site,
 @pytest.mark.parametrize(
     "source", ["group_vars/all", *(pytest.param(name, marks=exhaustive) for name in ("host_vars/localhost", "hosts"))]
 )
-def test_hosts_that_only_inherit_the_sentinels_of_production_do_not_move_it(site, source):
+def test_limit_to_staging_is_refused_when_hosts_inherit_production_sentinels(site, source):
     sentinel, asked = site.production.sentinel_addresses[0], questions(site.production)
     site.write("group_vars/all", {})
     site.write("group_vars/staging", {"redis_ha_master_name": "mymaster"})
@@ -155,7 +155,7 @@ def test_hosts_that_only_inherit_the_sentinels_of_production_do_not_move_it(site
 
 
 @exhaustive
-def test_of_several_deployments_status_shows_all_and_the_others_refuse(site):
+def test_limit_matching_multiple_deployments_works_for_status_but_not_drain(site):
     status, output = site.run("status --limit redis", ANSIBLE_SHOW_CUSTOM_STATS="1")
     assert status == 0
     assert f'"prod1/mymaster": "{site.production.master().address}"' in output
@@ -178,14 +178,14 @@ def test_status_with_a_limit_fails_if_there_is_no_master(site):
 @pytest.mark.parametrize(
     "words", ["status --limit staging", "fleet -i hosts --limit staging -e fleet_hosts=production"]
 )
-def test_a_limit_that_selects_nothing_is_no_success(site, words):
+def test_playbook_fails_when_limit_selects_no_deployment(site, words):
     status, output = site.workspace.type(f"ansible-playbook redis_ha.sentinel.{words}")
     assert status != 0
     assert "selects no deployment" in " ".join(output.split())
 
 
 @exhaustive
-def test_rolling_maintenance_keeps_to_the_limit_and_runs_beside_the_host_in_hand(site):
+def test_rolling_maintenance_honors_limit_and_delegates_to_host_not_under_maintenance(site):
     work = site.write("work.yml", [{"command": f"touch {site.workspace.folder}/done-{{{{ inventory_hostname }}}}"}])
     command = f"rolling_maintenance --limit stg1 -e rolling_maintenance_tasks={work} -e rolling_state_file=state"
     status, output = site.run(command)
@@ -196,7 +196,7 @@ def test_rolling_maintenance_keeps_to_the_limit_and_runs_beside_the_host_in_hand
 
 
 @pytest.mark.parametrize("delegates", ["staging", pytest.param(["stg1", "stg2", "stg3"], marks=exhaustive)])
-def test_the_first_delegate_that_answers_and_has_redis_py_serves(site, delegates):
+def test_modules_run_on_first_reachable_delegate_with_redis_py(site, delegates):
     site.write("dead-stg1", "")
     site.without_redis_py("stg2")
     status, output = site.run(f"status --limit staging -e '{json.dumps({'redis_ha_delegate_to': delegates})}'")
@@ -206,7 +206,7 @@ def test_the_first_delegate_that_answers_and_has_redis_py_serves(site, delegates
 
 
 @exhaustive
-def test_the_precheck_warns_only_if_one_delegate_is_left(site):
+def test_precheck_warns_when_only_one_delegate_host_is_usable(site):
     command = "precheck --limit staging -e redis_ha_delegate_to=stg1,stg2"
     status, output = site.run(command)
     assert (status, "Only stg1" in output) == (0, False)
@@ -216,7 +216,7 @@ def test_the_precheck_warns_only_if_one_delegate_is_left(site):
 
 
 @exhaustive
-def test_without_a_delegate_that_answers_the_run_is_refused_with_a_report(site):
+def test_switchover_is_refused_with_report_when_no_delegate_is_reachable(site):
     site.write("dead-stg1", "")
     status, output = site.run("failover --limit staging -e redis_ha_delegate_to=stg1")
     assert (status, "delegate_unavailable" in output) == (2, True)
@@ -225,7 +225,7 @@ def test_without_a_delegate_that_answers_the_run_is_refused_with_a_report(site):
 
 @exhaustive
 @pytest.mark.parametrize("last_words", ['"checks"', '"outcome": "switched"'], ids=["pre-check", "move"])
-def test_if_the_delegate_dies_the_next_goes_on_and_the_master_moves_once(site, last_words):
+def test_next_delegate_takes_over_from_lost_one_without_second_switchover(site, last_words):
     old, promotions = site.master_host, site.promotions()
     site.write("dying-stg1", last_words)
     status, _output = site.run("failover --limit staging -e redis_ha_delegate_to=staging")
@@ -235,7 +235,7 @@ def test_if_the_delegate_dies_the_next_goes_on_and_the_master_moves_once(site, l
 
 
 @exhaustive
-def test_a_drain_whose_delegate_dies_ends_with_a_report_and_a_command_that_resumes(site):
+def test_drain_losing_its_delegate_writes_report_and_prints_working_resume_command(site):
     old = site.master_host
     site.write(f"dying-{'stg2' if old == 'stg1' else 'stg1'}", '"outcome": "switched"')
     command = f"ansible-playbook -i hosts redis_ha.sentinel.drain --limit staging -e drain_hosts={old} -e redis_ha_delegate_to=staging"
@@ -250,7 +250,7 @@ def test_a_drain_whose_delegate_dies_ends_with_a_report_and_a_command_that_resum
 
 
 @exhaustive
-def test_a_message_says_why_a_password_did_not_arrive(site):
+def test_error_explains_why_configured_password_did_not_reach_module(site):
     sentinel = site.staging.sentinel_addresses[0]
     assert "--limit staging" in site.run(f"precheck -e sentinels={sentinel}")[1]
     exported = site.run(f"status -e sentinels={sentinel} -e redis_ha_delegate_to=stg2", REDIS_PASSWORD=PASSWORD)[1]
@@ -263,7 +263,7 @@ def test_a_message_says_why_a_password_did_not_arrive(site):
 @pytest.mark.parametrize(
     ("words", "named"), [("", "set redis_ha_delegate_to"), ("-e redis_ha_delegate_to=stg2", "ran on stg2")]
 )
-def test_if_no_sentinel_answers_the_message_names_the_delegate(site, words, named):
+def test_unreachable_sentinel_error_names_delegate_or_suggests_setting_one(site, words, named):
     with Deployment("redis-7.0", replicas=0, sentinels=1) as stopped:
         stopped.sentinels[0].stop()
         status, output = site.run(f"status -e sentinels={stopped.sentinel_addresses[0]} {words}")
@@ -271,7 +271,7 @@ def test_if_no_sentinel_answers_the_message_names_the_delegate(site, words, name
 
 
 @exhaustive
-def test_the_set_up_for_several_deployments_moves_the_master(site):
+def test_documented_multi_deployment_inventory_works_for_switchover(site):
     (variables,) = (block.text for block in code_blocks() if block.text.startswith("# group_vars/staging/"))
     # In the lab each Sentinel has another port.
     variables = variables.replace("staging:26379", f"stg1:{site.staging.sentinels[0].port}")
@@ -285,7 +285,7 @@ def test_the_set_up_for_several_deployments_moves_the_master(site):
 
 
 @exhaustive
-def test_the_own_play_of_the_manual_works_on_hosts_with_two_networks(site):
+def test_documented_play_switches_over_when_ssh_and_redis_addresses_differ(site):
     ((play,),) = (
         yaml.safe_load(block.text)
         for block in code_blocks()
@@ -301,7 +301,7 @@ def test_the_own_play_of_the_manual_works_on_hosts_with_two_networks(site):
 
 
 @exhaustive
-def test_under_mitogen_the_next_delegate_takes_over(site):
+def test_unreachable_delegate_is_skipped_under_mitogen(site):
     plugins = Path(importlib.util.find_spec("ansible_mitogen").origin).parent / "plugins/strategy"
     site.write("host_vars/stg1", {"ansible_ssh_executable": "/bin/false"})
     site.write("host_vars/stg2", {"ansible_connection": "local"})
@@ -311,7 +311,7 @@ def test_under_mitogen_the_next_delegate_takes_over(site):
 
 
 @exhaustive
-def test_a_drill_watches_from_another_host_and_says_why_its_stop_command_failed(site):
+def test_drill_over_ssh_reports_stderr_of_failed_stop_command(site):
     commands = {"drill_stop_command": "sh -c 'echo no such unit >&2; exit 1'", "drill_start_command": "true"}
     site.write("drill.yml", {**commands, "drill": True, "drill_become": False, "drill_stop_timeout": 2})
     status, output = site.run(f"drill --limit staging -e expected_master={site.staging.master().address} -e @drill.yml")

@@ -28,13 +28,13 @@ def marks_of(role, keyword):
 ROWS = [pytest.param(*row, marks=marks_of(*row[:2])) for row in PATCHING_ROWS]
 
 
-def test_the_table_has_every_pair():
+def test_play_matrix_covers_pairs_of_role_keyword_include_style_and_serial():
     for first, second, pairs in ((0, 2, 12), (0, 3, 12), (1, 2, 26), (1, 3, 27), (2, 3, 9)):
         assert len({(row[first], row[second]) for row in PATCHING_ROWS}) == pairs
 
 
 @pytest.mark.parametrize(("role", "keyword", "form", "serial"), ROWS)
-def test_a_role_of_a_patching_play(own, role, keyword, form, serial):
+def test_roles_in_patch_play_handle_ansible_keywords_as_on_earlier_releases(own, role, keyword, form, serial):
     ended = assert_play_matches_releases(own, f"{role} with {keyword}")
     as_before = {"east1": "slave", "east2": "master"}
     if keyword in ("ignore_errors", "rescue") or (keyword == "check" and role in MOVING):
@@ -61,7 +61,7 @@ def test_a_role_of_a_patching_play(own, role, keyword, form, serial):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("role", "keyword"), [row[:2] for row in OTHER_ROWS])
-def test_no_keyword_opens_the_gate_of_another_role(own, role, keyword):
+def test_ansible_keywords_do_not_bypass_safety_checks_of_non_patching_roles(own, role, keyword):
     only_plans = keyword == "check" and role in ("move_back", "drill")
     ended = assert_play_matches_releases(own, f"{role} with {keyword}")
     goes_on = keyword in ("ignore_errors", "rescue") or only_plans
@@ -70,7 +70,7 @@ def test_no_keyword_opens_the_gate_of_another_role(own, role, keyword):
 
 
 @pytest.mark.exhaustive
-def test_a_cordon_covers_all_hosts_of_a_batch(own):
+def test_cordon_role_covers_all_hosts_of_batch(own):
     own.run(play(role_task("cordon"), vars=OPTIONS["cordon"]))
     cordoned = [priority(node) > 100 for node in own.east.nodes()]
     own.run(play(role_task("cordon"), vars={**OPTIONS["cordon"], "cordon_state": "absent"}))

@@ -16,7 +16,9 @@ from lab.runners.playbooks import Workspace
 
 
 @pytest.mark.exhaustive
-def test_the_playbook_fails_unless_no_file_is_to_be_rewritten(deployment: Deployment, workspace: Workspace) -> None:
+def test_playbook_fails_on_unwritable_configs_unless_rewrite_config_is_false(
+    deployment: Deployment, workspace: Workspace
+) -> None:
     asked = {"sentinels": deployment.sentinel_addresses[0], "master_name": "mymaster"}
     with unwritable_files(deployment):
         failed = workspace.run("failover.yml", asked)
@@ -31,7 +33,7 @@ def test_the_playbook_fails_unless_no_file_is_to_be_rewritten(deployment: Deploy
     assert "rewrite_config is false" in green.stdout
 
 
-def test_the_headline_has_the_cause_and_the_printed_failback_works(
+def test_summary_names_unwritable_configs_and_printed_failback_works(
     deployment: Deployment, workspace: Workspace
 ) -> None:
     deployment.wait_ready()
@@ -49,7 +51,7 @@ def test_the_headline_has_the_cause_and_the_printed_failback_works(
     assert (status, deployment.master()) == (0, old), output
 
 
-def test_the_failback_keeps_rewriting_if_a_file_has_the_new_roles(deployment: Deployment) -> None:
+def test_printed_failback_keeps_config_rewrite_when_some_configs_are_writable(deployment: Deployment) -> None:
     deployment.wait_ready()
     with unwritable_files(deployment, deployment.replicas()[:1]):
         result = run_module("failover", sentinels=deployment.sentinel_addresses, master_name="mymaster")

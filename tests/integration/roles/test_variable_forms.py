@@ -129,7 +129,7 @@ def assert_nothing_is_dropped(seen):
 @pytest.mark.parametrize(
     "cases", [CASES[:2], pytest.param(CASES[2:], marks=pytest.mark.exhaustive)], ids=["two", "the rest"]
 )
-def test_from_the_inventory_and_from_the_play(workspace, tmp_path, cases):
+def test_literal_templated_and_vaulted_options_are_read_from_inventory_and_play_vars(workspace, tmp_path, cases):
     hosts = {f"case{number}": variables(*case) for number, case in enumerate(cases)}
     playbook = imported("cases") + "".join(imported("plain", variables(*case)) for case in cases)
     done, probes = run(workspace, tmp_path, playbook, hosts)
@@ -141,7 +141,7 @@ def test_from_the_inventory_and_from_the_play(workspace, tmp_path, cases):
 @pytest.mark.parametrize(
     "case", [CASES[0], *(pytest.param(it, marks=pytest.mark.exhaustive) for it in CASES[1:])], ids=str
 )
-def test_from_extra_variables_which_beat_the_inventory(workspace, tmp_path, case):
+def test_literal_templated_and_vaulted_extra_vars_override_inventory(workspace, tmp_path, case):
     (tmp_path / "extra.yml").write_text(variables(*case))
     hosts = {"other": json.dumps(dict.fromkeys(LONG.values(), "other"))}
     done, probes = run(workspace, tmp_path, imported("cases"), hosts, f"-e @{tmp_path}/extra.yml")
@@ -149,7 +149,7 @@ def test_from_extra_variables_which_beat_the_inventory(workspace, tmp_path, case
     assert_nothing_is_dropped(probes[0])
 
 
-def test_null_is_not_given_and_what_cannot_be_evaluated_is_refused(workspace, tmp_path):
+def test_null_option_counts_as_unset_and_undefined_or_circular_template_is_refused(workspace, tmp_path):
     (tmp_path / "extra.yml").write_text(json.dumps(dict.fromkeys(WRITTEN)))
     hosts = {
         "behind_null": variables(0, "short"),

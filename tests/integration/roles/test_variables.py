@@ -57,7 +57,7 @@ def play(workspace, name, *words, **environment):
     return status, " ".join(output.split())
 
 
-def test_guards_that_are_made_of_hostvars_hold(site, workspace, tmp_path):
+def test_expected_master_templated_from_hostvars_is_enforced(site, workspace, tmp_path):
     old, (avoided, wanted) = site.master("shop"), site.replicas("shop")
     address = "{{{{ hostvars['{}'].ansible_host }}}}".format
     guards = {
@@ -84,7 +84,7 @@ BLANK_ANSWERS = {
 @pytest.mark.parametrize(
     "playbook", ["failover", *(pytest.param(name, marks=pytest.mark.exhaustive) for name in list(BLANK_ANSWERS)[1:])]
 )
-def test_blank_answers_as_awx_writes_them_are_not_given(site, workspace, tmp_path, playbook):
+def test_blank_awx_survey_answers_count_as_unset(site, workspace, tmp_path, playbook):
     """From ansible-core 2.19 on, Ansible reads `!unsafe ''` as null, and `!unsafe '0012345'` as a number."""
     needed = {
         "failover": {"master_name": "shop", "failover_precheck": "false"},
@@ -114,7 +114,7 @@ HOOK = """
 """
 
 
-def test_hooks_read_the_options_by_the_names_of_the_roles(site, workspace, tmp_path):
+def test_hooks_see_effective_options_under_prefixed_role_variable_names(site, workspace, tmp_path):
     master = site.master("shop")
     of_the_inventory = {
         "redis_ha_master_name": "search",
@@ -156,7 +156,7 @@ def test_hooks_read_the_options_by_the_names_of_the_roles(site, workspace, tmp_p
 
 
 @pytest.mark.parametrize("playbook", ["move_back", pytest.param("rolling_maintenance", marks=pytest.mark.exhaustive)])
-def test_a_file_that_names_a_master_serves_the_playbooks_for_all_masters(site, workspace, tmp_path, playbook):
+def test_playbooks_acting_on_all_masters_ignore_master_name_with_warning(site, workspace, tmp_path, playbook):
     needed = {
         "move_back": {"move_back_targets": {"shop": site.master("shop").address}, "move_back_report": False},
         "rolling_maintenance": {"rolling_maintenance_tasks": "restart", "rolling_report": False},
@@ -167,7 +167,7 @@ def test_a_file_that_names_a_master_serves_the_playbooks_for_all_masters(site, w
     assert f"[WARNING]: The playbook {playbook} ignores master_name" in output
 
 
-def test_a_drain_that_is_limited_to_one_master_names_those_that_stay(workspace):
+def test_drain_limited_to_one_master_warns_about_masters_left_on_host(workspace):
     with Deployment("redis-7.0", masters=NAMES, replicas=1, sentinels=1, host=HOSTS[:2]) as two:
         given = {"sentinels": two.sentinel_addresses, "master_name": "shop", "drain_hosts": HOSTS[0]}
         run = workspace.run("drain.yml", {**given, "drain_report": False})
@@ -199,7 +199,7 @@ class OnePortForSentinels(Deployment):
         return replace(place, port=self.sentinel_port) if name is None else place
 
 
-def test_the_inventory_of_the_manual_with_its_aliases_and_its_vault(workspace):
+def test_documented_inventory_with_host_aliases_and_vault_works_for_switchover(workspace):
     passwords = {"vault_redis_password": "of-the-nodes", "vault_sentinel_password": "of-the-sentinels"}
     logins = {
         "node_config": ["requirepass of-the-nodes", "masterauth of-the-nodes"],
@@ -228,7 +228,7 @@ def test_the_inventory_of_the_manual_with_its_aliases_and_its_vault(workspace):
     assert "of-the-" not in output
 
 
-def test_an_ad_hoc_command_takes_hosts_and_groups_of_the_inventory(site, workspace, tmp_path):
+def test_ad_hoc_module_options_accept_inventory_host_and_group_names(site, workspace, tmp_path):
     """The inventory calls a host localhost. Its name leads to no server, and its redis_ha_address is made of hostvars."""
     own = host(site.master("shop"))
     hosts = inventory(workspace, tmp_path)
@@ -242,7 +242,7 @@ def test_an_ad_hoc_command_takes_hosts_and_groups_of_the_inventory(site, workspa
 
 
 @pytest.mark.exhaustive
-def test_a_name_that_leads_to_a_server_keeps_its_meaning(workspace, tmp_path):
+def test_hostname_resolving_to_a_server_wins_over_same_inventory_alias(workspace, tmp_path):
     with Deployment("redis-7.0", replicas=1, sentinels=1, host=("127.0.0.1", HOSTS[0])) as two:
         if socket.getaddrinfo("localhost", None)[0][4][0] != "127.0.0.1":
             pytest.skip("localhost is an IPv6 address here")
@@ -254,7 +254,7 @@ def test_a_name_that_leads_to_a_server_keeps_its_meaning(workspace, tmp_path):
 
 
 @pytest.mark.exhaustive
-def test_a_drain_and_its_failback_take_the_names_of_the_inventory(site, workspace, tmp_path):
+def test_drain_and_failback_accept_inventory_host_names(site, workspace, tmp_path):
     old = {name: site.master(name) for name in NAMES}
     left = host(old["shop"])
     hosts = inventory(workspace, tmp_path, redis_ha_sentinels=[alias(it) for it in site.sentinels])
@@ -278,7 +278,7 @@ def nobody():
 
 
 @pytest.mark.parametrize("module", ["failover", "status_info", "forget"])
-def test_a_module_says_that_no_sentinel_was_given_only_if_none_was(nobody, module):
+def test_module_distinguishes_unset_sentinels_option_from_unreachable_sentinel(nobody, module):
     options = {"address_map": nobody, **({"master_name": "shop"} if module == "failover" else {})}
     result = run_module(module, **options)
     assert result["error"] == "sentinel_unreachable"
@@ -288,7 +288,7 @@ def test_a_module_says_that_no_sentinel_was_given_only_if_none_was(nobody, modul
         assert run_module(module, **options, **named)["remedy"].startswith("Start it")
 
 
-def test_a_playbook_says_how_to_give_a_sentinel(nobody, workspace, tmp_path):
+def test_playbook_without_sentinels_explains_how_to_set_them(nobody, workspace, tmp_path):
     hosts = inventory(workspace, tmp_path, redis_ha_address_map=nobody, master_name="shop")
     status, output = play(workspace, "precheck", hosts)
     assert status == 2
@@ -298,7 +298,7 @@ def test_a_playbook_says_how_to_give_a_sentinel(nobody, workspace, tmp_path):
 
 
 @pytest.mark.exhaustive
-def test_a_deployment_whose_variable_is_undefined_stops_no_other_of_the_fleet(site, workspace):
+def test_undefined_variable_fails_only_its_own_deployment_in_fleet(site, workspace):
     hosts = "[deployments]\ngood master_name=shop\nbad master_name='{{ gone }}'\n"
     run = workspace.run("fleet.yml", {"sentinels": site.sentinel_addresses}, inventory=hosts)
     assert "master_name is set, but 'gone' in it is undefined" in run.message

@@ -61,7 +61,7 @@ def inventory(workspace):
 
 
 @pytest.mark.smoke
-def test_a_drain_under_load_ends_with_its_verdict_and_its_way_back_can_be_pasted(workspace, tmp_path):
+def test_drain_under_load_reports_no_loss_and_prints_working_failback(workspace, tmp_path):
     with Deployment("redis-7.0", masters=NAMES, replicas=1, host=(A, B)) as deployment:
         deployment.ask_every_second()
         before, record = places(deployment), tmp_path / "moves.jsonl"
@@ -90,7 +90,7 @@ def test_a_drain_under_load_ends_with_its_verdict_and_its_way_back_can_be_pasted
 
 
 @pytest.mark.exhaustive
-def test_a_drain_avoids_hosts_and_only_an_explicit_name_narrows_it(two_masters, workspace):
+def test_drain_honors_avoid_option_and_takes_master_name_only_from_extra_vars(two_masters, workspace):
     first, second = two_masters.master_names
     before = places(two_masters)
     own = host_of(before[first])
@@ -151,7 +151,7 @@ UNCONFIRMED = {"confirm": "y"}, "needs an interactive terminal"
         pytest.param("drill", *LATE, id="late-drill", marks=pytest.mark.exhaustive),
     ],
 )
-def test_a_guard_stops_each_playbook_and_leaves_a_report_and_a_line(
+def test_missed_deadline_or_confirmation_stops_playbook_with_report_and_history_entry(
     two_masters, workspace, tmp_path, playbook, guard, said
 ):
     before, role = places(two_masters), playbook.removesuffix("_maintenance")
@@ -169,7 +169,7 @@ def test_a_guard_stops_each_playbook_and_leaves_a_report_and_a_line(
 
 
 @pytest.mark.exhaustive
-def test_a_drain_that_is_confirmed_moves(two_masters, workspace):
+def test_drain_switches_masters_after_confirmation_at_prompt(two_masters, workspace):
     own = host_of(next(iter(places(two_masters).values())))
     line = f"ansible-playbook redis_ha.sentinel.drain -e sentinels={two_masters.sentinel_addresses[0]} -e drain_hosts={own} -e confirm=true"
     with pexpect.spawn(
@@ -184,9 +184,7 @@ def test_a_drain_that_is_confirmed_moves(two_masters, workspace):
 
 
 @pytest.mark.exhaustive
-def test_a_rolling_maintenance_finishes_the_host_in_hand_at_its_deadline_and_goes_on_later(
-    two_masters, workspace, tmp_path
-):
+def test_rolling_maintenance_finishes_current_host_at_deadline_and_resumes_later(two_masters, workspace, tmp_path):
     """The maintenance of the first host puts the clock of the others forward, beyond the window."""
     state, record, log = tmp_path / "state", tmp_path / "moves.jsonl", tmp_path / "log"
     others = "{{ groups.nodes | difference([inventory_hostname]) if not_after is defined else [] }}"
@@ -231,7 +229,7 @@ def test_a_rolling_maintenance_finishes_the_host_in_hand_at_its_deadline_and_goe
 
 
 @pytest.mark.exhaustive
-def test_the_history_of_a_fleet_names_each_deployment_also_if_the_precheck_refuses(two_masters, workspace, tmp_path):
+def test_fleet_history_names_each_deployment_even_when_precheck_fails(two_masters, workspace, tmp_path):
     sentinel = two_masters.sentinel_addresses[0]
     hosts = "".join(
         f"{it} redis_ha_sentinels={sentinel} redis_ha_master_name={name}\n"

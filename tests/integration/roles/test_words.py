@@ -62,7 +62,7 @@ def ad_hoc(workspace, options, module="failover", more=""):
 
 
 @pytest.mark.exhaustive
-def test_a_pasted_list_of_hosts_is_left_by_playbook_and_drain(three_hosts, workspace):
+def test_failover_and_drain_accept_host_lists_with_mixed_separators(three_hosts, workspace):
     own, second, third = around(three_hosts)
     run = workspace.run("failover.yml", given(three_hosts, avoid=f"{second}, {own}\r, 127.0.0.9", **QUICK))
     assert run.succeeded, run.stdout
@@ -78,7 +78,7 @@ def test_a_pasted_list_of_hosts_is_left_by_playbook_and_drain(three_hosts, works
 
 
 @pytest.mark.exhaustive
-def test_the_module_reads_the_same_and_a_host_is_enough_for_the_target(three_hosts, workspace):
+def test_module_accepts_sentinel_url_comma_separated_hosts_and_target_without_port(three_hosts, workspace):
     own, second, third = around(three_hosts)
     url = f"redis+sentinel://{','.join(three_hosts.sentinel_addresses)}/mymaster"
     planned, _output = ad_hoc(
@@ -94,7 +94,7 @@ def test_the_module_reads_the_same_and_a_host_is_enough_for_the_target(three_hos
 
 
 @pytest.mark.exhaustive
-def test_the_structures_of_an_application_reach_module_role_and_lookup(three_hosts, workspace, tmp_path):
+def test_sentinels_can_be_given_as_host_port_pairs_or_dicts(three_hosts, workspace, tmp_path):
     pairs = [[host(it), it.port] for it in three_hosts.sentinels]
     mappings = [{"host": name, "port": port} for name, port in pairs]
     play = {
@@ -118,7 +118,7 @@ def test_the_structures_of_an_application_reach_module_role_and_lookup(three_hos
 
 
 @pytest.mark.exhaustive
-def test_a_value_that_ansible_has_cut_is_refused_with_a_way_to_quote_it(workspace):
+def test_extra_var_split_at_space_is_refused_and_works_when_quoted(workspace):
     start = f"ansible-playbook redis_ha.sentinel.failover -e sentinels={NOBODY} -e master_name=m -e failover_report=no"
     status, output = workspace.type(f'{start} -e "avoid=one, two"')
     assert status != 0
@@ -126,7 +126,7 @@ def test_a_value_that_ansible_has_cut_is_refused_with_a_way_to_quote_it(workspac
     assert "avoid one, two;" in workspace.type(f"{start} -e \"avoid='one, two'\"")[1]
 
 
-def test_a_data_node_among_the_sentinels_and_a_line_break_in_a_password_are_named(three_hosts):
+def test_errors_point_out_data_node_given_as_sentinel_and_newline_in_password(three_hosts):
     node = run_module("failover", **given(three_hosts, sentinels=three_hosts.master().address))
     assert "this is a data node, not a Sentinel" in node["msg"]
     assert node["remedy"].startswith("Name a Sentinel in sentinels")
@@ -138,7 +138,7 @@ def test_a_data_node_among_the_sentinels_and_a_line_break_in_a_password_are_name
 
 
 @pytest.mark.exhaustive
-def test_what_validation_takes_for_true_is_true(three_hosts, workspace):
+def test_boolean_options_treat_y_and_t_as_true(three_hosts, workspace):
     old = three_hosts.master()
     run = workspace.run("failover.yml", given(three_hosts, confirm="y", failover_precheck="t", **QUICK))
     assert run.artifacts["redis_ha_failover"]["error"] == "not_confirmed"
@@ -155,7 +155,7 @@ def test_a_variable_that_is_set_but_undefined_is_refused_by_name(workspace, name
 
 
 @pytest.mark.exhaustive
-def test_a_blank_answer_leaves_the_guard_of_the_inventory_and_check_mode_says_that_it_is_over(three_hosts, workspace):
+def test_blank_survey_answer_keeps_inventory_deadline_enforced_in_check_mode(three_hosts, workspace):
     inventory = f"{LOCAL} failover_not_after=2020-01-01T00:00:00Z precheck_waivers=clocks report_title=CHG0004711\n"
     blank = dict.fromkeys(("not_after", "precheck_waivers", "report_title", "confirm", "min_sentinels", "tls"), "")
     run = workspace.run("failover.yml", given(three_hosts, **blank), inventory=inventory, check=True)
@@ -166,7 +166,7 @@ def test_a_blank_answer_leaves_the_guard_of_the_inventory_and_check_mode_says_th
 
 
 @pytest.mark.exhaustive
-def test_a_duration_counts_from_the_start_of_the_role(three_hosts, workspace, tmp_path):
+def test_relative_not_after_deadline_counts_from_start_of_role(three_hosts, workspace, tmp_path):
     """The operator's own task waits until the time of the request line is over."""
     wait = {
         "command": "sh -c 'until [ $(date +%s) -gt {{ __failover_guard.began_s | int + 10 }} ]; do sleep 0.2; done'"
@@ -183,7 +183,7 @@ def test_a_duration_counts_from_the_start_of_the_role(three_hosts, workspace, tm
     assert 9 <= (shown - before).total_seconds() <= 10 + run.seconds
 
 
-def test_a_blank_guard_of_a_module_gets_a_warning_and_a_comma_is_refused(three_hosts, workspace):
+def test_blank_avoid_or_expected_master_warns_and_lone_comma_is_refused(three_hosts, workspace):
     start = f"sentinels={three_hosts.sentinel_addresses[0]} master_name=mymaster"
     result, output = ad_hoc(workspace, f"{start} avoid= expected_master=", more="--check")
     assert result["outcome"] == "planned"
@@ -194,14 +194,14 @@ def test_a_blank_guard_of_a_module_gets_a_warning_and_a_comma_is_refused(three_h
 
 @pytest.mark.parametrize("inventory", ["shop\n", "[deployments\nshop\n"], ids=["no group", "does not parse"])
 @pytest.mark.exhaustive
-def test_a_fleet_without_deployments_fails_and_says_why(workspace, inventory):
+def test_fleet_fails_with_explanation_when_inventory_has_no_deployments(workspace, inventory):
     run = workspace.run("fleet.yml", {"fleet_role": "failover"}, inventory=inventory)
     assert run.status == "failed"
     assert "no host of the inventory matches deployments" in run.message
 
 
 @pytest.mark.exhaustive
-def test_variables_of_the_first_release_and_of_others_do_not_stop_a_run(three_hosts, workspace):
+def test_legacy_and_unrelated_variables_do_not_block_run(three_hosts, workspace):
     inventory = f"{LOCAL} validate_certs=false redis_ha_enabled=true drain_max_parallel=2\n"
     answers = given(three_hosts, align="false", report_recipient="ops", failover_precheck=False, **QUICK)
     run = workspace.run("failover.yml", answers, inventory=inventory, check=True)
@@ -242,7 +242,7 @@ def needed(playbook, fleet_role):
 
 
 @pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
-def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playbook, fleet_role):
+def test_playbook_refuses_every_option_it_does_not_support(workspace, playbook, fleet_role):
     everything = catalog.role_variables() | catalog.MODULE_OPTIONS | {*catalog.short_names().values(), *DRY_RUN}
     foreign = everything - catalog.followed(playbook, fleet_role) - RESERVED_BY_ANSIBLE.keys() - set(MASTER_NAME)
     # Released playbooks run with a site's own variables of these names.
@@ -261,7 +261,9 @@ def test_each_option_that_a_playbook_does_not_follow_is_refused(workspace, playb
 @pytest.mark.parametrize(("playbook", "fleet_role"), ACTING)
 @pytest.mark.parametrize("by_short_names", [False, True], ids=["own names", "short names"])
 @pytest.mark.exhaustive
-def test_each_option_that_a_playbook_follows_reaches_its_tasks(workspace, playbook, fleet_role, by_short_names):
+def test_every_supported_playbook_option_is_returned_by_validation_task(
+    workspace, playbook, fleet_role, by_short_names
+):
     """The guard returns the value, and a task of the role reads it from there."""
     role = fleet_role or catalog.CHANGING[playbook]
     short, followed = catalog.short_names(playbook), catalog.followed(playbook, fleet_role)
@@ -283,7 +285,7 @@ def test_each_option_that_a_playbook_follows_reaches_its_tasks(workspace, playbo
 
 
 @pytest.mark.parametrize("role", [role for role in catalog.ROLES if role not in ("report", "fleet")])
-def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(role):
+def test_role_tasks_use_every_option_and_do_not_bypass_validation(role):
     files = [path for part in ("tasks", "vars") for path in (CHECKOUT / "roles" / role / part).glob("*.yml")]
     templates = " ".join(
         re.findall(r"\{\{.*?\}\}|when:.*?\n(?: +- [^:\n]*\n)*", "".join(map(Path.read_text, files)), re.DOTALL)
@@ -316,7 +318,7 @@ def test_the_tasks_of_a_role_read_each_of_its_options_and_none_past_the_guard(ro
 
 
 @pytest.mark.exhaustive
-def test_the_way_back_names_the_same_master_whatever_its_name(workspace):
+def test_printed_failback_works_for_master_name_with_jinja_and_quotes(workspace):
     name = "{{7*7}}'s"
     with Deployment("redis-7.0", replicas=1, sentinels=1) as deployment:
         (sentinel,), old = deployment.sentinels, deployment.master()
@@ -334,7 +336,7 @@ def test_the_way_back_names_the_same_master_whatever_its_name(workspace):
 
 
 @pytest.mark.exhaustive
-def test_deployments_of_similar_names_keep_their_reports_and_no_escape_reaches_the_terminal(three_hosts, workspace):
+def test_similar_deployment_names_get_separate_reports_and_escape_codes_are_not_printed(three_hosts, workspace):
     hosts = {"a b": {"redis_ha_master_name": "mymaster"}, "a_b": {"redis_ha_master_name": "x\x1b[2J\x1b]0;y\x07"}}
     inventory = {"deployments": {"vars": {"redis_ha_sentinels": three_hosts.sentinel_addresses}, "hosts": hosts}}
     (workspace.folder / "similar.json").write_text(json.dumps(inventory))

@@ -45,14 +45,14 @@ def run(outcome: str = "switched", new_master: str = NEW, action: str = "move", 
     return replace(Run(result, NEW, 0.5, BEFORE, MOVED, MOVED, ALL, looked_s), **facts)
 
 
-def test_the_seeds_are_200_single_faults_and_100_beyond_on_four_servers() -> None:
+def test_default_seeds_give_200_single_fault_and_100_harsher_trials_on_four_versions() -> None:
     assert Counter((plan.server, plan.single) for plan in PLANS) == {
         (server, single): 50 if single else 25 for server in SERVERS for single in (True, False)
     }
     assert [plan_of(int(plan.name)) for plan in PLANS] == PLANS
 
 
-def test_the_seeds_have_every_fault_before_and_after_delivery_and_hit_every_server() -> None:
+def test_default_seeds_cover_every_fault_type_timing_and_server() -> None:
     faults = [fault for plan in PLANS for fault in plan.faults]
     assert {(it.name, it.delivered) for it in faults} == {(name, when) for name in FAULTS for when in (True, False)}
     for name in ("stop", "kill", "restart"):
@@ -60,23 +60,23 @@ def test_the_seeds_have_every_fault_before_and_after_delivery_and_hit_every_serv
     assert all(hasattr(Saboteur, f"_{name}") for name in FAULTS)
 
 
-def test_kills_leave_out_no_moment() -> None:
+def test_kill_trials_cover_every_injection_point() -> None:
     assert len({(plan.faults, plan.unattended) for plan in kills(["redis-7.0"])}) == 12 * 2 * 2
 
 
-def test_a_moment_that_never_came_is_moved_into_the_run() -> None:
+def test_fault_scheduled_after_last_command_is_rescheduled_within_run() -> None:
     plan = Plan("1", "redis-7.0", (Fault("cut", 12, later=3), Fault("cut", "REPLICAOF")))
     assert plan.within(9).faults == (Fault("cut", 3), Fault("cut", "REPLICAOF"))
 
 
 @pytest.mark.parametrize("seeds", ["", "x", "9-3", "1,,2"])
-def test_seeds_that_name_nothing_are_refused(seeds: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_empty_or_malformed_seeds_argument_is_rejected(seeds: str, capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit):
         _parser().parse_args(["--seeds", seeds])
     assert "such as 7,20-40" in capsys.readouterr().err
 
 
-def test_the_commands_of_a_transaction_run_with_its_exec_however_they_are_sent() -> None:
+def test_commands_queued_by_multi_count_as_executed_only_at_exec() -> None:
     def message(*commands: str) -> bytes:
         return "".join(f"*1\r\n${len(command)}\r\n{command}\r\n" for command in commands).encode()
 
@@ -86,7 +86,7 @@ def test_the_commands_of_a_transaction_run_with_its_exec_however_they_are_sent()
     assert transactions.run_by("one", message("ROLE", "EXEC", "INFO")) == [["SAVE"], ["ROLE"], ["INFO"]]
 
 
-def test_a_write_that_the_master_lacks_is_lost() -> None:
+def test_acknowledged_write_missing_on_master_counts_as_lost() -> None:
     assert oracle.lost(WRITES, ALL) == []
     assert oracle.lost(WRITES, ALL - {104}) == [Finding(LOST, "1 writes (1 of direct clients) that a:1 acknowledged")]
 
@@ -101,7 +101,9 @@ def test_a_write_that_the_master_lacks_is_lost() -> None:
         pytest.param(streak(OLD, 1, 6) + streak(NEW, 5, 9), [TWO_MASTERS], id="overlap"),
     ],
 )
-def test_two_masters(writes: list[Write], kinds: list[str]) -> None:
+def test_oracle_reports_split_brain_only_for_overlapping_writes_on_two_nodes(
+    writes: list[Write], kinds: list[str]
+) -> None:
     assert [finding.kind for finding in oracle.two_masters(writes)] == kinds
 
 
@@ -133,11 +135,13 @@ def test_two_masters(writes: list[Write], kinds: list[str]) -> None:
         ),
     ],
 )
-def test_a_result_is_held_against_what_was_so(judged: Run, more: list[Write], kinds: list[str]) -> None:
+def test_oracle_flags_module_result_that_contradicts_observed_state(
+    judged: Run, more: list[Write], kinds: list[str]
+) -> None:
     assert [finding.kind for finding in oracle.untrue(judged, WRITES + more)] == kinds
 
 
-def test_beyond_one_fault_a_loss_is_counted_and_only_an_untrue_result_fails() -> None:
+def test_multi_fault_trial_counts_lost_writes_but_fails_only_on_false_result() -> None:
     seen = [Finding(LOST, ""), Finding(UNTRUE, "")]
     single, beyond = Verdict(PLANS[0], True, seen=seen), Verdict(PLANS[2], False, seen=seen)
     assert (single.findings, beyond.findings) == (seen, seen[1:])

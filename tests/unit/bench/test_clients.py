@@ -48,7 +48,7 @@ def counted(name: str, lines: Sequence[str], stored: str = "", moves_ms: Sequenc
         ("transaction", "error ERR EXEC without MULTI", "", (0, 0, 0)),
     ],
 )
-def test_a_call_is_judged_by_what_the_master_has(
+def test_lost_duplicated_and_partial_writes_are_counted_from_data_on_master(
     work: str, end: str, stored: str, lost_doubled_split: tuple[int, int, int]
 ) -> None:
     (found,) = counted(work, [f"7 110 140 {end}"], stored)
@@ -56,7 +56,7 @@ def test_a_call_is_judged_by_what_the_master_has(
     assert (found.acknowledged, len(found.errors), found.longest_ms) == (end == "ok", end != "ok", 30)
 
 
-def test_a_gap_lasts_over_failed_calls_but_not_over_a_rest() -> None:
+def test_write_gap_includes_failed_calls_but_not_idle_time() -> None:
     lines = [
         "0 100 101 ok",
         "1 110 111 error no",
@@ -68,29 +68,29 @@ def test_a_gap_lasts_over_failed_calls_but_not_over_a_rest() -> None:
     assert [it.gap_ms for it in counted("single", [*lines, "6 1060 1070 error no"], moves_ms=(100, 950))] == [40, 70]
 
 
-def test_a_call_belongs_to_the_move_in_which_it_ended() -> None:
+def test_client_call_is_attributed_to_switchover_by_end_time() -> None:
     lines = ["0 10 20 error early", "1 90 110 error first", "2 190 210 error second"]
     assert [it.errors for it in counted("single", lines, moves_ms=(100, 200))] == [["first"], ["second"]]
 
 
-def test_an_element_is_received_or_still_in_the_list_or_lost() -> None:
+def test_queue_element_counts_as_lost_only_if_neither_popped_nor_still_queued() -> None:
     sent = [f"{number} 110 111 ok" for number in range(4)]
     got = ["0 100 150 got 0.0", "1 150 160 got 1.0", "2 160 170 got 1.0"]
     (found,) = counted("blocking", [*sent, *got, "4 110 111 error READONLY", "!3 100 120 error UNBLOCKED"], "2.0")
     assert (found.lost, found.doubled, found.errors, found.longest_ms) == (1, 1, ["UNBLOCKED"], 50)
 
 
-def test_what_a_library_prints_itself_is_no_call() -> None:
+def test_library_log_line_is_not_parsed_as_client_call() -> None:
     assert Call.parse("INFO: Sidekiq connecting to Redis") is None
 
 
-def test_libraries_can_share_a_deployment() -> None:
+def test_client_library_workloads_use_distinct_keys() -> None:
     keys = [lane.key for it in LIBRARIES for work in it.works for lane in find_workload(it, work, Pace()).writers]
     assert len(keys) == len(set(keys))
     assert {library.runtime for library in LIBRARIES} == set(RUNTIMES)
 
 
-def test_two_versions_take_turns_in_coming_first() -> None:
+def test_compared_code_versions_alternate_in_running_first() -> None:
     codes = [Code(name, Path(), {}) for name in "ab"]
     assert "".join(code.name for code in in_turn(codes, 3)) == "abbaab"
 
@@ -102,7 +102,7 @@ def test_the_command_line_has_groups_and_options_of_the_module() -> None:
 
 
 @pytest.mark.parametrize("words", ["--only=jedi", "--works=all", "--option=timeout", "--moves=0"])
-def test_a_wrong_word_is_named(words: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_invalid_command_line_value_is_named_in_error(words: str, capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit):
         _parser().parse_args([words])
     assert words.partition("=")[2] in capsys.readouterr().err.splitlines()[-1]
@@ -124,7 +124,7 @@ def line(*, baseline: bool = False, **figures: Any) -> dict[str, Any]:
     }
 
 
-def test_a_row_has_errors_for_each_connection_and_the_baseline_where_it_differs() -> None:
+def test_report_row_shows_errors_per_connection_and_differing_baseline_values() -> None:
     lines = [line(errors=["closed"] * count, longest_ms=count) for count in (0, 2, 10)]
     lines.append(line(baseline=True, errors=["closed"] * 2, split=1, trouble={"kind": "exit", "said": "a\nb\n"}))
     said = list(report(lines, texts=True))
@@ -134,7 +134,7 @@ def test_a_row_has_errors_for_each_connection_and_the_baseline_where_it_differs(
     assert {"jedis pool new: 12 x closed", "jedis pool old: 1 x exit: b"} <= set(said)
 
 
-def test_what_fails_the_run() -> None:
+def test_benchmark_fails_on_lost_write_client_exit_or_failed_measurement() -> None:
     exited = {"work": "idle", "trouble": {"kind": "exit", "said": ""}}
     failure = {"server": "redis-8.2", "library": "jedis", "failure": "no master"}
     assert not harm([line(errors=["closed"]), line(baseline=True, **exited), line(work="busy", lost=1)])
@@ -142,7 +142,7 @@ def test_what_fails_the_run() -> None:
     assert "Not measured: jedis on redis-8.2: no master" in report([failure])
 
 
-def test_a_lock_writes_nothing_and_counts_its_stops() -> None:
+def test_lock_workload_counts_interruptions_and_no_lost_writes() -> None:
     work = find_workload(find_library("redisson"), "lock", Pace())
     key = work.writers[0].key
     (found,) = tally(work, [Call(key, 1, 110, 130, "ok"), Call(key, 2, 140, 160, "stopped", "held")], {}, [100])

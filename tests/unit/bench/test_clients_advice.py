@@ -46,38 +46,38 @@ class Write:
         MasterNotFoundError("No master found for 'mymaster'"),
     ],
 )
-def test_a_refused_write_is_sent_again(refusal: Exception) -> None:
+def test_documented_retry_helper_resends_rejected_write(refusal: Exception) -> None:
     assert advised()["retry"](Write([refusal, refusal]), pause_s=0) == "done"
 
 
 @pytest.mark.parametrize("lost", [redis.ConnectionError("Connection closed by server."), redis.TimeoutError("Timeout")])
-def test_a_write_whose_answer_was_lost_is_not_sent_again(lost: Exception) -> None:
+def test_documented_retry_helper_does_not_resend_write_after_lost_reply(lost: Exception) -> None:
     write = Write([lost])
     with pytest.raises(type(lost)):
         advised()["retry"](write, pause_s=0)
     assert not write.refused
 
 
-def test_the_error_is_told_in_the_end() -> None:
+def test_documented_retry_helper_raises_after_last_attempt() -> None:
     write = Write([redis.ReadOnlyError("READONLY") for _attempt in range(5)])
     with pytest.raises(redis.ReadOnlyError):
         advised()["retry"](write, attempts=3, pause_s=0)
     assert len(write.refused) == 2
 
 
-def test_another_error_is_told_at_once() -> None:
+def test_documented_retry_helper_raises_unrelated_error_immediately() -> None:
     write = Write([redis.ResponseError("WRONGTYPE"), redis.ResponseError("WRONGTYPE")])
     with pytest.raises(redis.ResponseError):
         advised()["retry"](write, pause_s=0)
     assert len(write.refused) == 1
 
 
-def test_the_library_itself_tries_only_once() -> None:
+def test_redis_py_sentinel_client_does_not_retry_by_default() -> None:
     master = Sentinel([("127.0.0.1", 1)]).master_for("mymaster")
     assert master.connection_pool.make_connection().retry.get_retries() == 0
 
 
-def test_the_java_that_is_advised_is_what_the_benchmark_runs() -> None:
+def test_documented_java_snippets_match_benchmark_code() -> None:
     applications = PAGE.parents[2] / "tests" / "lab" / "clients"
     measured = " ".join(word for path in applications.glob("*/Application.java") for word in path.read_text().split())
     snippets = re.findall(r"(?<=```java\n).*?(?=```)|cancelOnError\(.*?\)", PAGE.read_text(), re.DOTALL)

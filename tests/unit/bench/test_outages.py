@@ -56,12 +56,12 @@ def record(held: tuple[str, ...] = (), promotable: tuple[str, ...] = (), **resul
         (record(msg=f"To give up writes only on {B}: {GIVE_UP}"), {}, []),
     ],
 )
-def test_findings(observed: Record, plan: dict[str, Any], kinds: list[str]) -> None:
+def test_oracle_classifies_faulty_recovery_results(observed: Record, plan: dict[str, Any], kinds: list[str]) -> None:
     assert [kind for kind, _text in judge(observed, replace(PLAN, **plan)).findings] == kinds
 
 
 @pytest.mark.parametrize(("written_s", "is_bad"), [(1.0, False), (2.9, True)])
-def test_a_write_speaks_for_a_suggestion_only_if_it_came_before_it(written_s: float, is_bad: bool) -> None:
+def test_oracle_judges_suggested_target_only_by_writes_made_before_suggestion(written_s: float, is_bad: bool) -> None:
     run = Run({}, {**RESULT, "suggested_target": A}, APART, {A: OLD | {3}, B: NEW}, ended_s=3.0)
     assert bool(judge(replace(record(), acknowledged_s={3: written_s}, runs=[run]), PLAN).findings) == is_bad
 
@@ -72,7 +72,7 @@ def test_refusal_is_needless_only_if_a_node_has_every_write(last_write: int, is_
     assert judge(refused, PLAN).is_refused_needlessly == is_needless
 
 
-def test_a_write_on_a_held_node_is_lost_to_the_serving_master() -> None:
+def test_write_present_only_on_held_node_counts_as_lost() -> None:
     verdict = judge(replace(record((B,)), acknowledged_s={2: -1.0, 3: 39.5}), PLAN)
     assert (verdict.lost, verdict.lost_early, verdict.on_held, verdict.downtime_s) == (2, 1, 1, 39.5)
 
@@ -87,7 +87,7 @@ def test_a_write_on_a_held_node_is_lost_to_the_serving_master() -> None:
         ({"lost": 30, "lost_early": 0}, False),
     ],
 )
-def test_a_run_may_be_worse_than_its_control_only_for_writes_that_it_kept(
+def test_more_loss_or_downtime_than_control_run_is_excused_only_by_preserved_writes(
     figures: dict[str, Any], is_worse: bool
 ) -> None:
     control = Verdict(lost=10, lost_early=10, is_restored=True)
@@ -104,25 +104,25 @@ def test_a_run_may_be_worse_than_its_control_only_for_writes_that_it_kept(
         ({"is_restored": False, "has_named_cost": True}, []),
     ],
 )
-def test_no_kept_write_excuses_a_loss_or_a_cost_that_was_not_named(figures: dict[str, Any], kinds: list[str]) -> None:
+def test_oracle_flags_unannounced_data_loss_or_lasting_outage(figures: dict[str, Any], kinds: list[str]) -> None:
     control = Verdict(lost=10, lost_early=10, is_restored=True)
     assert [kind for kind, _text in beside_control(replace(control, **figures), control)] == kinds
 
 
 @pytest.mark.parametrize(("label", "gone"), [("To go on", 1), ("To give up writes only on b:1", 0)])
-def test_a_write_that_is_gone_after_the_first_command_counts_unless_that_said_so(label: str, gone: int) -> None:
+def test_write_lost_by_suggested_command_counts_unless_message_warned_of_loss(label: str, gone: int) -> None:
     (refusal,), both_old = record(msg=f"{label}: {GIVE_UP}").runs, {A: OLD, B: OLD}
     observed = replace(record(), last=both_old, runs=[refusal, Run({}, RESULT, APART, both_old, ended_s=5)])
     assert judge(observed, PLAN).gone_by_paste == gone
 
 
-def test_in_the_campaign_the_master_returns_while_the_operator_is_at_work() -> None:
+def test_restart_trials_bring_master_back_during_recovery() -> None:
     plans = [plan for plan in CAMPAIGN if plan.kind in [kind.__name__ for kind in RESTARTING]]
     assert {plan.down_after_ms for plan in plans} == {30_000}
     assert {plan.kind for plan in plans if not plan.meanwhile} == {"cache_restarts"}
 
 
-def test_the_campaign_has_each_outage_with_each_operator_and_each_ordinary_one_with_each_trait() -> None:
+def test_trials_pair_outages_with_all_operator_behaviors_and_deployment_variants() -> None:
     plans = [plan for plan in CAMPAIGN if not plan.is_in_doubt]
     assert len({(plan.kind, plan.operator) for plan in plans}) == len(set(KINDS) - {None}) * len(OPERATORS_OF_RECOVER)
     assert len({(plan.kind, plan.trait) for plan in plans if plan.heals}) == len(HEALING) * len(TRAITS)
@@ -131,12 +131,14 @@ def test_the_campaign_has_each_outage_with_each_operator_and_each_ordinary_one_w
 @pytest.mark.parametrize(
     ("options", "is_green"), [({}, True), ({"target": B}, False), ({"accept_loss": "true"}, False)]
 )
-def test_a_second_command_is_green_unless_it_consents_to_a_loss(options: dict[str, Any], is_green: bool) -> None:
+def test_successful_rerun_counts_as_clean_success_unless_given_target_or_accept_loss(
+    options: dict[str, Any], is_green: bool
+) -> None:
     runs = [*record(failed=True).runs, Run(options, RESULT, APART, APART)]
     assert judge(replace(record(), runs=runs), PLAN).is_green is is_green
 
 
-def test_the_main_figure_counts_green_runs_and_shows_every_extra_loss() -> None:
+def test_summary_lists_successful_runs_that_lost_more_writes_than_control_run() -> None:
     found = [*(Verdict(lost=lost, is_green=True) for lost in (10, 12, 40)), Verdict(lost=99)]
     verdicts = {plan_of(seed): verdict for seed, verdict in enumerate(found, 1)}
     text = green_losses(verdicts, dict.fromkeys(verdicts, Verdict(lost=10)))
@@ -144,14 +146,14 @@ def test_the_main_figure_counts_green_runs_and_shows_every_extra_loss() -> None:
     assert "seed 2: 2, seed 3: 30\n" in text
 
 
-def test_the_campaign_has_each_doubt_once_and_every_operator_among_them() -> None:
+def test_trials_cover_each_uncertain_master_scenario_once_and_all_operator_behaviors() -> None:
     assert [(plan.kind, plan.operator) for plan in IN_DOUBT] == [(kind.__name__, it["operator"]) for kind, it in DOUBTS]
     assert len(IN_DOUBT) >= 20
     assert {plan.operator for plan in IN_DOUBT} == set(OPERATORS)
     assert all(hasattr(Stage, step.action) for it in CAMPAIGN for step in (*it.steps, *it.meanwhile, *it.repair))
 
 
-def test_links_are_lost_on_both_sides_of_sentinels_limit_with_and_without_an_append_only_file() -> None:
+def test_link_loss_trials_cover_short_and_long_outages_with_and_without_aof() -> None:
     found = {
         (1000 * step.value > 10 * plan.down_after_ms, plan.persistence == "append-only")
         for plan in IN_DOUBT
@@ -161,20 +163,20 @@ def test_links_are_lost_on_both_sides_of_sentinels_limit_with_and_without_an_app
     assert len(found) == 4
 
 
-def test_each_fault_of_the_network_is_mended_and_comes_with_and_without_a_quorum() -> None:
+def test_network_fault_trials_end_with_repair_and_run_with_and_without_quorum() -> None:
     plans = [plan for plan in IN_DOUBT if not plan.repair]
     assert {plan.meanwhile[-1].action for plan in plans} == {"mend_network"}
     assert len({(plan.kind, plan.quorum) for plan in plans}) == 2 * len({plan.kind for plan in plans}) == 8
 
 
-def test_firewall_and_names_cannot_be_changed_outside_a_trials_own_network(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_firewall_and_dns_changes_are_refused_outside_isolated_trial_network(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("subprocess.run", lambda *words, **_options: pytest.fail(f"ran {words}"))
     for change in (set_firewall, lambda: resolve([])):
         with pytest.raises(LabError, match="needs in_own_network"):
             change()
 
 
-def test_a_choice_of_seeds_without_a_doubt_is_refused(capsys: pytest.CaptureFixture[str]) -> None:
+def test_in_doubt_option_is_rejected_if_no_selected_seed_matches(capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit, match="2"):
         main(["--seeds", "1-5", "--in-doubt"])
     assert "give more seeds" in capsys.readouterr().err
@@ -205,7 +207,7 @@ HELD = "Start a:1 with `masteruser hold` and, without masterauth or primaryauth,
         (f"To see what you would give up: {RECOVER}", Orders(command=PLAIN)),
     ],
 )
-def test_the_operator_does_what_a_text_asks_for_first(text: str, orders: Orders) -> None:
+def test_simulated_operator_follows_first_instruction_in_advice(text: str, orders: Orders) -> None:
     assert orders_in(text) == orders
 
 
@@ -215,19 +217,19 @@ def test_the_remedy_of_the_root_cause_replaces_those_of_the_findings(cause: str,
 
 
 @pytest.mark.parametrize(("operator", "kinds"), [("reads status", ["not whole"]), ("walks away", [])])
-def test_advice_that_is_followed_must_leave_a_master(operator: str, kinds: list[str]) -> None:
+def test_oracle_flags_unrecovered_deployment_only_if_operator_followed_advice(operator: str, kinds: list[str]) -> None:
     verdict = judge(replace(record(), is_abandoned=True), replace(PLAN, operator=operator))
     assert [kind for kind, _text in verdict.findings] == kinds
 
 
 @pytest.mark.parametrize(("is_named", "kinds"), [(False, ["extra loss"]), (True, [])])
-def test_with_a_master_in_doubt_only_a_named_loss_is_excused(is_named: bool, kinds: list[str]) -> None:
+def test_extra_loss_with_uncertain_master_is_excused_only_if_announced(is_named: bool, kinds: list[str]) -> None:
     run = replace(record().runs[0], options={"target": A}, is_loss_named=is_named)
     verdict = replace(judge(replace(record(), runs=[run]), PLAN), lost=30, downtime_s=0)
     assert [kind for kind, _text in beside_control(verdict, Verdict(lost=10), is_in_doubt=True)] == kinds
 
 
-def test_the_figure_of_extra_losses_counts_every_run_but_broken_trials_and_named_losses() -> None:
+def test_extra_loss_count_excludes_broken_trials_and_announced_losses() -> None:
     verdicts = {
         plan_of(1): Verdict(lost=40, on_held=7),
         plan_of(2): Verdict(lost=12),

@@ -41,20 +41,20 @@ def test_percentile_is_the_nearest_rank(count: int, expected: int) -> None:
     assert percentile(list(range(count, 0, -1)), 99) == expected
 
 
-def test_every_case_gets_its_runs_with_each_version() -> None:
+def test_schedule_has_configured_run_count_for_each_case_and_code_version() -> None:
     wanted = {Turn(case): case.runs for case in CASES} | {
         Turn(case, True): case.runs for case in CASES if case.compared
     }
     assert Counter(schedule(CASES)) == wanted
 
 
-def test_cases_and_versions_take_turns() -> None:
+def test_schedule_interleaves_cases_and_code_versions() -> None:
     turns = [(turn.case.name, turn.baseline) for turn in schedule([CASE["direct"], CASE["cluster"]])]
     new, old, cluster = ("direct", False), ("direct", True), ("cluster", False)
     assert turns[:6] == [new, cluster, old, old, cluster, new]
 
 
-def test_a_library_and_its_cluster_client_take_turns_and_no_two_cases_share_a_cluster() -> None:
+def test_schedule_interleaves_sentinel_and_cluster_cases_with_one_cluster_per_case() -> None:
     names = ["ioredis", "lettuce", "cluster-ioredis", "cluster-lettuce"]
     own = [turn.case.name for turn in schedule([CASE[name] for name in names]) if not turn.baseline]
     assert sorted(own[:4]) == sorted(own[4:8]) == sorted(names)
@@ -67,7 +67,7 @@ def test_a_command_is_compared_with_the_module_on_the_same_server_and_library(na
     assert (ours.strategy, ours.server, ours.library) == ("fenced", case.server, case.library)
 
 
-def test_a_cluster_client_is_compared_with_its_own_library_or_with_nothing() -> None:
+def test_cluster_failover_is_compared_only_with_same_client_library() -> None:
     clusters = (*moves("direct", 10), *moves("cluster-ioredis", 50), *moves("cluster-lettuce", 60))
     titles = ("`CLUSTER FAILOVER`, ioredis", "`CLUSTER FAILOVER`, Lettuce")
     text = tables(record(*clusters, *moves("ioredis", 200), *moves("lettuce", 150)))
@@ -75,7 +75,7 @@ def test_a_cluster_client_is_compared_with_its_own_library_or_with_nothing() -> 
     assert [row(tables(record(*clusters)), title)[-1] for title in titles] == ["", ""]
 
 
-def test_ratios_are_those_of_medians() -> None:
+def test_benchmark_ratios_are_computed_from_medians() -> None:
     made = record(
         *moves("direct", 10, 12, 90, took_s=0.6, peak_mb=44, errors=4, result={"write_gap_ms": 6}),
         *moves("direct", 20, 24, 25, baseline=True, took_s=0.5, peak_mb=44),
@@ -105,7 +105,7 @@ def test_ratios_are_those_of_medians() -> None:
     ]
 
 
-def test_a_failed_move_and_a_loss_are_shown_and_no_figure_is_made_up() -> None:
+def test_table_shows_lost_writes_and_leaves_failed_measurements_blank() -> None:
     text = tables(
         record(Move(Turn(CASE["proxy-1"]), "server", "not measured: not ready"), *moves("plain", 11_000, lost=450))
     )
@@ -114,7 +114,7 @@ def test_a_failed_move_and_a_loss_are_shown_and_no_figure_is_made_up() -> None:
     assert row(text, "`SENTINEL FAILOVER`")[2:5] == ["11.00 s", "11.00 s", "450 of 500"]
 
 
-def test_an_application_that_stays_behind_is_not_averaged_away() -> None:
+def test_table_shows_client_that_never_recovered_behind_haproxy() -> None:
     text = tables(replace(record(), haproxy_s=[1.2, 1.4, math.inf]))
     assert row(text, "behind HAProxy") == ["1.40 s", "no end", "2 of 3"]
 
@@ -128,7 +128,7 @@ def test_only_the_tables_of_the_page_are_replaced() -> None:
     assert (second.partition(BEGIN)[0], second.partition(END)[2]) == (page.partition(BEGIN)[0], page.partition(END)[2])
 
 
-def test_the_page_compares_with_no_other_version():
+def test_benchmark_page_omits_baseline_comparison():
     page = filled_in(BEGIN + END, record(*moves("direct", 12), *moves("direct", 24, baseline=True)))
     assert row(page, "no proxy") == ["server", "1", "12.0 ms", "12.0 ms", "0 of 500", "0", "0", ""]
     assert "baseline" not in page

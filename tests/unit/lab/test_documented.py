@@ -37,9 +37,11 @@ RIGHT: dict[str, Any] = {"name": "a", "count": 1, "words": ["b"], "rows": [{"up"
         ),
     ],
 )
-def test_mismatches(changes: dict[str, Any], expected: list[str]) -> None:
+def test_return_doc_check_reports_wrong_types_and_extra_or_missing_fields(
+    changes: dict[str, Any], expected: list[str]
+) -> None:
     assert return_doc_mismatches({**RIGHT, **changes}, DOCUMENTED) == expected
 
 
-def test_a_missing_key() -> None:
+def test_return_doc_check_reports_documented_key_missing_from_result() -> None:
     assert return_doc_mismatches({}, {"name": {"type": "str"}}) == ["name is documented and not returned"]

@@ -19,7 +19,7 @@ def message(*commands: str) -> bytes:
     return packed
 
 
-def test_commands_are_read_as_a_server_reads_them() -> None:
+def test_command_parser_handles_pipelining_and_resp_syntax_inside_values() -> None:
     assert parse_commands(message("MULTI") + message("SET key *2\r\n")) == [["MULTI"], ["SET", "key", "*2\r\n"]]
 
 
@@ -38,7 +38,7 @@ def test_commands_are_read_as_a_server_reads_them() -> None:
         "A-COMMAND-THAT-NOBODY-KNOWS",
     ],
 )
-def test_what_changes_something(command: str) -> None:
+def test_state_changing_and_unknown_commands_count_as_mutating(command: str) -> None:
     assert mutating_commands(parse_commands(message(command))) == [command.split(" ")]
 
 
@@ -56,11 +56,11 @@ def test_what_changes_something(command: str) -> None:
         "EXEC",
     ],
 )
-def test_what_only_asks(command: str) -> None:
+def test_read_only_commands_and_no_op_probes_do_not_count_as_mutating(command: str) -> None:
     assert mutating_commands(parse_commands(message(command))) == []
 
 
-def test_a_transaction_that_is_thrown_away_changes_nothing() -> None:
+def test_discarded_transaction_does_not_count_as_mutating() -> None:
     assert mutating_commands(parse_commands(message("REPLICAOF NO ONE", "DISCARD"))) == []
     assert mutating_commands(parse_commands(message("INFO replication", "REPLICAOF NO ONE", "EXEC"))) == [
         ["REPLICAOF", "NO", "ONE"]

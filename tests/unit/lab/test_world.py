@@ -58,7 +58,7 @@ def channels(heard: list[tuple[str, str]]) -> list[str]:
 # ---- a hello -------------------------------------------------------------------------------------------------------
 
 
-def test_a_newer_hello_changes_the_master_and_ends_the_failover_that_was_under_way() -> None:
+def test_simulated_sentinel_switches_master_and_ends_own_failover_on_newer_hello() -> None:
     world = World(1)
     sentinel = world.sentinels[L0]
     world.start_failover(sentinel)
@@ -75,14 +75,14 @@ def test_a_newer_hello_changes_the_master_and_ends_the_failover_that_was_under_w
 
 
 @pytest.mark.parametrize("config_epoch", [0, 1])
-def test_a_hello_that_is_not_newer_is_read_and_ignored(config_epoch: int) -> None:
+def test_simulated_sentinel_ignores_hello_without_newer_epoch(config_epoch: int) -> None:
     world = World(1)
     assert tell(world, L0, hello(world, R, config_epoch)) == 1
     assert (world.sentinels[L0].master, world.sentinels[L0].config_epoch) == (OM, 1)
 
 
 @pytest.mark.parametrize("text", ["x", "", "a,b,c,d,e,f,g", "a,b,c,d,e,f,g,h,i"])
-def test_what_has_not_eight_fields_is_answered_and_thrown_away(text: str) -> None:
+def test_simulated_sentinel_acknowledges_and_discards_malformed_hello(text: str) -> None:
     world = World(1)
     heard = listen(world, L0)
     assert tell(world, L0, text) == 1
@@ -90,14 +90,14 @@ def test_what_has_not_eight_fields_is_answered_and_thrown_away(text: str) -> Non
     assert not world.violations
 
 
-def test_a_hello_about_another_master_does_nothing() -> None:
+def test_simulated_sentinel_ignores_hello_for_unmonitored_master() -> None:
     world = World(1)
     assert tell(world, L0, hello(world, R, 9, name="other", run_id="unknown")) == 1
     assert (world.sentinels[L0].current_epoch, len(world.sentinels[L0].peers)) == (1, 2)
 
 
 @pytest.mark.parametrize("run_id", ["f" * 40, f"sentinel-{L0}"], ids=["unknown", "its own"])
-def test_a_sentinel_that_nobody_knows_is_entered_and_stays(run_id: str) -> None:
+def test_simulated_sentinel_keeps_unknown_hello_sender_as_peer(run_id: str) -> None:
     world = World(1)
     tell(world, L0, hello(world, R, 2, run_id=run_id))
     world.advance(60.0)
@@ -105,7 +105,7 @@ def test_a_sentinel_that_nobody_knows_is_entered_and_stays(run_id: str) -> None:
     assert any("ghost" in violation for violation in world.violations)
 
 
-def test_a_peer_under_a_wrong_address_is_put_right_by_its_own_hello() -> None:
+def test_simulated_sentinel_corrects_wrong_peer_address_on_next_hello() -> None:
     world = World(1)
     tell(world, L0, hello(world, OM, 1, port=1))
     assert world.sentinels[L0].peers[f"sentinel-{L1}"].port == 1
@@ -114,7 +114,7 @@ def test_a_peer_under_a_wrong_address_is_put_right_by_its_own_hello() -> None:
     assert not world.violations
 
 
-def test_the_epoch_can_be_reserved() -> None:
+def test_simulated_sentinel_numbers_next_failover_after_epoch_received_in_hello() -> None:
     world = World(1)
     heard = listen(world, L0)
     tell(world, L0, hello(world, OM, 1, current_epoch=40))
@@ -126,7 +126,7 @@ def test_the_epoch_can_be_reserved() -> None:
     ]
 
 
-def test_a_name_that_it_cannot_resolve_uses_the_epoch_up() -> None:
+def test_simulated_sentinel_adopts_epoch_but_not_unresolvable_master_from_hello() -> None:
     world = World(1)
     sentinel = world.sentinels[L0]
     sentinel.cannot_resolve.add(R.host)
@@ -139,7 +139,7 @@ def test_a_name_that_it_cannot_resolve_uses_the_epoch_up() -> None:
     assert world.sentinels[L1].config_epoch == 2, "its own hellos spread that"
 
 
-def test_publish_can_be_forbidden() -> None:
+def test_simulated_sentinel_can_reject_hello_with_noperm() -> None:
     world = World(1)
     world.sentinels[L0].refuses_hello = "NOPERM No permissions to access a channel"
     with pytest.raises(ReplyError, match="No permissions"):
@@ -147,7 +147,7 @@ def test_publish_can_be_forbidden() -> None:
     assert world.sentinels[L0].master == OM
 
 
-def test_sentinels_spread_a_configuration_among_themselves() -> None:
+def test_simulated_sentinels_propagate_new_master_to_peers() -> None:
     world = World(1)
     tell(world, L0, hello(world, R, 2))
     world.advance(2.2)
@@ -157,7 +157,7 @@ def test_sentinels_spread_a_configuration_among_themselves() -> None:
 # ---- its own failover ----------------------------------------------------------------------------------------------
 
 
-def test_the_epoch_of_a_failover_is_published_before_its_answer_and_right_before_its_name() -> None:
+def test_simulated_sentinel_publishes_new_epoch_right_before_try_failover() -> None:
     world = World(1)
     sentinel = world.sentinels[L0]
     heard = listen(world, L0)
@@ -169,7 +169,7 @@ def test_the_epoch_of_a_failover_is_published_before_its_answer_and_right_before
     assert heard[position - 1] == ("+new-epoch", "3")
 
 
-def test_the_steps_of_a_leader() -> None:
+def test_simulated_leader_sentinel_publishes_failover_events_in_order() -> None:
     world = World(2)
     heard = listen(world, L0)
     began_s = world.now_s
@@ -201,7 +201,7 @@ def test_the_steps_of_a_leader() -> None:
     assert {sentinel.config_epoch for sentinel in world.sentinels.values()} == {2}
 
 
-def test_two_failovers_of_one_epoch_can_split_the_sentinels() -> None:
+def test_concurrent_failovers_in_one_epoch_can_make_simulated_sentinels_disagree() -> None:
     split = 0
     for seed in range(20):
         world = World(seed)
@@ -216,7 +216,7 @@ def test_two_failovers_of_one_epoch_can_split_the_sentinels() -> None:
     assert split > 0
 
 
-def test_a_master_that_reports_to_be_a_replica_is_down_after_a_while_and_replaced() -> None:
+def test_simulated_sentinels_fail_over_master_that_keeps_reporting_replica_role() -> None:
     world = World(1)
     heard = listen(world, L0, L1, L2)
     began_s = world.now_s
@@ -229,7 +229,7 @@ def test_a_master_that_reports_to_be_a_replica_is_down_after_a_while_and_replace
     assert world.lost() == 0
 
 
-def test_a_replica_that_reports_to_be_a_master_is_converted() -> None:
+def test_simulated_sentinels_demote_replica_that_reports_master_role() -> None:
     world = World(1)
     heard = listen(world, L0, L1, L2)
     world.promote(world.nodes[R])
@@ -240,7 +240,7 @@ def test_a_replica_that_reports_to_be_a_master_is_converted() -> None:
     assert "+convert-to-slave" in channels(heard)
 
 
-def test_a_replica_is_not_converted_while_the_master_reports_to_be_one_too() -> None:
+def test_simulated_role_swap_without_notifying_sentinels_ends_with_new_master_and_no_loss() -> None:
     world = World(1)
     world.follow(world.nodes[OM], R)
     world.promote(world.nodes[R])
@@ -249,7 +249,7 @@ def test_a_replica_is_not_converted_while_the_master_reports_to_be_one_too() -> 
     assert world.lost() == 0
 
 
-def test_no_majority_no_failover() -> None:
+def test_simulated_sentinel_does_not_fail_over_without_quorum() -> None:
     world = World(1)
     world.nodes[OM].alive = world.sentinels[L1].alive = world.sentinels[L2].alive = False
     heard = listen(world, L0)
@@ -259,7 +259,7 @@ def test_no_majority_no_failover() -> None:
 
 
 @pytest.mark.parametrize("ghosts", [0, 2])
-def test_ghosts_count_towards_the_majority(ghosts: int) -> None:
+def test_stale_sentinel_entries_raise_majority_needed_for_simulated_failover(ghosts: int) -> None:
     world = World(1)
     for sentinel in world.sentinels.values():
         for number in range(ghosts):
@@ -269,7 +269,7 @@ def test_ghosts_count_towards_the_majority(ghosts: int) -> None:
     assert (world.nodes[R].is_master or world.nodes[S].is_master) is (ghosts == 0)
 
 
-def test_one_that_stalls_hears_everything_when_it_goes_on() -> None:
+def test_frozen_simulated_sentinel_learns_new_master_on_resume() -> None:
     world = World(1)
     world.sentinels[L1].frozen = True
     tell(world, L0, hello(world, R, 2))
@@ -279,7 +279,7 @@ def test_one_that_stalls_hears_everything_when_it_goes_on() -> None:
     assert world.sentinels[L1].master == R
 
 
-def test_writers_of_sentinel_are_not_on_a_master_that_nobody_names() -> None:
+def test_simulated_sentinel_clients_do_not_write_to_unannounced_master() -> None:
     world = World(1, proxy=False)
     world.promote(world.nodes[R])
     world.advance(1.0)

@@ -47,7 +47,7 @@ def assert_harmless(found: Found) -> None:
         "far away",
     ],
 )
-def test_whatever_happens_nothing_is_lost_and_all_agree(scene: Scene) -> None:
+def test_no_interleaving_of_kills_and_faults_loses_writes_or_splits_sentinels(scene: Scene) -> None:
     found = search(scene, OURS)
     assert_harmless(found)
     assert ("lifted" if scene.concurrent_is_first else "switched") in found.ends
@@ -55,7 +55,7 @@ def test_whatever_happens_nothing_is_lost_and_all_agree(scene: Scene) -> None:
 
 @pytest.mark.parametrize("preferred", [R, C], ids=["R", "another than R"])
 @pytest.mark.parametrize(("kills", "faults"), [(1, 0), (0, 1)], ids=["killed", "faulty"])
-def test_a_concurrent_failover_at_any_moment_does_no_harm_where_the_leaders_prefer_the_same(
+def test_concurrent_failover_is_safe_if_both_leader_sentinels_prefer_same_replica(
     preferred: int, kills: int, faults: int
 ) -> None:
     scene = Scene((preferred,), (preferred,), concurrent_leaders=1, kills=kills, faults=faults)
@@ -71,7 +71,7 @@ def test_concurrent_failover_does_no_harm_with_a_far_module(preferred: int) -> N
     assert {"switched", "joined"} <= found.ends
 
 
-def test_what_two_leaders_of_one_epoch_do_to_each_other_is_never_called_switched() -> None:
+def test_conflict_between_two_leader_sentinels_is_never_reported_as_switched() -> None:
     """Sentinels split by themselves if each leader prefers another replica, and the rival began between the module's look and its trigger."""
     found = search(Scene(concurrent_leaders=1), OURS)
     assert "split" in found.kinds
@@ -123,6 +123,8 @@ BOTH_PREFER_C_AND_LEADER_AHEAD = Scene((C,), (C,), concurrent_leaders=1, leader_
         ),
     ],
 )
-def test_a_wrong_variant_does_harm(protocol: Protocol, scene: Scene, kind: str) -> None:
+def test_model_checker_finds_violation_when_protocol_safeguard_is_removed(
+    protocol: Protocol, scene: Scene, kind: str
+) -> None:
     assert search(scene, protocol, first_only=True).kinds == {kind}
     assert not search(scene, OURS).kinds

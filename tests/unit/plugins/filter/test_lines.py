@@ -16,7 +16,7 @@ def check(name: str, status: str = "ok", detail: str = "found", remedy: str = ""
     return {"name": name, "status": status, "detail": detail, "remedy": remedy}
 
 
-def test_what_failed_comes_first_then_what_was_waived_then_warnings() -> None:
+def test_check_lines_list_failures_then_waived_checks_then_warnings() -> None:
     checks = [
         check("fine"),
         check("odd", "warning", "it is odd", "Look at it."),
@@ -36,7 +36,7 @@ def test_what_failed_comes_first_then_what_was_waived_then_warnings() -> None:
     ]
 
 
-def test_a_warning_needs_no_waiver_and_makes_no_use_of_one() -> None:
+def test_waiver_for_mere_warning_is_reported_as_unused() -> None:
     lines = check_lines([check("odd", "warning")], ["odd"])
     assert lines == ["warning  odd: found", "note     unused waivers: odd"]
 
@@ -50,7 +50,7 @@ def test_long_lines_are_wrapped_and_addresses_are_not_broken() -> None:
     assert " ".join(" ".join(lines).split()) == f"FAILED long: {addresses}"
 
 
-def test_a_topology_is_two_tables_for_each_master() -> None:
+def test_topology_lines_show_node_table_and_sentinel_table() -> None:
     seen = snapshot(
         [sentinel_view(L0), sentinel_view(L1, tilt=True), dead(sentinel_view(L2))],
         [master_node(), replica_node(R, link={"link_up": False}), unreachable(S, error="the reply timed out")],
@@ -71,7 +71,7 @@ def test_a_topology_is_two_tables_for_each_master() -> None:
     assert sentinels[2].endswith("cannot be queried: Connection refused")
 
 
-def test_a_master_on_which_nobody_agrees() -> None:
+def test_topology_lines_say_when_sentinels_disagree_on_master() -> None:
     seen = snapshot([sentinel_view(L0), sentinel_view(L1, current=R)])
     assert (
         topology_lines({"mymaster": deployment_view(seen)})[0]

@@ -36,7 +36,7 @@ def source() -> InventoryModule:
 
 
 @pytest.mark.parametrize("value", [None, True, 3, 0.5])
-def test_what_can_hold_no_template_stays(source: InventoryModule, value: Any) -> None:
+def test_null_boolean_and_numeric_options_are_not_templated(source: InventoryModule, value: Any) -> None:
     assert source._evaluated("tls", value) is value
 
 
@@ -45,7 +45,7 @@ def test_a_value_from_a_vault_is_text_and_no_template(source: InventoryModule) -
     assert source._evaluated("redis_password", "{{ one }}") == "evaluated {{ one }}"
 
 
-def test_the_error_of_a_template_is_shown_unless_it_could_hold_a_secret(source: InventoryModule) -> None:
+def test_template_error_details_are_hidden_only_for_secret_options(source: InventoryModule) -> None:
     with pytest.raises(AnsibleParserError, match=r"Deployment shop: redis_username .*: cannot evaluate wrong"):
         source._evaluated("redis_username", "wrong", "shop")
     with pytest.raises(AnsibleParserError) as hidden:
@@ -55,6 +55,8 @@ def test_the_error_of_a_template_is_shown_unless_it_could_hold_a_secret(source: 
 
 
 @pytest.mark.parametrize(("name", "taken"), [("a.sentinel.yaml", True), ("Sentinel.yml", True), ("hosts.yml", False)])
-def test_a_source_is_known_by_its_name(source: InventoryModule, name: str, taken: bool, tmp_path: Path) -> None:
+def test_inventory_file_name_must_end_in_sentinel_yml_or_yaml(
+    source: InventoryModule, name: str, taken: bool, tmp_path: Path
+) -> None:
     (tmp_path / name).touch()
     assert source.verify_file(str(tmp_path / name)) is taken

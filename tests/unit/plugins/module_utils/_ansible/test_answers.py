@@ -115,26 +115,26 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         (answers.OF_WATCH, {**MOVED, "new_master": None}, "m would be watched on [::1]:1."),
     ],
 )
-def test_the_default_result_keeps_its_keys_and_gets_a_sentence(
+def test_full_result_keeps_all_keys_and_gains_summary_message(
     answer: answers.Answer, result: dict[str, Any], sentence: str
 ) -> None:
     assert answer.of(result, LONG) == {**result, "msg": sentence}
 
 
-def test_a_brief_move_keeps_a_loss_and_an_error() -> None:
+def test_brief_failover_result_keeps_data_loss_and_error_fields() -> None:
     short = answers.OF_FAILOVER.of({**LOSSY, "failed": True, "error": "e", "msg": "m", "remedy": "r"}, SHORT)
     assert {"lossless_reason", "failed", "error", "phase", "remedy", "notes", "way_back"} <= set(short)
     assert not {"timeline", "plan"} & set(short)
 
 
-def test_a_brief_drain_leaves_out_only_masters_that_nothing_is_said_about() -> None:
+def test_brief_drain_result_omits_unchanged_masters_without_problems() -> None:
     rows = {"moved": MOVED, "elsewhere": STAYS, "doubtful": {**STAYS, "lossless": False}}
     whole = {"msg": "m", "plan": [], "masters": [{**row, "name": name} for name, row in rows.items()]}
     short = answers.OF_DRAIN.of(whole, SHORT)
     assert ([it["name"] for it in short["masters"]], "plan" in short) == (["moved", "doubtful"], False)
 
 
-def test_a_brief_check_keeps_what_is_not_ok() -> None:
+def test_brief_health_result_keeps_only_warning_and_critical_checks() -> None:
     short = answers.OF_HEALTH.of(
         {"healthy": False, "state": WORKING, "checks": [FINE, WARNED, BAD], "snapshot": {}}, SHORT
     )
@@ -150,6 +150,6 @@ def test_a_brief_topology_keeps_roles_and_errors() -> None:
     assert answers.OF_TOPOLOGY.of({"failed": True, "msg": "No."}, SHORT) == {"failed": True, "msg": "No."}
 
 
-def test_any_other_brief_result_loses_only_its_steps() -> None:
+def test_brief_result_by_default_drops_only_progress_and_timeline() -> None:
     kept = {"msg": "Done.", "notes": ["a"], "forgotten": []}
     assert answers.Answer().of({**kept, "progress": ["b"], "timeline": []}, SHORT) == kept

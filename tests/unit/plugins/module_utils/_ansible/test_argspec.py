@@ -69,7 +69,7 @@ def _read(params: dict[str, Any]) -> None:
     failover_request(params)
 
 
-def test_the_defaults() -> None:
+def test_default_options_use_local_sentinel_without_auth_or_tls() -> None:
     params = validated()
     options = connection_options(params)
     assert options.sentinels == (Address("127.0.0.1", 26379),)
@@ -95,7 +95,7 @@ def test_an_ipv6_host_of_the_address_map_is_written_in_brackets() -> None:
 
 
 @pytest.mark.parametrize("variable", ENVIRONMENT)
-def test_environment_variables_fill_in(variable: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unset_option_falls_back_to_environment_variable(variable: str, monkeypatch: pytest.MonkeyPatch) -> None:
     option, text, expected = ENVIRONMENT[variable]
     monkeypatch.setenv(variable, text)
     other = {"client_cert_file": {"client_key_file": "/k"}, "client_key_file": {"client_cert_file": "/c"}}
@@ -103,7 +103,7 @@ def test_environment_variables_fill_in(variable: str, monkeypatch: pytest.Monkey
 
 
 @pytest.mark.parametrize("variable", ["REDIS_USERNAME", "REDIS_SENTINELS"])
-def test_an_option_beats_the_environment(variable: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_explicit_option_overrides_environment_variable(variable: str, monkeypatch: pytest.MonkeyPatch) -> None:
     option, text, expected = ENVIRONMENT[variable]
     monkeypatch.setenv(variable, text)
     given = ["other:1"] if isinstance(expected, list) else "other"
@@ -116,19 +116,19 @@ def test_an_empty_password_keeps_that_of_the_environment_out(monkeypatch: pytest
     assert connection_options(validated(redis_password="")).node_access == Access()
 
 
-def test_every_option_of_the_connection_but_three_has_a_variable() -> None:
+def test_all_but_three_connection_options_have_environment_fallback() -> None:
     without = {name for name, spec in CONNECTION.items() if "fallback" not in spec}
     assert without == {"connect_timeout", "address_map", "renamed_commands"}
     assert {option for option, _text, _value in ENVIRONMENT.values()} == set(CONNECTION) - without
 
 
-def test_renamed_commands_are_known_in_capitals() -> None:
+def test_renamed_commands_keys_are_uppercased() -> None:
     options = connection_options(validated(renamed_commands={"config": "adminConfig", "KEYS": "x"}))
     assert options.renamed_commands == {"CONFIG": "adminConfig", "KEYS": "x"}
 
 
 @pytest.mark.parametrize(("name", "least", "most"), [(name, *bounds) for name, bounds in RANGES.items()])
-def test_ranges(name: str, least: float, most: float) -> None:
+def test_numeric_option_outside_range_is_refused(name: str, least: float, most: float) -> None:
     check_ranges({name: least})
     check_ranges({name: most})
     check_ranges({name: None})
@@ -160,12 +160,12 @@ def test_ranges(name: str, least: float, most: float) -> None:
         ({"connect_timeout": 0}, "connect_timeout"),
     ],
 )
-def test_what_cannot_be_used_is_named(given: dict[str, Any], text: str) -> None:
+def test_invalid_option_value_is_refused_with_specific_message(given: dict[str, Any], text: str) -> None:
     assert text in refusal(**given)
 
 
 @pytest.mark.parametrize("given", [{"client_cert_file": "/c"}, {"client_key_file": "/k"}])
-def test_certificate_and_key_go_together(given: dict[str, Any]) -> None:
+def test_client_certificate_and_key_are_required_together(given: dict[str, Any]) -> None:
     with pytest.raises(ValueError, match="required together"):
         validated(**given)
 
@@ -173,7 +173,7 @@ def test_certificate_and_key_go_together(given: dict[str, Any]) -> None:
 @pytest.mark.parametrize(
     "given", [{"strategy": "best"}, {"tls": "maybe"}, {"min_sentinels": "two"}, {"address_map": "a"}]
 )
-def test_types_and_choices(given: dict[str, Any]) -> None:
+def test_option_with_wrong_type_or_choice_is_rejected(given: dict[str, Any]) -> None:
     with pytest.raises(ValueError, match=r"value of strategy|unable to convert|cannot be converted|dictionary"):
         validated(**given)
 
@@ -187,7 +187,9 @@ def test_types_and_choices(given: dict[str, Any]) -> None:
         (False, True, False, True),
     ],
 )
-def test_tls(tls: bool, sentinel_tls: bool | None, to_nodes: bool, to_sentinels: bool) -> None:
+def test_sentinel_tls_defaults_to_tls_and_can_be_set_separately(
+    tls: bool, sentinel_tls: bool | None, to_nodes: bool, to_sentinels: bool
+) -> None:
     options = connection_options(validated(tls=tls, sentinel_tls=sentinel_tls, ca_certs="/ca.pem"))
     assert (options.node_access.tls is not None) is to_nodes
     assert (options.sentinel_access.tls is not None) is to_sentinels
@@ -195,24 +197,24 @@ def test_tls(tls: bool, sentinel_tls: bool | None, to_nodes: bool, to_sentinels:
         assert access.tls in (None, Tls(True, "/ca.pem", None, None))
 
 
-def test_a_sentinel_named_twice_is_one() -> None:
+def test_duplicate_sentinel_addresses_are_merged() -> None:
     options = connection_options(validated(sentinels=["h", "h:26379", "h:1"]))
     assert options.sentinels == (Address("h", 26379), Address("h", 1))
 
 
-def test_empty_texts_are_as_if_left_out() -> None:
+def test_empty_string_options_count_as_unset() -> None:
     params = validated(target="", expected_master="", avoid=["", "h"], redis_password="", redis_username="")
     request = failover_request(params)
     assert (request.target, request.expected_master, request.avoid) == (None, None, ("h",))
     assert connection_options(params).node_access == Access()
 
 
-def test_a_password_does_not_show() -> None:
+def test_connection_options_repr_hides_passwords() -> None:
     options = connection_options(validated(redis_password="hidden", sentinel_password="hidden"))
     assert "hidden" not in repr(options)
 
 
-def test_the_request() -> None:
+def test_module_options_are_converted_to_failover_request() -> None:
     request = failover_request(
         validated(
             target="[::1]:6379",
@@ -245,13 +247,13 @@ def test_the_request() -> None:
         (None, None),
     ],
 )
-def test_the_latest_moment(text: str | None, moment_s: float | None) -> None:
+def test_not_after_accepts_relative_seconds_or_iso_timestamp(text: str | None, moment_s: float | None) -> None:
     request = failover_request(validated(not_after=text), now_s=1_000_000.0)
     assert (request.not_after_s, request.is_late) == (moment_s, False)
     assert request.not_after == {1_000_600.0: "1970-01-12T13:56:40Z", None: ""}.get(moment_s, "2026-01-31T02:00:00Z")
 
 
 @pytest.mark.parametrize(("text", "said"), [("02:00", "neither a time"), ("2026-01-31T02:00:00", "no time zone")])
-def test_a_latest_moment_that_may_mean_several_is_refused(text: str, said: str) -> None:
+def test_not_after_without_date_or_time_zone_is_refused(text: str, said: str) -> None:
     with pytest.raises(RefusedError, match=said):
         failover_request(validated(not_after=text))

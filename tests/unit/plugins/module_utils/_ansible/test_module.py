@@ -70,7 +70,9 @@ def never(_module: Any, _fleet: ConnectionPool) -> dict[str, Any]:
     pytest.fail("it runs")
 
 
-def test_a_module_gets_its_options_and_clients_and_its_result_is_told(call: Call, closed: list[ConnectionPool]) -> None:
+def test_run_module_passes_options_returns_result_and_closes_connections(
+    call: Call, closed: list[ConnectionPool]
+) -> None:
     def run(module: Any, pool: ConnectionPool) -> dict[str, Any]:
         assert pool.options.sentinels == (Address("192.0.2.11", 26379),)
         assert closed == []
@@ -81,7 +83,7 @@ def test_a_module_gets_its_options_and_clients_and_its_result_is_told(call: Call
     assert len(closed) == 1
 
 
-def test_a_result_that_failed_fails_the_task_with_all_that_it_says(call: Call) -> None:
+def test_failed_result_fails_task_and_keeps_result_fields(call: Call) -> None:
     code, result = call(lambda *_: {"failed": True, "changed": True, "msg": "left to do", "outcome": "incomplete"})
     assert (code, result["failed"], result["changed"], result["outcome"]) == (1, True, True, "incomplete")
 
@@ -100,7 +102,7 @@ def test_a_result_that_failed_fails_the_task_with_all_that_it_says(call: Call) -
     ],
     ids=["deployment", "connection", "login", "permission"],
 )
-def test_an_error_is_a_code_a_sentence_and_a_remedy(
+def test_known_exception_becomes_failed_result_with_code_message_and_remedy(
     call: Call, closed: list[ConnectionPool], error: Exception, code: str, words: str
 ) -> None:
     def run(*_: Any) -> dict[str, Any]:
@@ -114,7 +116,7 @@ def test_an_error_is_a_code_a_sentence_and_a_remedy(
     assert len(closed) == 1
 
 
-def test_an_error_of_the_program_closes_its_connections_too(call: Call, closed: list[ConnectionPool]) -> None:
+def test_unexpected_exception_still_closes_connections(call: Call, closed: list[ConnectionPool]) -> None:
     def run(*_: Any) -> dict[str, Any]:
         raise ZeroDivisionError
 
@@ -132,21 +134,19 @@ def test_an_error_of_the_program_closes_its_connections_too(call: Call, closed: 
     ],
     ids=["range", "nobody to ask", "certificate"],
 )
-def test_an_option_that_cannot_be_used_is_refused_before_anybody_is_asked(
-    call: Call, options: dict[str, Any], words: str
-) -> None:
+def test_invalid_option_is_refused_before_contacting_servers(call: Call, options: dict[str, Any], words: str) -> None:
     code, result = call(never, options, result_on_error={"checks": []})
     assert (code, result["error"], result["checks"]) == (1, "option_invalid", [])
     assert words in result["msg"]
 
 
-def test_a_certificate_needs_its_key(call: Call) -> None:
+def test_client_certificate_without_key_fails_module(call: Call) -> None:
     code, result = call(never, {"client_cert_file": "/cert.pem"})
     assert code == 1
     assert "client_key_file" in result["msg"]
 
 
-def test_without_redis_py_it_says_what_to_install(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_redis_py_fails_with_install_advice(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_module, "REDIS_IMPORT_ERROR", "Traceback: No module named 'redis'")
     code, result = call(never, result_on_error={"outcome": None})
     assert (code, result["error"], result["outcome"], result["changed"]) == (1, "library_missing", None, False)
@@ -154,12 +154,14 @@ def test_without_redis_py_it_says_what_to_install(call: Call, monkeypatch: pytes
     assert "redis (redis-py)" in result["msg"]
 
 
-def test_what_to_install_is_what_this_python_can_import() -> None:
+def test_advised_redis_py_version_depends_on_python_version() -> None:
     assert [redis_py_to_install(python) for python in ((3, 9), (3, 11))] == ["3.5", "3.5"]
     assert [redis_py_to_install(python) for python in ((3, 12), (3, 14))] == ["4.3.4", "4.3.4"]
 
 
-def test_a_redis_py_that_is_too_old_is_named_with_its_version(call: Call, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_outdated_redis_py_fails_with_installed_and_required_version(
+    call: Call, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(_module, "redis_py_version", lambda: (3, 4, 1))
     code, result = call(never)
     assert (code, result["error"]) == (1, "library_too_old")
@@ -179,7 +181,7 @@ def _handlers() -> Iterator[None]:
 
 @pytest.mark.usefixtures("_handlers")
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP])
-def test_a_signal_ends_nothing_and_is_known_of(number: int) -> None:
+def test_termination_signal_sets_stop_flag_instead_of_killing_module(number: int) -> None:
     signal.signal(number, lambda _number, _frame: pytest.fail("the module does not catch it"))
     stopped = stop_on_signals()
     assert not stopped()
@@ -188,7 +190,7 @@ def test_a_signal_ends_nothing_and_is_known_of(number: int) -> None:
 
 
 @pytest.mark.usefixtures("_handlers")
-def test_under_nohup_a_hang_up_stops_nothing() -> None:
+def test_sighup_stays_ignored_under_nohup() -> None:
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     stopped = stop_on_signals()
     os.kill(os.getpid(), signal.SIGHUP)

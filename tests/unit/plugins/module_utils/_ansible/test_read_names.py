@@ -37,23 +37,23 @@ def replaced(value, servers=("10.0.0.1", "10.0.0.2"), dns=()):
         (["rediss+sentinel://a:7/shop"], ["rediss+sentinel://10.0.0.1:7/shop"]),
     ],
 )
-def test_a_name_becomes_the_address_that_has_a_server(value, meant):
+def test_inventory_name_resolves_to_address_with_known_server(value, meant):
     assert replaced(value) == meant
 
 
 @pytest.mark.parametrize("value", [None, "", [], "other 7", "a/24", "redis://:secret@a:7", ","])
-def test_any_other_value_is_left_to_its_reader(value):
+def test_value_that_is_not_inventory_name_is_unchanged(value):
     assert replaced(value) is value
 
 
-def test_a_name_that_works_by_itself_keeps_its_meaning():
+def test_inventory_name_already_valid_as_server_host_is_not_replaced():
     assert replaced("in-dns", servers=("in-dns", "10.0.0.2")) == "in-dns"
     assert replaced("service", servers=("service", "10.0.0.1")) == "service"
     assert replaced("in-dns:7", servers=(), dns=("in-dns",)) == "in-dns:7", "a server that is yet to be attached"
     assert replaced("in-dns", dns=("in-dns",)) == "10.0.0.2", "DNS leads to another network"
 
 
-def test_the_names_survive_the_environment():
+def test_inventory_names_round_trip_through_text_serialization():
     assert InventoryNames.from_text(NAMES.as_text()) == NAMES
 
 
@@ -68,7 +68,7 @@ def options(names, dns, announced=(), **given):
 
 
 @pytest.mark.parametrize("master_name", [NAME, None])
-def test_the_sentinels_tell_which_address_is_meant(master_name):
+def test_host_with_several_addresses_resolves_to_address_known_to_sentinels(master_name):
     names = {"watch": [L0.host], "old": ["203.0.113.9", OM.host], "next": [OM.host]}
     given = {"sentinels": [f"watch:{L0.port}"], "avoid": ["old"], "target": "next", "master_name": master_name}
     found = options(names, {"next": S.host, "old": "203.0.113.9"}, **given)
@@ -86,19 +86,19 @@ def test_the_sentinels_tell_which_address_is_meant(master_name):
     ],
     ids=["a list", "DNS has one", "DNS has all", "ansible_host is another host's"],
 )
-def test_a_host_stands_for_each_of_its_addresses_that_has_a_server(option, announced, dns, meant):
+def test_host_option_expands_inventory_name_to_all_addresses_with_servers(option, announced, dns, meant):
     given = {"sentinels": [str(L0)], option: ["two"]}
     assert options({"two": [*announced, S.host]}, dns, {"two": announced}, **given)[option] == meant
 
 
-def test_a_server_keeps_one_address():
+def test_target_on_multi_address_host_resolves_to_single_address():
     names = {"two": [OM.host, R.host]}
     assert (
         options(names, {"two": f"2001:db8::1 {OM.host}"}, names, sentinels=[str(L0)], target="two")["target"] == OM.host
     )
 
 
-def test_a_sentinel_is_named_as_the_others_list_it_if_dns_leads_to_another_network():
+def test_sentinel_name_resolves_to_address_listed_by_peers_when_dns_differs():
     class Pool(FakePool):
         def ip_addresses(self, host):
             return ("127.0.1.1" if host == "own" else host,)

@@ -39,5 +39,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_warns_if_master_does_not_announce_its_monitored_hostname(case: Case) -> None:
     case.verify()

@@ -23,7 +23,7 @@ def masked(data: Any, password: str) -> Any:
     return remove_values(data, [password])
 
 
-def test_a_baseline_survives_the_way_through_a_playbook() -> None:
+def test_baseline_survives_json_round_trip() -> None:
     seen = snapshot([sentinel_view(L0, tilt_total=4), dead(sentinel_view(L1))], nodes(unreachable(S)))
     baseline = parse_baseline(json.loads(json.dumps(deployment_view(seen))))
     assert (baseline.master, baseline.config_epoch, dict(baseline.tilt_totals)) == (OM, 1, {L0: 4})
@@ -34,7 +34,7 @@ def test_a_baseline_survives_the_way_through_a_playbook() -> None:
     ]
 
 
-def test_what_ansible_masks_is_known_by_run_id() -> None:
+def test_addresses_masked_by_ansible_are_recovered_by_run_id() -> None:
     seen = snapshot(nodes=nodes(replica_node(R, run_id="cafe" * 10)))
     told = masked(deployment_view(seen), "10.0.0.")
     assert str(OM) not in json.dumps(told)
@@ -48,7 +48,7 @@ def test_what_ansible_masks_is_known_by_run_id() -> None:
 
 
 @pytest.mark.parametrize("password", ["1", "6379", "a" * 40, "100"])
-def test_a_masked_number_or_history_is_not_known_and_nothing_else(password: str) -> None:
+def test_masked_number_or_replid_in_baseline_causes_no_critical_finding(password: str) -> None:
     told = masked(deployment_view(snapshot()), password)
     baseline = unmasked(parse_baseline(told), snapshot())
     context = after(baseline=baseline)
@@ -65,12 +65,12 @@ def test_a_masked_number_or_history_is_not_known_and_nothing_else(password: str)
         {"master": None, "nodes": [None], "sentinels": []},
     ],
 )
-def test_what_is_no_baseline_is_refused(data: dict[str, Any]) -> None:
+def test_malformed_baseline_is_rejected(data: dict[str, Any]) -> None:
     with pytest.raises(ValueError, match=r"health_check|host:port"):
         parse_baseline(data)
 
 
-def test_addresses_are_compared_by_where_they_lead() -> None:
+def test_baseline_master_is_still_found_when_its_address_is_aliased() -> None:
     """The baseline may spell addresses as Sentinel did at that time."""
     context = after()
     named = replace(context.snapshot, identities={OM: S})

@@ -46,11 +46,11 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_warns_if_certificate_has_less_than_14_days_left(case: Case) -> None:
     case.verify()
 
 
-def test_the_end_is_read_from_a_certificate_and_from_nothing_else(tmp_path: Path) -> None:
+def test_expiry_is_parsed_from_certificate_and_none_from_truncated_data(tmp_path: Path) -> None:
     pem = make_certificates(tmp_path).server.cert.read_text()
     der, end = ssl.PEM_cert_to_DER_cert(pem), x509.load_pem_x509_certificate(pem.encode()).not_valid_after_utc
     assert parse_expiry(der, end.timestamp() - 7) == Expiry(f"{end:%Y-%m-%d %H:%M} UTC", 7)
@@ -58,7 +58,7 @@ def test_the_end_is_read_from_a_certificate_and_from_nothing_else(tmp_path: Path
 
 
 @pytest.mark.parametrize(("time", "year"), [(b"\x17\x0d491231235959Z", 2049), (b"\x18\x0f99991231235959Z", 9999)])
-def test_both_forms_of_time(time: bytes, year: int) -> None:
+def test_expiry_parser_accepts_utc_time_and_generalized_time(time: bytes, year: int) -> None:
     def sequence(body: bytes) -> bytes:
         return bytes([0x30, len(body)]) + body
 

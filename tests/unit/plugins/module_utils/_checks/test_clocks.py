@@ -64,5 +64,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_warns_of_clock_skew_between_replica_and_master(case: Case) -> None:
     case.verify()

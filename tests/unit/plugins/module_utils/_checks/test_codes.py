@@ -56,6 +56,6 @@ HEALTHY = snapshot()
         (check_master_node(snapshot(nodes=nodes(master_node(S)))), ["two_masters"]),
     ],
 )
-def test_code(checks: list[Check], expected: list[str]) -> None:
+def test_failed_checks_give_expected_error_code_and_remedy(checks: list[Check], expected: list[str]) -> None:
     assert codes(checks) == expected
     assert all(check.remedy for check in critical(checks))

@@ -132,11 +132,11 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_report_config_files_that_cannot_be_rewritten_safely(case: Case) -> None:
     case.verify()
 
 
-def test_whose_files_are_written() -> None:
+def test_config_rewrite_check_selects_only_nodes_that_change_role_and_have_file() -> None:
     steered = {"replica-priority": "1000000100", "min-replicas-to-write": "0", "min-replicas-max-lag": "10"}
     ours = nodes(master_node(info=FILE), replica_node(R, info=FILE), replica_node(S, info=FILE, config=steered))
     assert role_changers(before(nodes=ours), BEFORE) == [OM, R]

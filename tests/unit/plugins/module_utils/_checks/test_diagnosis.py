@@ -88,7 +88,7 @@ SICK: dict[str, tuple[Snapshot, str]] = {
 
 
 @pytest.mark.parametrize("name", SICK)
-def test_plan_checks_and_waits_begin_with_one_state_and_give_one_remedy(name: str) -> None:
+def test_plan_checks_and_waits_report_same_diagnosis_and_remedy(name: str) -> None:
     seen, advice = SICK[name]
     found = diagnose(seen)
     assert found is not None
@@ -102,14 +102,14 @@ def test_plan_checks_and_waits_begin_with_one_state_and_give_one_remedy(name: st
     assert {(text[: len(found.headline)], remedy) for text, remedy in told} == {(found.headline, found.remedy)}
 
 
-def test_the_command_keeps_what_was_asked_for() -> None:
+def test_suggested_command_keeps_requested_options() -> None:
     request = Request(NAME, target=S, avoid=(OM.host,), waivers=("takeover_users",), rewrite_config=False)
     with pytest.raises(RefusedError) as refused:
         decide(dead_master(1), request)
     assert refused.value.remedy.endswith(f"target={S} avoid={OM.host} waivers=takeover_users rewrite_config=false'")
 
 
-def test_the_command_has_the_options_of_the_connection_and_no_secret() -> None:
+def test_suggested_command_includes_connection_options_but_no_password() -> None:
     tls = Tls(validate_certs=False, ca_certs="/etc/ca.pem")
     options = ConnectionOptions((L0,), Access(), Access("ops", "hunter2", tls), address_map={"a:1": "b:2", "c": "d"})
     found = diagnose(replace(dead_master(replicas=()), connection=options.as_options()))
@@ -121,7 +121,7 @@ def test_the_command_has_the_options_of_the_connection_and_no_secret() -> None:
     assert "hunter2" not in found.remedy
 
 
-def test_a_refusal_of_the_request_keeps_its_remedy() -> None:
+def test_expected_master_mismatch_keeps_own_remedy_when_master_is_dead() -> None:
     with pytest.raises(RefusedError) as refused:
         decide(dead_master(), Request(NAME, expected_master=R))
     assert refused.value.message.startswith("No node takes writes")
@@ -145,13 +145,15 @@ def test_a_master_that_is_loading_is_waited_for_if_no_replica_has_data() -> None
     assert found.remedy == "Wait until it has loaded its data."
 
 
-def test_a_run_that_moves_nothing_warns_of_a_second_master() -> None:
+def test_no_op_plan_still_warns_of_split_brain() -> None:
     (text,) = warnings_of({"notes": decide(SITUATIONS["split"][0], Request(NAME, target=OM)).notes})
     assert text.startswith("Two nodes take writes")
 
 
 @pytest.mark.parametrize(("version", "warns"), [((6, 2, 9), False), ((7, 0, 15), True)])
-def test_a_master_that_cannot_save_is_moved_away(version: tuple[int, int, int], warns: bool) -> None:
+def test_switchover_is_advised_and_allowed_for_master_with_failed_bgsave(
+    version: tuple[int, int, int], warns: bool
+) -> None:
     seen = snapshot_with(master_node(info={"rdb_last_bgsave_status": "err"}, compatible_version=version))
     found, plan = diagnose(seen), decide(seen, Request(NAME))
     assert found is not None
@@ -160,13 +162,13 @@ def test_a_master_that_cannot_save_is_moved_away(version: tuple[int, int, int], 
     assert ["will crash" in text for text in warnings_of({"notes": plan.notes})] == [True] * warns
 
 
-def test_a_path_with_a_blank_stays_one_option_of_the_command() -> None:
+def test_suggested_command_quotes_path_containing_space() -> None:
     found = diagnose(replace(dead_master(), connection={"ca_certs": "/my ca"}))
     assert found is not None
     assert found.remedy.endswith(""" "ca_certs": "/my ca"}'""")
 
 
-def test_every_further_master_with_writes_of_its_own_is_named_in_the_remedy():
+def test_split_brain_remedy_names_every_extra_master_with_own_writes():
     second = SITUATIONS["split"][0].node(R)
     third = replace(master_node(S), replication=second.replication, info=second.info)
     found = diagnose(snapshot_with(second, third))
@@ -174,7 +176,7 @@ def test_every_further_master_with_writes_of_its_own_is_named_in_the_remedy():
     assert f"each of {R}, {S} a replica" in found.remedy
 
 
-def test_a_finding_that_begins_with_the_cause_does_not_repeat_it():
+def test_message_does_not_repeat_cause_shared_by_diagnosis_and_finding():
     found = Diagnosis("No node takes writes: A is a replica")
     assert found.before("A is a replica. It has restarted") == "No node takes writes: A is a replica. It has restarted"
 
@@ -207,7 +209,7 @@ RESTARTS = {
 
 
 @pytest.mark.parametrize("name", RESTARTS)
-def test_a_master_that_has_restarted_with_fewer_writes_leads_to_recover(name):
+def test_recover_is_advised_when_restarted_master_has_less_data_than_replica(name):
     seen, is_urgent = RESTARTS[name]
     found = diagnose(seen)
     assert bool(found) is is_urgent

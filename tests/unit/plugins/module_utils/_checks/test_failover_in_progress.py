@@ -86,10 +86,10 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_running_failover_is_warning_in_pre_check_and_critical_in_post_check(case: Case) -> None:
     case.verify()
 
 
-def test_these_checks_are_disturbed_by_a_failover() -> None:
+def test_cases_cover_checks_downgraded_to_warning_during_failover() -> None:
     named = {"sentinel_ids", "other_names", "foreign_nodes", "one_address", "hidden_replicas", "quorum", "master_seen"}
     assert named <= {case.name for case in DISTURBED}

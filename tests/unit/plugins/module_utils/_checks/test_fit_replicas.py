@@ -322,5 +322,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_report_replica_eligibility_with_reason_and_remedy(case: Case) -> None:
     case.verify()

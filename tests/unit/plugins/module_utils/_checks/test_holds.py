@@ -35,19 +35,19 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_no_hold_check_reports_nodes_held_by_recover(case: Case) -> None:
     case.verify()
 
 
 @pytest.mark.parametrize("node", [SECOND, held(master_node()), held(replica_node(R, link={"link_up": False}))])
-def test_no_move_begins_during_a_recovery(node: NodeView) -> None:
+def test_switchover_is_refused_during_unfinished_recovery(node: NodeView) -> None:
     with pytest.raises(RefusedError) as refused:
         decide(snapshot_with(node), Request(NAME, strategy="plain", accept_loss=True))
     assert refused.value.code == "node_held"
     assert "accept_loss" not in refused.value.remedy
 
 
-def test_a_move_leaves_a_kept_node_alone() -> None:
+def test_switchover_neither_promotes_nor_repoints_replica_held_by_recover() -> None:
     plan = decide(snapshot_with(KEPT), Request(NAME))
     assert (plan.new_master, plan.others, plan.repairs) == (S, (), ())
     with pytest.raises(RefusedError) as refused:
@@ -56,18 +56,18 @@ def test_a_move_leaves_a_kept_node_alone() -> None:
 
 
 @pytest.mark.parametrize("phase", ["before", "after"])
-def test_a_kept_node_is_a_warning_with_one_remedy(phase: str) -> None:
+def test_replica_held_by_recover_causes_only_warnings_suggesting_accept_loss(phase: str) -> None:
     found = [check for check in examine(before(views(), nodes(KEPT)), phase) if check.status != "ok"]
     assert {(check.status, f"target={OM} accept_loss=true" in check.remedy) for check in found} == {("warning", True)}
 
 
-def test_overwriting_is_not_offered_when_the_master_is_gone() -> None:
+def test_remedy_for_held_node_omits_accept_loss_when_master_is_unreachable() -> None:
     with pytest.raises(RefusedError) as refused:
         require_no_hold(snapshot_with(KEPT, unreachable(OM)), [KEPT])
     assert "accept_loss" not in refused.value.remedy
 
 
-def test_a_held_master_is_not_demoted_after_a_restart() -> None:
+def test_restarted_second_master_is_not_demoted_while_held_by_recover() -> None:
     master = master_node(info={"uptime_in_seconds": "100"})
     assert second_masters(snapshot_with(master, replace(SECOND, config={})), [R]) == {R: OM}
     assert second_masters(snapshot_with(master, SECOND), [R]) == {}

@@ -147,11 +147,11 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_report_leftover_fence_priority_override_and_write_pause(case: Case) -> None:
     case.verify()
 
 
-def test_the_old_values_can_be_read_off_what_an_interrupted_run_left() -> None:
+def test_original_settings_are_decoded_from_leftover_fence_and_priority_values() -> None:
     left = {
         "min-replicas-to-write": "2000000002",
         "min-replicas-max-lag": "1000000007",

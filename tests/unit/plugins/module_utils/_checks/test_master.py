@@ -140,5 +140,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_require_exactly_one_reachable_writable_master(case: Case) -> None:
     case.verify()

@@ -72,5 +72,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_detect_foreign_nodes_and_duplicate_names_or_addresses(case: Case) -> None:
     case.verify()

@@ -114,5 +114,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_reports_min_replicas_to_write_that_cannot_be_met(case: Case) -> None:
     case.verify()

@@ -31,11 +31,11 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_predicts_whether_switchover_would_be_refused(case: Case) -> None:
     case.verify()
 
 
-def test_what_another_check_has_said_is_not_said_again() -> None:
+def test_move_possible_does_not_repeat_failure_of_another_check() -> None:
     def failed(case: CheckContext) -> list[str]:
         return [check.name for check in examine(case, BEFORE) if check.status == "critical"]
 
@@ -49,7 +49,7 @@ def test_what_another_check_has_said_is_not_said_again() -> None:
 
 
 @pytest.mark.parametrize(("follower", "leader", "would_move"), [(OM, R, False), (S, R, False), (OM, S, True)])
-def test_no_move_is_promised_if_a_node_could_not_log_in_to_the_replica_to_promote(
+def test_move_possible_is_omitted_if_node_cannot_authenticate_to_target(
     follower: Address, leader: Address, would_move: bool
 ) -> None:
     checks = examine(before(logins={(follower, leader): "WRONGPASS"}), BEFORE)
@@ -57,7 +57,7 @@ def test_no_move_is_promised_if_a_node_could_not_log_in_to_the_replica_to_promot
     assert [check.status for check in checks if check.name == "move_possible"] == ["ok"] * would_move
 
 
-def test_a_dead_master_would_be_moved_whatever_the_logins() -> None:
+def test_dead_master_failover_is_possible_despite_failed_replication_logins() -> None:
     """A plain move tries none."""
     down = views(master=master_entry(flags=frozenset({"master", "s_down", "o_down"})))
     case = before(down, nodes(unreachable(OM)), logins={(S, R): "WRONGPASS", (OM, R): "WRONGPASS"})

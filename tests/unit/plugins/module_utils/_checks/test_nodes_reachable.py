@@ -77,7 +77,7 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_post_check_fails_on_node_that_became_unreachable_since_baseline(case: Case) -> None:
     case.verify()
 
 
@@ -90,13 +90,13 @@ def test_finding(case: Case) -> None:
         ("strange", "node_unreachable"),
     ],
 )
-def test_a_server_that_cannot_be_asked(code: str, expected: str) -> None:
+def test_node_access_error_maps_to_error_code_with_remedy(code: str, expected: str) -> None:
     check = access_check(NodeView(R, "no", code))
     assert (check.name, check.detail) == (expected, "node 10.0.0.2:6379: no")
     assert check.remedy
 
 
-def test_the_remedy_follows_the_kind_of_an_error_and_not_its_words() -> None:
+def test_remedy_depends_on_error_kind_not_message_text() -> None:
     remedies = {kind: access_check(NodeView(R, "no", "unreachable", kind)).remedy for kind in ErrorKind}
     shared = {
         ErrorKind.REFUSED: ErrorKind.OTHER,

@@ -118,11 +118,11 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_report_missing_acl_permissions_of_module_and_sentinel_users(case: Case) -> None:
     case.verify()
 
 
-def test_every_probed_command_may_be_refused_on_the_master_and_is_named() -> None:
+def test_any_required_command_denied_on_master_is_critical() -> None:
     """The check of permissions looks at every command that the failover tries beforehand."""
     for command in PROBED_COMMANDS:
         for write_pause in (True, False):

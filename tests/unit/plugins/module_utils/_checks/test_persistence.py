@@ -31,5 +31,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_warns_if_master_has_neither_rdb_nor_aof(case: Case) -> None:
     case.verify()

@@ -64,5 +64,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_reports_quorum_that_is_unmet_or_needs_every_sentinel(case: Case) -> None:
     case.verify()

@@ -57,5 +57,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_post_check_warns_of_clients_still_writing_to_replica(case: Case) -> None:
     case.verify()

@@ -31,21 +31,21 @@ def test_every_file_that_declares_a_check_is_loaded() -> None:
 
 
 @pytest.mark.parametrize("phase", ["before", "after"])
-def test_no_two_checks_have_one_place(phase: str) -> None:
+def test_checks_have_unique_sort_positions_within_phase(phase: str) -> None:
     places = [getattr(spec, phase) for spec, _function in in_phase(phase)]
     assert places == sorted(set(places))
 
 
-def test_the_check_that_reads_the_others_comes_last() -> None:
+def test_move_possible_is_last_pre_check() -> None:
     assert in_phase("before")[-1].spec.name == "move_possible"
 
 
-def test_a_name_cannot_be_taken_twice() -> None:
+def test_duplicate_check_name_is_rejected() -> None:
     with pytest.raises(ValueError, match="two checks are named quorum"):
         CheckSpec("quorum", "Another.", before=1)(lambda _context: [])
 
 
-def test_the_codes_of_the_checks_are_error_codes() -> None:
+def test_checks_declare_only_registered_error_codes() -> None:
     assert {code for spec in CHECKS.values() for code in spec.codes} <= set(ERRORS)
 
 
@@ -56,11 +56,11 @@ def test_a_required_check_refuses_with_a_code_that_it_declares(required: Require
     assert found <= {code for spec in CHECKS.values() if spec.required is required for code in spec.codes}
 
 
-def test_tilt_is_named_before_the_quorum_that_it_may_cost() -> None:
+def test_tilt_is_reported_before_missing_quorum() -> None:
     seen = snapshot(views(tilt=True, quorum_ok=False))
     assert [check.name for check in unmet(seen, Required.ALWAYS)] == ["tilt", "no_quorum"]
 
 
-def test_a_status_leaves_as_plain_text() -> None:
+def test_check_status_serializes_as_plain_string() -> None:
     assert type(ok("fine").as_result()["status"]) is str  # pylint: disable=unidiomatic-typecheck  # no subclass
     assert (f"{Status.CRITICAL}", json.dumps(Status.WARNING)) == ("critical", '"warning"')

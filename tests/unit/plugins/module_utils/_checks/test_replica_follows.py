@@ -160,5 +160,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_post_checks_require_replicas_to_follow_new_master_directly_and_in_sync(case: Case) -> None:
     case.verify()

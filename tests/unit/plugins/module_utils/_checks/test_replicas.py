@@ -92,5 +92,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_report_replicas_that_are_dead_or_unlisted_by_sentinel(case: Case) -> None:
     case.verify()

@@ -64,5 +64,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_reports_nodes_unable_to_authenticate_to_future_master(case: Case) -> None:
     case.verify()

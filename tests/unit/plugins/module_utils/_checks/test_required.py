@@ -37,7 +37,7 @@ def failed(case: Case) -> set[str]:
 
 
 @pytest.mark.parametrize("case", SITUATIONS, ids=str)
-def test_the_pre_check_fails_on_what_the_move_would_refuse(case: Case) -> None:
+def test_pre_check_fails_whenever_switchover_would_be_refused(case: Case) -> None:
     if isinstance(planned(case.context), RefusedError):
         assert failed(case)
     else:
@@ -45,7 +45,7 @@ def test_the_pre_check_fails_on_what_the_move_would_refuse(case: Case) -> None:
 
 
 @pytest.mark.parametrize("case", SITUATIONS, ids=str)
-def test_the_move_refuses_what_the_pre_check_fails_on(case: Case) -> None:
+def test_switchover_is_refused_whenever_required_pre_check_fails(case: Case) -> None:
     wrong = failed(case) - BEYOND_A_PLAN
     found = planned(case.context)
     if wrong and not isinstance(found, RefusedError):

@@ -59,7 +59,7 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_reports_nodes_that_reject_or_ignore_sentinel_pings(case: Case) -> None:
     case.verify()
 
 
@@ -74,7 +74,7 @@ def test_finding(case: Case) -> None:
         pytest.param("master,disconnected", 0, 500, 500, True, False, id="it may not subscribe"),
     ],
 )
-def test_the_ages_of_pings(
+def test_ping_ages_show_whether_node_answered_or_rejected_sentinel(
     flags: str, sent_ms: int, ok_ms: int, reply_ms: int, has_answered: bool, is_refused: bool
 ) -> None:
     entry = parse_master_entry(
@@ -83,13 +83,15 @@ def test_the_ages_of_pings(
     assert (entry.has_answered, entry.is_ping_refused) == (has_answered, is_refused)
 
 
-def test_a_wait_for_servers_names_the_password() -> None:
+def test_wait_suggests_auth_pass_when_replica_rejects_sentinel_pings() -> None:
     seen = snapshot(AT_A_REPLICA)
     assert ["auth-pass" in row.remedy for row in missing(seen, everything(seen), 0)] == [True]
 
 
 @pytest.mark.parametrize(("epoch", "replicas", "is_advised"), [(0, (), True), (1, (), False), (0, (R,), False)])
-def test_only_a_master_without_any_trace_may_be_removed(epoch: int, replicas: tuple, is_advised: bool) -> None:
+def test_sentinel_remove_is_advised_only_for_master_with_epoch_0_and_no_replicas(
+    epoch: int, replicas: tuple, is_advised: bool
+) -> None:
     seen = views(master=replace(UNANSWERED, config_epoch=epoch), replicas=tuple(map(replica_entry, replicas)))
     remedy = state_result(snapshot(seen, [unreachable(OM)]))["remedy"]
     assert ("SENTINEL REMOVE mymaster" in remedy) is is_advised
@@ -98,7 +100,9 @@ def test_only_a_master_without_any_trace_may_be_removed(epoch: int, replicas: tu
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
 @pytest.mark.parametrize(("reconnection", "remedy"), [("refused", "SET mymaster auth-pass"), ("silent", "firewall")])
-def test_a_move_is_incomplete_if_a_sentinel_gets_no_answer(promotion: str, reconnection: str, remedy: str) -> None:
+def test_switchover_is_incomplete_if_sentinel_cannot_ping_new_master(
+    promotion: str, reconnection: str, remedy: str
+) -> None:
     world = World(1)
     sentinel = next(iter(world.sentinels.values()))
     sentinel.reconnection = reconnection
@@ -109,7 +113,7 @@ def test_a_move_is_incomplete_if_a_sentinel_gets_no_answer(promotion: str, recon
 
 
 @pytest.mark.parametrize(("rewrite_config", "warnings"), [(True, 1), (False, 0)])
-def test_a_move_warns_of_a_sentinel_that_cannot_save(rewrite_config: bool, warnings: int) -> None:
+def test_switchover_warns_if_sentinel_cannot_save_config(rewrite_config: bool, warnings: int) -> None:
     world = World(1)
     next(iter(world.sentinels.values())).can_save = False
     result = run(world, rewrite_config=rewrite_config)
@@ -119,7 +123,7 @@ def test_a_move_warns_of_a_sentinel_that_cannot_save(rewrite_config: bool, warni
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
 @pytest.mark.parametrize("head_start_s", [0.0, 4.0], ids=["in progress", "finished"])
-def test_a_move_reports_a_failover_that_begins_while_it_waits_for_answers(promotion: str, head_start_s: float) -> None:
+def test_switchover_reports_second_failover_starting_during_final_wait(promotion: str, head_start_s: float) -> None:
     world = World(1)
     *_others, sentinel = world.sentinels.values()
 
@@ -137,7 +141,7 @@ def test_a_move_reports_a_failover_that_begins_while_it_waits_for_answers(promot
 
 @pytest.mark.parametrize("is_replaced", [True, False])
 @pytest.mark.parametrize("awaited", ["replica", "sentinel"])
-def test_a_move_that_has_timed_out_reports_the_master_of_its_last_moment(awaited: str, is_replaced: bool) -> None:
+def test_timed_out_switchover_reports_current_master(awaited: str, is_replaced: bool) -> None:
     world = World(1)
     deaf, _other, leader = world.sentinels.values()
     if awaited == "replica":
@@ -160,7 +164,7 @@ def test_a_move_that_has_timed_out_reports_the_master_of_its_last_moment(awaited
 
 
 @pytest.mark.parametrize("awaited", ["replica", "sentinel"])
-def test_a_move_that_has_timed_out_does_not_wait_again(awaited: str) -> None:
+def test_timed_out_switchover_does_not_start_second_wait(awaited: str) -> None:
     world = World(1)
     deaf, _other, leader = world.sentinels.values()
     if awaited == "replica":

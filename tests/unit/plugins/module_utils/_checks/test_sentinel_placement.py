@@ -53,5 +53,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_warns_if_losing_one_host_leaves_too_few_sentinels_for_failover(case: Case) -> None:
     case.verify()

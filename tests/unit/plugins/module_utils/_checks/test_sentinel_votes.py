@@ -46,7 +46,7 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_warns_if_acl_denies_vote_requests_between_sentinels(case: Case) -> None:
     case.verify()
 
 
@@ -58,7 +58,7 @@ def test_finding(case: Case) -> None:
         (0, "peer", "Sentinel cannot replace it: the Sentinels' user peer", "recover"),
     ],
 )
-def test_nobody_is_told_to_wait_for_a_failover_that_will_not_come(
+def test_remedy_advises_recover_when_sentinel_failover_is_overdue_or_impossible(
     down_for_ms: int, voter: str | None, said: str, module: str
 ) -> None:
     seen = views(master=replace(SILENT, down_for_ms=down_for_ms), refused_voter=voter)
@@ -67,7 +67,7 @@ def test_nobody_is_told_to_wait_for_a_failover_that_will_not_come(
     assert f"redis_ha.sentinel.{module} " in remedy
 
 
-def test_sentinel_replaces_a_dead_master_by_a_cordoned_replica() -> None:
+def test_remedy_leaves_dead_master_to_sentinel_when_all_replicas_are_cordoned() -> None:
     priority = CORDON_PRIORITY + 100
     cordoned = [
         replica_node(it, link={"priority": priority}, config={"replica-priority": str(priority)}) for it in (R, S)
@@ -113,7 +113,9 @@ def logged(command: str, age_s: str, client: str = OF_A_PEER) -> list[list[str]]
         ([7, ["object"]], DENIED, DENIED, None),
     ],
 )
-def test_what_shows_a_refusal(log: Any, setting: Any, dry_run: Any, found: str | None) -> None:
+def test_denied_vote_request_is_detected_by_acl_dryrun_or_recent_acl_log(
+    log: Any, setting: Any, dry_run: Any, found: str | None
+) -> None:
     client: Any = Sentinel(dry_run)
     assert refused_voter(client, log, setting) == found
 
@@ -128,6 +130,6 @@ def test_what_shows_a_refusal(log: Any, setting: Any, dry_run: Any, found: str |
         ("id=1 name= cmd=sentinel|masters user=default", "peer"),
     ],
 )
-def test_the_user_that_is_connected_is_judged(clients: str, judged: str) -> None:
+def test_vote_permission_is_checked_for_user_that_peers_connect_as(clients: str, judged: str) -> None:
     client: Any = Sentinel("no permissions", clients)
     assert refused_voter(client, [], ["sentinel-user", "peer"]) == judged

@@ -260,7 +260,7 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_report_unreachable_disagreeing_or_misconfigured_sentinels(case: Case) -> None:
     case.verify()
 
 
@@ -277,12 +277,14 @@ def test_finding(case: Case) -> None:
     ],
     ids=["all", "one missing", "enough", "not enough", "none", "locked out of all", "locked out of one"],
 )
-def test_enough_sentinels_answer(seen: Snapshot, wanted: int | None, expected: list[str]) -> None:
+def test_reachability_check_fails_when_too_few_sentinels_answer(
+    seen: Snapshot, wanted: int | None, expected: list[str]
+) -> None:
     assert codes(check_sentinels_reachable(seen, wanted)) == expected
 
 
 @pytest.mark.parametrize("seen", [HEALTHY, TWO_OF_THREE], ids=["all answer", "one does not"])
-def test_more_sentinels_are_wanted_than_there_are(seen: Snapshot) -> None:
+def test_min_sentinels_above_known_sentinel_count_is_critical(seen: Snapshot) -> None:
     (check,) = check_sentinels_reachable(seen, 4)
     assert (check.name, check.status) == ("sentinels_missing", "critical")
     assert check.detail == "min_sentinels is 4, and only 3 Sentinels are known"

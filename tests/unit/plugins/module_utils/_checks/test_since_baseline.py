@@ -200,14 +200,14 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_post_checks_compare_master_offsets_and_priorities_with_baseline(case: Case) -> None:
     case.verify()
 
 
 @pytest.mark.parametrize(
     "name", ["master_moved", "history_kept", "old_master", "resynchronised", "priorities_restored"]
 )
-def test_without_a_baseline_nothing_is_compared(name: str) -> None:
+def test_comparison_checks_are_skipped_without_baseline(name: str) -> None:
     assert Case("", name, after(baseline=None), "", (), phase="after").found() == []
 
 

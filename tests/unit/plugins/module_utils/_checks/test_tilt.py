@@ -41,5 +41,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_check_fails_on_current_tilt_and_warns_of_tilt_since_baseline(case: Case) -> None:
     case.verify()

@@ -54,5 +54,5 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_checks_warn_of_unknown_modules_and_short_down_after_milliseconds(case: Case) -> None:
     case.verify()

@@ -34,7 +34,7 @@ def reading(*pieces: bytes) -> Iterator[Reader]:
         thread.join()
 
 
-def test_every_kind_of_reply_is_read_however_it_is_cut() -> None:
+def test_all_resp_reply_types_are_parsed_when_sent_byte_by_byte() -> None:
     sent = b"*7\r\n+OK\r\n:-12\r\n$4\r\na\r\n\xff\r\n$0\r\n\r\n$-1\r\n*-1\r\n*1\r\n*0\r\n-ERR no\r\n"
     with reading(*(bytes([byte]) for byte in sent)) as reader:
         assert reader.read(60) == ["OK", -12, "a\r\n\ufffd", "", None, None, [[]]]
@@ -43,7 +43,7 @@ def test_every_kind_of_reply_is_read_however_it_is_cut() -> None:
         assert reader.socket.gettimeout() == 7
 
 
-def test_large_replies_are_read_one_after_the_other_without_end() -> None:
+def test_consecutive_large_replies_are_read_completely() -> None:
     with reading(*[b"$2000000\r\n" + b"x" * 2_000_000 + b"\r\n"] * 3) as reader:
         assert [len(reader.read(60)) for _reply in range(3)] == [2_000_000] * 3
 
@@ -55,7 +55,7 @@ def test_a_reply_that_has_arrived_is_read_after_the_deadline() -> None:
 
 
 @pytest.mark.parametrize("begun", [b"+O", b"$5\r\nab", b"*2\r\n:1\r\n"])
-def test_half_a_reply_times_out(begun: bytes) -> None:
+def test_incomplete_reply_times_out(begun: bytes) -> None:
     with reading(begun) as reader, pytest.raises(exceptions.TimeoutError):
         reader.read(0.02)
 
@@ -75,6 +75,6 @@ def test_half_a_reply_times_out(begun: bytes) -> None:
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
-def test_a_reply_beyond_a_limit_is_refused_before_it_is_received(sent: bytes, why: str) -> None:
+def test_oversized_or_malformed_reply_is_rejected_without_waiting_for_rest(sent: bytes, why: str) -> None:
     with reading(sent) as reader, pytest.raises(exceptions.InvalidResponse, match=why):
         reader.read(60)

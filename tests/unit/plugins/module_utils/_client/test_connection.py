@@ -130,7 +130,7 @@ def client(address: Address, access: Access = OPEN, timeout_s: float = 2.0) -> I
 
 @pytest.mark.parametrize("code", [errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.ENETUNREACH])
 @pytest.mark.parametrize(("has_ipv4", "kind"), [(True, ErrorKind.REFUSED), (False, ErrorKind.OTHER)])
-def test_an_unusable_ipv6_address_does_not_hide_a_closed_port(monkeypatch, code, has_ipv4, kind) -> None:
+def test_unusable_ipv6_address_does_not_mask_ipv4_connection_refused(monkeypatch, code, has_ipv4, kind) -> None:
     class WithoutIpv6(socket.socket):
         def __init__(self, family: int = socket.AF_INET, *more: Any) -> None:
             if family == socket.AF_INET6:
@@ -151,7 +151,7 @@ def test_an_unusable_ipv6_address_does_not_hide_a_closed_port(monkeypatch, code,
     assert (caught.value.kind, os.strerror(code) in caught.value.message) == (kind, not has_ipv4)
 
 
-def test_an_answer() -> None:
+def test_client_decodes_replies_on_one_connection_without_handshake_commands() -> None:
     with (
         serving(b"+PONG\r\n", b"$2\r\nhi\r\n", b":7\r\n", b"*2\r\n$1\r\na\r\n*-1\r\n") as server,
         client(server.address) as it,
@@ -164,7 +164,7 @@ def test_an_answer() -> None:
         assert server.commands == [["PING"], ["GET", "k"], ["INCR", "k"], ["X"]], "and nothing else, no HELLO, no name"
 
 
-def test_an_order_to_a_server_that_closes_arrives_once() -> None:
+def test_mutating_command_is_not_resent_when_reused_connection_closes() -> None:
     with serving(b"+PONG\r\n", CLOSE, b"+OK\r\n") as server, client(server.address) as it:
         it.query("PING")
         with pytest.raises(LinkError) as caught:
@@ -173,7 +173,7 @@ def test_an_order_to_a_server_that_closes_arrives_once() -> None:
         assert server.commands.count(["SENTINEL", "FAILOVER", "mymaster"]) == 1
 
 
-def test_an_order_on_a_new_connection_arrives_once() -> None:
+def test_mutating_command_is_not_resent_when_new_connection_closes() -> None:
     with serving(CLOSE, b"+OK\r\n") as server, client(server.address) as it:
         with pytest.raises(LinkError) as caught:
             it.execute_once("SENTINEL", "FAILOVER", "mymaster")
@@ -181,7 +181,7 @@ def test_an_order_on_a_new_connection_arrives_once() -> None:
         assert len(server.commands) == 1
 
 
-def test_an_order_that_is_not_answered_arrives_once() -> None:
+def test_mutating_command_is_not_resent_after_reply_timeout() -> None:
     with serving(b"+PONG\r\n", HANG, b"+OK\r\n") as server, client(server.address) as it:
         it.query("PING")
         began_s = time.monotonic()
@@ -192,7 +192,7 @@ def test_an_order_that_is_not_answered_arrives_once() -> None:
     assert len(server.commands) == 2
 
 
-def test_what_has_not_arrived_of_an_order_never_will() -> None:
+def test_unsent_bytes_of_timed_out_command_are_discarded() -> None:
     """Otherwise the system would send the rest as soon as it can, and Sentinel would begin a failover that was given up."""
     order = ("SENTINEL", "FAILOVER", "x" * 60_000)
     with socket.create_server(("127.0.0.1", 0)) as listening:
@@ -214,7 +214,7 @@ def received_by(listening: socket.socket) -> int:
     return count
 
 
-def test_a_transaction_arrives_once() -> None:
+def test_transaction_is_not_resent_when_connection_closes() -> None:
     with serving(b"+PONG\r\n", b"+OK\r\n", b"+QUEUED\r\n", CLOSE, b"+OK\r\n") as server, client(server.address) as it:
         it.query("PING")
         with pytest.raises(LinkError) as caught:
@@ -223,14 +223,14 @@ def test_a_transaction_arrives_once() -> None:
         assert server.commands.count(["REPLICAOF", "h", "1"]) == 1
 
 
-def test_a_question_is_asked_once_more_where_the_connection_had_been_closed() -> None:
+def test_query_is_retried_when_reused_connection_closes() -> None:
     with serving(b"+PONG\r\n", CLOSE, b"+PONG\r\n") as server, client(server.address) as it:
         it.query("PING")
         assert it.query("PING") == "PONG"
         assert len(server.commands) == 3
 
 
-def test_a_question_is_asked_twice_at_most() -> None:
+def test_query_is_retried_at_most_once() -> None:
     with serving(b"+PONG\r\n", CLOSE, CLOSE, b"+PONG\r\n") as server, client(server.address) as it:
         it.query("PING")
         with pytest.raises(LinkError):
@@ -238,14 +238,14 @@ def test_a_question_is_asked_twice_at_most() -> None:
         assert len(server.commands) == 3
 
 
-def test_a_question_on_a_new_connection_is_asked_once() -> None:
+def test_query_is_not_retried_when_new_connection_closes() -> None:
     with serving(CLOSE, b"+PONG\r\n") as server, client(server.address) as it:
         with pytest.raises(LinkError):
             it.query("PING")
         assert len(server.commands) == 1
 
 
-def test_a_question_that_is_not_answered_is_not_repeated() -> None:
+def test_query_is_not_retried_after_reply_timeout() -> None:
     with serving(b"+PONG\r\n", HANG, b"+PONG\r\n") as server, client(server.address) as it:
         it.query("PING")
         with pytest.raises(LinkError, match="timed out"):
@@ -253,7 +253,7 @@ def test_a_question_that_is_not_answered_is_not_repeated() -> None:
     assert len(server.commands) == 2
 
 
-def test_after_a_lost_answer_the_next_one_is_not_taken_for_it() -> None:
+def test_query_after_reply_timeout_uses_new_connection() -> None:
     with serving(HANG, b"+second\r\n") as server, client(server.address) as it:
         with pytest.raises(LinkError):
             it.query("FIRST", timeout_s=0.1)
@@ -274,7 +274,7 @@ def frozen() -> Iterator[Address]:
 @pytest.mark.parametrize(
     "access", [OPEN, Access("ops", "hidden"), Access(tls=Tls(False))], ids=["plain", "password", "tls"]
 )
-def test_a_question_to_a_frozen_server_ends_in_its_time_whatever_the_connection_needs(access: Access) -> None:
+def test_query_timeout_on_frozen_server_also_covers_auth_and_tls_handshake(access: Access) -> None:
     with frozen() as address, client(address, access, timeout_s=20.0) as it:
         for _time in range(2):
             began_s = time.monotonic()
@@ -283,7 +283,7 @@ def test_a_question_to_a_frozen_server_ends_in_its_time_whatever_the_connection_
             assert 0.2 <= time.monotonic() - began_s < 10.0
 
 
-def test_a_question_whose_answer_stops_in_the_middle_ends_in_its_time() -> None:
+def test_query_times_out_on_incomplete_reply() -> None:
     with serving(b"$100\r\nonly the beginn") as server, client(server.address, timeout_s=20.0) as it:
         began_s = time.monotonic()
         with pytest.raises(LinkError, match="the reply timed out"):
@@ -291,7 +291,7 @@ def test_a_question_whose_answer_stops_in_the_middle_ends_in_its_time() -> None:
         assert time.monotonic() - began_s < 10.0
 
 
-def test_an_order_is_not_sent_after_its_time_and_the_next_command_finds_the_connection_open(
+def test_command_is_not_sent_after_slow_dns_exceeds_timeout_and_connection_stays_usable(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The name of the server takes longer to resolve than the order may take."""
@@ -310,7 +310,7 @@ def test_an_order_is_not_sent_after_its_time_and_the_next_command_finds_the_conn
         assert (server.connections, server.commands) == (1, [["PING"]])
 
 
-def test_a_connection_that_was_made_in_a_hurry_waits_as_long_as_any_other_afterwards() -> None:
+def test_short_timeout_of_first_query_does_not_apply_to_later_queries() -> None:
     """The second answer comes in two parts. The pause between them is longer than the time that the first question had."""
 
     def answer(words: list[str]) -> bytes:
@@ -328,7 +328,7 @@ def test_a_connection_that_was_made_in_a_hurry_waits_as_long_as_any_other_afterw
 # ---- errors --------------------------------------------------------------------------------------------------------
 
 
-def test_nobody_listens() -> None:
+def test_refused_connection_reports_unreachable_and_command_not_sent() -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         address = Address(*taken.getsockname())
     with client(address) as it, pytest.raises(LinkError, match="refused") as caught:
@@ -336,7 +336,7 @@ def test_nobody_listens() -> None:
     assert (caught.value.sent, caught.value.code) == (False, "unreachable")
 
 
-def test_a_name_that_leads_nowhere() -> None:
+def test_unresolvable_host_reports_dns_error_and_command_not_sent() -> None:
     with (
         client(Address("no-such-host.invalid", 1)) as it,
         pytest.raises(LinkError, match="cannot be resolved") as caught,
@@ -361,7 +361,7 @@ def test_a_name_that_leads_nowhere() -> None:
         (b"-NOREPLICAS Not enough good replicas to write.\r\n", "NOREPLICAS", "Not enough"),
     ],
 )
-def test_an_error_is_told_with_its_first_word(line: bytes, prefix: str, message: str) -> None:
+def test_error_reply_is_split_into_prefix_and_message(line: bytes, prefix: str, message: str) -> None:
     with serving(line) as server, client(server.address) as it:
         with pytest.raises(ReplyError) as caught:
             it.execute_once("X")
@@ -370,7 +370,7 @@ def test_an_error_is_told_with_its_first_word(line: bytes, prefix: str, message:
         assert caught.value.address == str(server.address)
 
 
-def test_a_server_that_loads_its_data_is_left_and_asked_on_a_new_connection() -> None:
+def test_loading_reply_raises_and_next_command_reconnects() -> None:
     """redis-py closes the connection at -LOADING. It must not open another one by itself, because that one would not have the client's name."""
     loading = b"-LOADING Redis is loading the dataset in memory\r\n"
     with serving(loading, loading) as server, client(server.address) as it:
@@ -381,7 +381,7 @@ def test_a_server_that_loads_its_data_is_left_and_asked_on_a_new_connection() ->
         assert server.connections == 2
 
 
-def test_an_error_leaves_the_connection_in_use() -> None:
+def test_connection_is_reused_after_error_reply() -> None:
     with serving(b"-ERR no\r\n", b"+PONG\r\n") as server, client(server.address) as it:
         with pytest.raises(ReplyError):
             it.query("PING")
@@ -390,7 +390,7 @@ def test_an_error_leaves_the_connection_in_use() -> None:
 
 
 @pytest.mark.parametrize("line", [b"-NOAUTH Authentication required.\r\n"])
-def test_a_server_that_wants_a_password(line: bytes) -> None:
+def test_noauth_reply_raises_auth_error(line: bytes) -> None:
     with serving(line) as server, client(server.address) as it:
         with pytest.raises(AuthError) as caught:
             it.execute_once("PING")
@@ -402,7 +402,7 @@ def test_a_server_that_wants_a_password(line: bytes) -> None:
     ("message", "sentence"),
     [("it is so", "it is so. Do this."), ("it is so.", "it is so. Do this."), ("is it?", "is it? Do this.")],
 )
-def test_a_message_and_a_remedy_are_two_sentences(message: str, sentence: str) -> None:
+def test_error_message_and_remedy_are_joined_with_correct_punctuation(message: str, sentence: str) -> None:
     assert RefusedError("code", message, "Do this.").sentence == sentence
 
 
@@ -414,7 +414,7 @@ def test_a_message_and_a_remedy_are_two_sentences(message: str, sentence: str) -
         b"-ERR invalid password\r\n",
     ],
 )
-def test_a_server_that_refuses_the_password(line: bytes) -> None:
+def test_rejected_password_raises_auth_error_without_leaking_password(line: bytes) -> None:
     with serving(answer=lambda _words: line) as server, client(server.address, Access("ops", "hidden")) as it:
         with pytest.raises(AuthError) as caught:
             it.query("PING")
@@ -423,14 +423,14 @@ def test_a_server_that_refuses_the_password(line: bytes) -> None:
         assert ["PING"] not in server.commands
 
 
-def test_a_password_without_a_user() -> None:
+def test_password_without_username_sends_single_argument_auth() -> None:
     with serving(b"+OK\r\n", b"+PONG\r\n") as server, client(server.address, Access(None, "hidden")) as it:
         assert it.query("PING") == "PONG"
         assert server.commands[0] == ["AUTH", "hidden"]
 
 
 @pytest.mark.parametrize("validate", [True, False])
-def test_tls_to_a_server_that_speaks_none(validate: bool) -> None:
+def test_tls_connection_to_plaintext_server_fails_before_sending_command(validate: bool) -> None:
     with serving(b"+PONG\r\n") as server, client(server.address, Access(tls=Tls(validate))) as it:
         with pytest.raises(LinkError) as caught:
             it.execute_once("PING")
@@ -446,7 +446,9 @@ def test_tls_to_a_server_that_speaks_none(validate: bool) -> None:
         ("wrong_name", "ca", "its certificate is for another host"),
     ],
 )
-def test_a_certificate_that_does_not_hold(shown: str, trusted: str | None, text: str, certificates: Any) -> None:
+def test_invalid_server_certificate_raises_tls_error_with_reason(
+    shown: str, trusted: str | None, text: str, certificates: Any
+) -> None:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     pair = getattr(certificates, shown)
     context.load_cert_chain(pair.cert, pair.key)
@@ -509,7 +511,7 @@ def serving_tls(
         assert not thread.is_alive()
 
 
-def test_over_tls_a_connection_that_was_closed_is_made_again(certificates: Any) -> None:
+def test_query_reconnects_after_tls_connection_reset(certificates: Any) -> None:
     """Sentinel closes the connections of a node whose role it changes. The error that TLS gives then is no failed handshake."""
     access, read = Access(tls=Tls(True, str(certificates.ca))), threading.Event()
     answers = [b"+PONG\r\n"], [b"+PONG\r\n"]
@@ -521,7 +523,7 @@ def test_over_tls_a_connection_that_was_closed_is_made_again(certificates: Any) 
         assert it.query("PING") == "PONG"
 
 
-def test_over_tls_an_order_whose_answer_was_lost_may_have_arrived(certificates: Any) -> None:
+def test_command_with_lost_reply_over_tls_is_reported_as_possibly_executed(certificates: Any) -> None:
     access = Access(tls=Tls(True, str(certificates.ca)))
     with serving_tls(certificates, [b"+PONG\r\n", b""]) as address, client(address, access) as it:
         assert it.query("PING") == "PONG"
@@ -536,7 +538,7 @@ def wait_until_readable(it: Client) -> None:
 
 @pytest.mark.parametrize("pair", [None, "expired", "foreign"])
 @pytest.mark.parametrize("password", [None, "hidden"])
-def test_a_server_that_refuses_our_certificate(
+def test_missing_or_rejected_client_certificate_raises_tls_error(
     pair: str | None, password: str | None, certificates: Any, tmp_path: Path
 ) -> None:
     foreign = make_certificates(tmp_path).client
@@ -553,7 +555,7 @@ def test_a_server_that_refuses_our_certificate(
     assert not caught.value.sent
 
 
-def test_a_server_that_ends_the_handshake_without_a_word_does_not_want_our_certificate(certificates: Any) -> None:
+def test_close_right_after_tls_handshake_is_reported_as_client_certificate_problem(certificates: Any) -> None:
     access = Access(tls=Tls(True, str(certificates.ca)))
     with serving_tls(certificates, [b""]) as address, client(address, access) as it:
         with pytest.raises(TlsError) as caught:
@@ -561,14 +563,14 @@ def test_a_server_that_ends_the_handshake_without_a_word_does_not_want_our_certi
         assert "it rejects the client certificate, or requires one (it closed the connection)" in caught.value.message
 
 
-def test_over_tls_nobody_who_listens_is_told_as_without(certificates: Any) -> None:
+def test_refused_connection_with_tls_is_not_reported_as_tls_error(certificates: Any) -> None:
     access = Access(tls=Tls(True, str(certificates.ca)))
     with client(Address("127.0.0.1", 1), access) as it, pytest.raises(LinkError, match="Connection refused") as caught:
         it.execute_once("PING")
     assert (type(caught.value), caught.value.sent) == (LinkError, False)
 
 
-def test_a_server_that_closes_at_once_may_want_tls() -> None:
+def test_immediate_close_of_plaintext_connection_suggests_enabling_tls() -> None:
     refused = pytest.raises(
         LinkError, match=r"it closes the connection without an answer .*; if it accepts only TLS, set tls"
     )
@@ -590,7 +592,7 @@ def test_a_server_that_closes_at_once_may_want_tls() -> None:
         ),
     ],
 )
-def test_files_that_cannot_be_used(
+def test_unusable_certificate_or_key_file_is_reported_with_reason(
     given: dict[str, str], wrong: str, certificates: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(certificates.ca.parent)
@@ -598,7 +600,7 @@ def test_files_that_cannot_be_used(
     assert unusable_file(**{**usable, **given}) == wrong
 
 
-def test_without_files_the_system_is_trusted() -> None:
+def test_tls_file_check_passes_when_no_files_are_configured() -> None:
     assert unusable_file(None, None, None) == ""
 
 
@@ -610,14 +612,14 @@ def certificates(tmp_path_factory: pytest.TempPathFactory) -> Any:
 # ---- transactions --------------------------------------------------------------------------------------------------
 
 
-def test_a_transaction_gives_the_answers_of_its_commands() -> None:
+def test_transaction_returns_reply_of_each_command() -> None:
     lines = {"MULTI": b"+OK\r\n", "EXEC": b"*2\r\n$4\r\ninfo\r\n+OK\r\n"}
     with serving(answer=lambda words: lines.get(words[0], b"+QUEUED\r\n")) as server, client(server.address) as it:
         assert it.transact(("INFO",), ("CLIENT", "UNPAUSE")) == ["info", "OK"]
         assert server.commands == [["MULTI"], ["INFO"], ["CLIENT", "UNPAUSE"], ["EXEC"]]
 
 
-def test_refused_while_it_is_queued_the_reason_is_told() -> None:
+def test_transaction_raises_queueing_error_instead_of_execabort() -> None:
     lines = {"MULTI": b"+OK\r\n", "REPLICAOF": b"-NOPERM no\r\n", "EXEC": b"-EXECABORT Transaction discarded\r\n"}
     with serving(answer=lambda words: lines.get(words[0], b"+QUEUED\r\n")) as server, client(server.address) as it:
         with pytest.raises(ReplyError) as caught:
@@ -625,7 +627,7 @@ def test_refused_while_it_is_queued_the_reason_is_told() -> None:
         assert caught.value.prefix == "NOPERM"
 
 
-def test_refused_when_it_runs() -> None:
+def test_transaction_raises_error_contained_in_exec_reply() -> None:
     lines = {"MULTI": b"+OK\r\n", "EXEC": b"*2\r\n-ERR not while failing over\r\n+OK\r\n"}
     with (
         serving(answer=lambda words: lines.get(words[0], b"+QUEUED\r\n")) as server,
@@ -635,7 +637,7 @@ def test_refused_when_it_runs() -> None:
         it.transact(("REPLICAOF", "h", 1), ("CLIENT", "UNPAUSE"))
 
 
-def test_multi_refused_nothing_runs() -> None:
+def test_transaction_sends_no_commands_if_multi_is_refused() -> None:
     with serving(answer=lambda words: b"-NOPERM no\r\n" if words[0] == "MULTI" else b"+OK\r\n") as server:
         with client(server.address) as it, pytest.raises(ReplyError):
             it.transact(("REPLICAOF", "h", 1))
@@ -653,26 +655,26 @@ def refusals(**lines: bytes) -> tuple[dict[str, str], list[list[str]]]:
         return found, server.commands
 
 
-def test_commands_are_tried_and_none_of_them_runs() -> None:
+def test_permission_probe_finds_denied_commands_without_executing_any() -> None:
     found, sent = refusals(CONFIG=b"-NOPERM no\r\n")
     assert found == {"CONFIG": "NOPERM"}
     assert [words[0] for words in sent] == ["MULTI", "CONFIG", "REPLICAOF", "DISCARD", "MULTI", "EXEC"]
 
 
-def test_where_multi_is_refused_nothing_is_tried() -> None:
+def test_permission_probe_sends_no_commands_if_multi_is_refused() -> None:
     found, sent = refusals(MULTI=b"-NOPERM no\r\n")
     assert found == {"MULTI": "NOPERM"}
     assert sent == [["MULTI"]], "without it the commands would run"
 
 
-def test_where_discard_is_refused_the_connection_is_given_up_with_what_it_holds() -> None:
+def test_permission_probe_drops_connection_if_discard_is_refused() -> None:
     known = {"MULTI": b"+OK\r\n", "DISCARD": b"-NOPERM no\r\n", "EXEC": b"*0\r\n"}
     with serving(answer=lambda words: known.get(words[0], b"+QUEUED\r\n")) as server, client(server.address) as it:
         assert it.refusals(TRIED).keys() == {"DISCARD"}
         assert server.connections == 2, "EXEC on the first one would run them"
 
 
-def test_where_exec_is_refused_the_connection_is_given_up() -> None:
+def test_permission_probe_drops_connection_if_exec_is_refused() -> None:
     known = {"MULTI": b"+OK\r\n", "DISCARD": b"+OK\r\n", "EXEC": b"-NOPERM no\r\n"}
     with serving(answer=lambda words: known.get(words[0], b"+QUEUED\r\n")) as server, client(server.address) as it:
         assert it.refusals(TRIED).keys() == {"EXEC"}
@@ -680,14 +682,14 @@ def test_where_exec_is_refused_the_connection_is_given_up() -> None:
         assert server.connections == 2, "the first one is still in MULTI"
 
 
-def test_several_questions_keep_their_errors_in_place() -> None:
+def test_pipelined_queries_return_errors_in_position_with_keep_errors() -> None:
     with serving(b"+a\r\n", b"-ERR b\r\n", b"+c\r\n") as server, client(server.address) as it:
         first, second, third = it.query_many([("A",), ("B",), ("C",)], keep_errors=True)
         assert (first, third) == ("a", "c")
         assert isinstance(second, ReplyError)
 
 
-def test_a_name_is_given_again_to_the_next_connection() -> None:
+def test_client_name_is_set_again_after_reconnect() -> None:
     script = [b"+OK\r\n", CLOSE, b"+OK\r\n", b"+PONG\r\n"]
     with serving(*script) as server, client(server.address) as it:
         it.set_name("ours")
@@ -719,11 +721,11 @@ MAP = {
         (Address("10.0.0.9", 6379), Address("10.0.0.9", 6379)),
     ],
 )
-def test_address_map(announced: Address, reached: Address) -> None:
+def test_address_map_translates_announced_address_to_reachable_address(announced: Address, reached: Address) -> None:
     assert ConnectionOptions((), address_map=MAP).reachable(announced) == reached
 
 
-def test_two_names_of_one_server_are_one() -> None:
+def test_endpoint_resolves_host_name_to_ip_or_lowercases_unresolvable_name() -> None:
     pool = ConnectionPool(ConnectionOptions(()))
     try:
         assert pool.endpoint(Address("127.0.0.1", 1)) == pool.endpoint(Address("127.0.0.1", 1))
@@ -733,7 +735,7 @@ def test_two_names_of_one_server_are_one() -> None:
         pool.close()
 
 
-def test_several_are_asked_in_parallel() -> None:
+def test_pool_queries_servers_in_parallel_and_isolates_failures() -> None:
     """Two servers answer only when both were asked. The third one does not answer, which is the business of nobody else."""
     both_asked = threading.Barrier(2, timeout=10)
 
@@ -753,7 +755,7 @@ def test_several_are_asked_in_parallel() -> None:
     assert isinstance(answers[third.address], LinkError)
 
 
-def test_events_are_handed_on_until_the_connection_is_lost() -> None:
+def test_sentinel_event_listener_forwards_events_and_reports_lost_connection() -> None:
     confirmation = b"*3\r\n$10\r\npsubscribe\r\n$1\r\n*\r\n:1\r\n"
     event = b"*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n$5\r\n+tilt\r\n$18\r\n#tilt mode entered\r\n"
     heard: list[tuple[Address, Event]] = []
@@ -778,7 +780,7 @@ def test_events_are_handed_on_until_the_connection_is_lost() -> None:
         ]
 
 
-def test_a_sentinel_that_refuses_events() -> None:
+def test_denied_sentinel_event_subscription_raises_error() -> None:
     with serving(b"-NOPERM no\r\n") as server:
         pool = ConnectionPool(ConnectionOptions((server.address,)))
         try:
@@ -788,7 +790,7 @@ def test_a_sentinel_that_refuses_events() -> None:
             pool.close()
 
 
-def test_a_renamed_command_is_sent_by_its_new_name_to_nodes_alone() -> None:
+def test_renamed_commands_apply_to_data_nodes_but_not_sentinels() -> None:
     with serving(answer=lambda words: said() if "GET" in words else b"+OK\r\n") as server:
         pool = ConnectionPool(
             ConnectionOptions((), renamed_commands={"CONFIG": "ADMINCONFIG", "CLIENT": "ADMINCLIENT"})
@@ -811,7 +813,7 @@ def test_a_renamed_command_is_sent_by_its_new_name_to_nodes_alone() -> None:
     ]
 
 
-def test_a_server_without_a_connection_left_says_so() -> None:
+def test_maxclients_rejection_has_dedicated_error_code() -> None:
     with serving(b"-ERR max number of clients reached\r\n") as server:
         pool = ConnectionPool(ConnectionOptions(()))
         try:
@@ -823,7 +825,7 @@ def test_a_server_without_a_connection_left_says_so() -> None:
     assert "maxclients" in failure.value.message
 
 
-def test_what_is_published_on_a_node_is_heard_until_it_is_enough() -> None:
+def test_channel_subscription_ends_when_stop_condition_is_met() -> None:
     heard: list[str] = []
 
     def is_enough(text: str) -> bool:
@@ -844,7 +846,7 @@ def test_what_is_published_on_a_node_is_heard_until_it_is_enough() -> None:
     assert time.monotonic() - began_s < 4
 
 
-def test_events_end_with_the_pool_and_what_is_no_event_is_left_out() -> None:
+def test_event_listener_ignores_pong_and_stops_quietly_when_pool_closes() -> None:
     heard: list[str] = []
     arrived = threading.Event()
 
@@ -862,7 +864,7 @@ def test_events_end_with_the_pool_and_what_is_no_event_is_left_out() -> None:
     assert heard == ["+tilt"], "that we closed the connection is no news"
 
 
-def test_who_has_not_heard_enough_listens_until_the_time_is_up() -> None:
+def test_channel_subscription_lasts_until_timeout_if_stop_condition_is_not_met() -> None:
     heard: list[str] = []
 
     def is_never_enough(text: str) -> bool:
@@ -881,7 +883,7 @@ def test_who_has_not_heard_enough_listens_until_the_time_is_up() -> None:
     assert time.monotonic() - began_s >= 0.3
 
 
-def test_connections_to_nodes_can_be_closed_alone() -> None:
+def test_closing_node_connections_keeps_sentinel_connections_open() -> None:
     with serving(answer=lambda _words: b"+PONG\r\n") as node, serving(answer=lambda _words: b"+PONG\r\n") as sentinel:
         pool = ConnectionPool(ConnectionOptions(()))
         try:
@@ -896,7 +898,7 @@ def test_connections_to_nodes_can_be_closed_alone() -> None:
     assert (node.connections, sentinel.connections) == (4, 1)
 
 
-def test_other_clients_of_the_same_deployment_log_in_as_they_are_told() -> None:
+def test_derived_pool_authenticates_with_its_own_node_credentials() -> None:
     with serving(answer=lambda _words: b"+OK\r\n") as server:
         pool = ConnectionPool(ConnectionOptions((), node_access=Access("ops", "ours")))
         replica = pool.with_node_access(Access("repl", "theirs"))
@@ -931,7 +933,7 @@ class LaterConnection(OldConnection):
     [(OldConnection, {}), (LaterConnection, {"lib_name": None, "lib_version": None})],
     ids=["3.5", "5.0"],
 )
-def test_a_connection_is_told_only_what_its_redis_py_knows(
+def test_connection_gets_only_arguments_supported_by_redis_py_version(
     kind: Any, names: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(redis_py, "Connection", kind)
@@ -947,7 +949,7 @@ OF_EVERY_VERSION = {
 }
 
 
-def test_without_redis_py_the_collection_loads_and_knows_why(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_import_without_redis_py_succeeds_and_records_import_error(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in [name for name in sys.modules if name.partition(".")[0] == "redis"]:
         monkeypatch.delitem(sys.modules, name)
     monkeypatch.setitem(sys.modules, "redis", None)

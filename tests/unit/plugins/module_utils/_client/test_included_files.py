@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.included
 )
 
 
-def test_nested_files_and_patterns_are_followed_only_for_a_process_of_this_host(tmp_path: Path) -> None:
+def test_nested_and_glob_config_includes_are_read_only_for_running_local_server(tmp_path: Path) -> None:
     files = {
         "main.conf": f'user a on\nINCLUDE "{tmp_path}/site.conf"\n# include {tmp_path}/off.conf\ninclude {tmp_path}',
         "site.conf": f"# user b on\nLoadModule /b.so\ninclude {tmp_path}/*.users\ninclude {tmp_path}/main.conf",
@@ -46,7 +46,9 @@ def test_nested_files_and_patterns_are_followed_only_for_a_process_of_this_host(
         ("include /other.conf", None),
     ],
 )
-def test_the_modules_of_a_file_are_known_until_it_changes(tmp_path: Path, text: str, paths: object) -> None:
+def test_loadmodule_lines_are_trusted_only_if_config_is_unchanged_since_server_start(
+    tmp_path: Path, text: str, paths: object
+) -> None:
     file = tmp_path / "main.conf"
     file.write_text(text)
     with subprocess.Popen(

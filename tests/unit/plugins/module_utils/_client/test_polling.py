@@ -39,11 +39,11 @@ class SteppedClock(Clock):
         ({"timeout_s": 1, "deadline_s": START_S + 9}, [0, 1]),
     ],
 )
-def test_attempts_are_made_until_the_time_is_up(limits: dict[str, Any], attempts_s: list[float]) -> None:
+def test_polling_repeats_until_timeout_or_deadline(limits: dict[str, Any], attempts_s: list[float]) -> None:
     assert list(polling_loop(SteppedClock(), 1.0, **limits)) == attempts_s
 
 
-def test_nothing_sleeps_after_a_success() -> None:
+def test_polling_does_not_sleep_after_successful_attempt() -> None:
     clock = SteppedClock()
     for waited_s in polling_loop(clock, 1.0):
         if waited_s == 3:
@@ -51,18 +51,18 @@ def test_nothing_sleeps_after_a_success() -> None:
     assert clock.at_s == START_S + 3
 
 
-def test_the_time_of_an_attempt_counts() -> None:
+def test_attempt_duration_counts_towards_polling_timeout() -> None:
     clock = SteppedClock()
     for _turn in polling_loop(clock, 1.0, timeout_s=5):
         clock.at_s += 10
     assert clock.at_s == START_S + 10
 
 
-def test_the_interval_may_grow() -> None:
+def test_polling_interval_can_grow_with_elapsed_time() -> None:
     assert list(polling_loop(SteppedClock(), lambda waited_s: max(1.0, waited_s), timeout_s=8)) == [0, 1, 2, 4, 8]
 
 
-def test_the_caller_hears_of_each_sleep_and_not_of_the_end() -> None:
+def test_before_sleep_callback_runs_only_between_attempts() -> None:
     clock, sleeps_s = SteppedClock(), []
     list(polling_loop(clock, 1.0, timeout_s=2, before_sleep=lambda: sleeps_s.append(clock.at_s - START_S)))
     assert sleeps_s == [0, 1]

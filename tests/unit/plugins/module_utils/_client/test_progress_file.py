@@ -52,20 +52,20 @@ def test_an_entry_can_be_read_before_the_run_ends(file: Path) -> None:
         assert json.loads(file.read_text()) == FENCED.as_result()
 
 
-def test_a_file_that_is_not_there_is_not_made_and_fails_nothing(tmp_path: Path) -> None:
+def test_missing_progress_file_is_not_created_and_does_not_fail_run(tmp_path: Path) -> None:
     with EntriesFile(str(tmp_path / "gone")) as entries:
         entries.put(FENCED)
     assert "could not be shown" in entries.failure
     assert not (tmp_path / "gone").exists()
 
 
-def test_a_full_disk_fails_nothing() -> None:
+def test_full_disk_for_progress_file_does_not_fail_run() -> None:
     with EntriesFile("/dev/full") as entries:
         entries.put(FENCED)
     assert "could not be shown" in entries.failure
 
 
-def test_a_link_is_not_followed(tmp_path: Path, file: Path) -> None:
+def test_progress_file_symlink_is_not_followed(tmp_path: Path, file: Path) -> None:
     link = tmp_path / "link"
     link.symlink_to(file)
     with EntriesFile(str(link)) as entries:
@@ -74,7 +74,7 @@ def test_a_link_is_not_followed(tmp_path: Path, file: Path) -> None:
     assert not file.read_text()
 
 
-def test_where_nobody_reads_nothing_is_written(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_file_is_opened_without_progress_file_path(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(os, "open", lambda *_: pytest.fail("it opens a file"))
     with EntriesFile(None) as entries:
         entries.put(FENCED)
@@ -104,7 +104,7 @@ def waiting_run(clock: Clock | None = None) -> tuple[Run, list[TimelineEntry]]:
     return Run(FakePool(world), Request(NAME), clock, Timeline(clock, told.append)), told
 
 
-def test_a_short_wait_says_nothing() -> None:
+def test_short_wait_reports_no_progress() -> None:
     run_, told = waiting_run()
     wait = Wait(run_, "it is late")
     run_.clock.sleep(REPORT_EVERY_S - 0.01)
@@ -112,7 +112,7 @@ def test_a_short_wait_says_nothing() -> None:
     assert not told
 
 
-def test_a_long_wait_says_every_two_seconds_what_it_waits_for() -> None:
+def test_long_wait_reports_progress_every_two_seconds() -> None:
     run_, told = waiting_run()
     wait = Wait(run_)
     for moment in range(100):
@@ -124,7 +124,7 @@ def test_a_long_wait_says_every_two_seconds_what_it_waits_for() -> None:
     assert all(1900 <= later.at_ms - entry.at_ms <= 2300 for entry, later in itertools.pairwise(told))
 
 
-def test_the_result_of_a_day_of_waiting_is_short() -> None:
+def test_day_long_wait_adds_at_most_20_timeline_entries_to_result() -> None:
     clock = Hand()
     run_, told = waiting_run(clock)
     wait = Wait(run_, "it is late")
@@ -135,7 +135,7 @@ def test_the_result_of_a_day_of_waiting_is_short() -> None:
     assert 10 <= len(run_.timeline.as_result()) <= 20
 
 
-def test_a_run_that_waits_for_a_replica_says_for_which() -> None:
+def test_waiting_progress_entry_names_stuck_replica() -> None:
     world = World(3)
     world.nodes[OM].stuck = True
     result = run(world, timeout_s=8.0)

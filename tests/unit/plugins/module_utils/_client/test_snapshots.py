@@ -34,7 +34,7 @@ class PoolOnTheHostOfASentinel(FakePool):
 
 
 @pytest.mark.parametrize("tells_its_id", [True, False], ids=["6.2", "6.0"])
-def test_a_sentinel_with_two_addresses_is_one(tells_its_id: bool) -> None:
+def test_sentinel_with_two_addresses_is_listed_once(tells_its_id: bool) -> None:
     world = World()
     for sentinel in world.sentinels.values():
         sentinel.tells_its_id = tells_its_id
@@ -58,7 +58,7 @@ class WorldWithAStranger(World):
             super()._replicate(node)
 
 
-def test_a_stranger_is_asked_what_it_is_and_nothing_more() -> None:
+def test_node_of_another_deployment_receives_only_info_and_role() -> None:
     world = WorldWithAStranger()
     seen = take_snapshot(FakePool(world), NAME, PROBED_COMMANDS)
     assert [node.address for node in foreign_nodes(seen)] == [S2]
@@ -100,30 +100,30 @@ def asked(answer: Answer, view: NodeView | None = None) -> tuple[NodeView, list[
 
 
 @pytest.mark.parametrize("command", ["INFO", "ROLE"])
-def test_a_node_that_does_not_say_what_it_is_cannot_be_asked(command: str) -> None:
+def test_node_query_fails_if_info_or_role_is_denied(command: str) -> None:
     with pytest.raises(ReplyError) as caught:
         asked(node(**{command: NOT_PERMITTED}))
     assert caught.value is NOT_PERMITTED
 
 
-def test_a_sentinel_where_a_node_should_be_is_told() -> None:
+def test_sentinel_at_data_node_address_raises_clear_error() -> None:
     with pytest.raises(LinkError, match="this is a Sentinel, not a data node") as caught:
         asked(node(INFO="redis_version:7.0.15\r\nsentinel_masters:1"))
     assert not caught.value.sent
 
 
-def test_a_node_that_loads_its_data_is_asked_nothing_more() -> None:
+def test_loading_node_is_not_queried_for_settings() -> None:
     loading = replica_node(R, info={"loading": "1"})
     view, exchanges = asked(node(), loading)
     assert (view, exchanges) == (loading, [])
 
 
-def test_what_a_node_has_loaded_is_known_by_name_in_both_forms_of_the_reply() -> None:
+def test_module_list_names_are_parsed_regardless_of_field_order() -> None:
     view, _exchanges = asked(node(MODULE_LIST=[["name", "search", "ver", 2], ["path", "/x", "name", "bf"]]))
     assert view.modules == ("search", "bf")
 
 
-def test_what_may_not_be_asked_is_not_known() -> None:
+def test_node_details_are_unknown_when_acl_denies_their_commands() -> None:
     view, _exchanges = asked(node(MODULE_LIST=NOT_PERMITTED, CLIENT_LIST=NOT_PERMITTED, CONFIG_GET=NOT_PERMITTED))
     assert (view.modules, view.watchers, view.config) == (None, None, {})
     assert (view.master_auth_set, view.password_set) == (None, None)
@@ -140,7 +140,7 @@ def test_what_may_not_be_asked_is_not_known() -> None:
         ("12.0.0", HELP, True),
     ],
 )
-def test_a_pause_of_writes_is_trusted_where_it_is_known_and_ends(version: str, client_help: Any, trusted: bool) -> None:
+def test_client_pause_write_is_trusted_only_from_redis_6_2_6(version: str, client_help: Any, trusted: bool) -> None:
     info = f"redis_version:{version}\r\nrun_id:7\r\nrole:master"
     view, _exchanges = asked(node(INFO=info, ROLE=["master", 7, []], CLIENT_HELP=client_help))
     assert view.write_pause is trusted
@@ -180,12 +180,12 @@ def with_strangers(*run_ids: str, second: str = "") -> Snapshot:
     return snapshot(known, [master_node(watchers=watchers), *others])
 
 
-def test_where_all_are_known_nobody_is_listened_to() -> None:
+def test_hello_channel_is_not_read_when_all_sentinels_are_known() -> None:
     seen = with_strangers()
     assert with_hellos(Heard({}), seen) is seen
 
 
-def test_a_stranger_is_listened_to_until_it_has_named_its_master() -> None:
+def test_hello_channel_is_read_until_unknown_sentinel_reveals_other_master_name() -> None:
     said = [
         "no hello",
         hello("0" * 40, NAME),
@@ -204,7 +204,7 @@ def test_a_stranger_is_listened_to_until_it_has_named_its_master() -> None:
     assert seen.identities[Address("10.0.7.7", 26379)] == Address("10.0.7.7", 26379)
 
 
-def test_each_of_two_strangers_is_waited_for() -> None:
+def test_hello_channel_is_read_until_every_unknown_sentinel_has_published() -> None:
     said = [hello(STRANGER, "legacy"), hello(OTHER_STRANGER, "cart")]
     pool = Heard({OM: [*said, hello(STRANGER, "late")]})
     seen = with_hellos(pool, with_strangers(STRANGER, OTHER_STRANGER))
@@ -212,7 +212,7 @@ def test_each_of_two_strangers_is_waited_for() -> None:
     assert pool.heard == said
 
 
-def test_a_node_that_cannot_be_listened_to_tells_nothing_and_the_others_do() -> None:
+def test_failed_hello_subscription_on_one_node_does_not_affect_other_nodes() -> None:
     pool = Heard({OM: LinkError(str(OM), "it cannot be listened to"), R: [hello(STRANGER, "legacy")]})
     seen = with_hellos(pool, with_strangers(STRANGER, second=STRANGER))
     assert seen.hellos.keys() == {R}

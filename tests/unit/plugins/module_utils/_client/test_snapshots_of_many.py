@@ -123,7 +123,7 @@ def three(watched: Sequence[str], **changes: Any) -> dict[Address, Answer | None
     }
 
 
-def test_sentinels_are_asked_once_for_fifty_masters_and_nodes_once_for_all() -> None:
+def test_sentinels_are_queried_in_batches_of_masters_and_each_node_once() -> None:
     watched = names(2 * MASTERS_AT_ONCE + 1)
     pool = ManyMastersPool([S1, S2, S3], three(watched))
     found = take_snapshots(pool, watched, settings=False)
@@ -150,7 +150,7 @@ class ProbedSentinel(SentinelScript):
         return super().__call__(command)
 
 
-def test_what_a_sentinel_permits_is_asked_once_and_stands_in_the_snapshot_of_each_master() -> None:
+def test_sentinel_permissions_are_probed_once_for_all_masters() -> None:
     sentinel = ProbedSentinel(S1, names(3), {})
     pool = ManyMastersPool([S1], {S1: sentinel})
     found = take_snapshots(pool, names(3), settings=False, probe=True, hosts=["10.0.0.1"])
@@ -164,20 +164,20 @@ def test_what_a_sentinel_permits_is_asked_once_and_stands_in_the_snapshot_of_eac
         assert found[name].on_host(node_of(name), ["10.0.0.1"])
 
 
-def test_a_place_that_the_user_wants_for_a_master_is_resolved() -> None:
+def test_target_host_name_is_resolved_to_listed_replica() -> None:
     replica, by_name = node_of("cache-1", 1), Address("db-2.example", node_of("cache-1", 1).port)
     pool = ManyMastersPool([S1], three(names(2)), address_map={by_name.host: replica.host})
     found = take_snapshots(pool, names(2), settings=False, targets={"cache-1": by_name})
     assert found["cache-1"].same(by_name, replica)
 
 
-def test_connections_to_nodes_do_not_stay_open() -> None:
+def test_node_connections_are_closed_after_snapshots() -> None:
     pool = ManyMastersPool([S1], three(names(2)))
     take_snapshots(pool, names(2), settings=False)
     assert sorted(pool.closed) == sorted(node_of(name, number) for name in names(2) for number in (0, 1))
 
 
-def test_one_sentinel_is_enough_and_each_is_asked_about_the_masters_that_it_is_known_for() -> None:
+def test_discovered_peer_sentinels_are_queried_only_about_their_own_masters() -> None:
     own = names(2)
     sentinels: dict[Address, Answer | None] = {
         S1: SentinelScript(S1, own, {own[0]: [S2], own[1]: [S3]}),
@@ -198,14 +198,14 @@ def test_one_sentinel_is_enough_and_each_is_asked_about_the_masters_that_it_is_k
     assert about == {S2: {own[0]}, S3: {own[1]}}
 
 
-def test_a_sentinel_with_two_addresses_is_one() -> None:
+def test_sentinel_with_two_addresses_is_listed_once() -> None:
     inner = Address("127.0.0.1", 26379)
     sentinels = three(names(1))
     pool = ManyMastersPool([inner, S1], {**sentinels, inner: sentinels[S1]})
     assert [view.address for view in ask_sentinels(pool, names(1))["cache-0"]] == [inner, S2, S3]
 
 
-def test_a_silent_address_that_no_sentinel_lists_is_set_apart() -> None:
+def test_unreachable_address_unknown_to_peers_is_not_counted_as_sentinel() -> None:
     gone = Address("10.0.1.9", 26379)
     pool = ManyMastersPool([gone, S1], {**three(names(1)), gone: None})
     (found,) = list(take_snapshots(pool, names(1), settings=False).values())
@@ -213,14 +213,14 @@ def test_a_silent_address_that_no_sentinel_lists_is_set_apart() -> None:
     assert [view.address for view in found.unlisted_sentinels] == [gone]
 
 
-def test_a_silent_sentinel_counts_if_it_is_listed_or_only_a_minority_answers() -> None:
+def test_unreachable_sentinel_is_counted_if_peers_list_it_or_only_minority_replies() -> None:
     was_reset = {S1: SentinelScript(S1, names(1), {}), S2: None, S3: None}
     for sentinels in ({**three(names(1)), S3: None}, was_reset):
         (found,) = list(take_snapshots(ManyMastersPool([S1, S2, S3], sentinels), names(1), settings=False).values())
         assert (len(found.sentinels), found.unlisted_sentinels) == (3, ())
 
 
-def test_a_list_of_masters_that_is_too_long_is_refused_for_that_and_does_not_hinder_one_master() -> None:
+def test_too_many_masters_blocks_listing_but_not_single_master_snapshot() -> None:
     script = SentinelScript(S1, names(1), {}, info="redis_version:7.0.15\r\nsentinel_masters:6000")
 
     def answer(command: Sequence[object]) -> Any:
@@ -235,7 +235,7 @@ def test_a_list_of_masters_that_is_too_long_is_refused_for_that_and_does_not_hin
     assert take_snapshot(pool, "cache-0").master_address == node_of("cache-0")
 
 
-def test_two_names_of_one_address_are_asked_once() -> None:
+def test_sentinel_given_by_ip_and_mapped_name_is_listed_once() -> None:
     other = Address("sentinel-1", 26379)
     pool = ManyMastersPool([S1, other], three(names(1)), address_map={"sentinel-1": S1.host})
     assert [view.address for view in ask_sentinels(pool, names(1))["cache-0"]] == [S1, S2, S3]
@@ -252,7 +252,7 @@ def test_two_names_of_one_address_are_asked_once() -> None:
     ],
     ids=["dead", "data node", "INFO not permitted", "REPLICAS not permitted", "REPLICAS refused"],
 )
-def test_a_sentinel_that_cannot_be_asked_is_listed_with_the_reason_for_each_master(
+def test_failed_sentinel_query_is_recorded_with_reason_for_every_master(
     answer: Answer | None, code: str, error: str
 ) -> None:
     found = ask_sentinels(ManyMastersPool([S1], {**three(names(3)), S2: answer}), names(3))
@@ -262,14 +262,14 @@ def test_a_sentinel_that_cannot_be_asked_is_listed_with_the_reason_for_each_mast
         assert (views[S1].reachable, views[S3].reachable) == (True, True)
 
 
-def test_a_master_that_a_sentinel_does_not_know_is_no_error() -> None:
+def test_sentinel_not_monitoring_requested_master_still_counts_as_reachable() -> None:
     pool = ManyMastersPool([S1], {S1: SentinelScript(S1, ["cache-0"], {})})
     (view,) = ask_sentinels(pool, ["cache-1"])["cache-1"]
     assert (view.reachable, view.master, view.current, view.quorum_ok) == (True, None, None, False)
     assert (UNKNOWN in view.quorum_detail, view.known_names) == (True, ("cache-0",))
 
 
-def test_a_lost_quorum_is_what_the_sentinel_says_of_the_master() -> None:
+def test_noquorum_reply_is_recorded_as_lost_quorum_on_reachable_sentinel() -> None:
     lost = ReplyError(str(S1), "NOQUORUM", "1 usable Sentinels.")
     (view,) = ask_sentinels(
         ManyMastersPool([S1], {S1: SentinelScript(S1, ["cache-0"], {}, CKQUORUM=lost)}), ["cache-0"]
@@ -278,13 +278,13 @@ def test_a_lost_quorum_is_what_the_sentinel_says_of_the_master() -> None:
     assert (view.quorum_ok, view.quorum_detail) == (False, "1 usable Sentinels.")
 
 
-def test_no_masters_no_questions() -> None:
+def test_empty_master_list_sends_no_queries() -> None:
     pool = ManyMastersPool([S1], three([]))
     assert take_snapshots(pool, []) == {}
     assert pool.exchanges == []
 
 
-def test_a_node_that_cannot_be_asked_is_listed_with_the_reason() -> None:
+def test_unreachable_node_is_listed_with_reason() -> None:
     pool = ManyMastersPool([S1], three(names(1)), dead={node_of("cache-0", 1)})
     found = take_snapshots(pool, names(1))["cache-0"]
     assert {node.address: (node.error, node.error_code) for node in found.nodes} == {
@@ -293,7 +293,7 @@ def test_a_node_that_cannot_be_asked_is_listed_with_the_reason() -> None:
     }
 
 
-def test_settings_are_asked_of_those_that_answer_only() -> None:
+def test_settings_are_queried_only_on_reachable_nodes() -> None:
     pool = ManyMastersPool([S1], three(names(2)), dead={node_of("cache-0", 1)})
     found = take_snapshots(pool, names(2))
     assert found["cache-1"].nodes[0].modules == ()
@@ -301,7 +301,7 @@ def test_settings_are_asked_of_those_that_answer_only() -> None:
     assert pool.asked(node_of("cache-0", 1)) == 0
 
 
-def test_a_replica_that_no_sentinel_shows_is_asked_too() -> None:
+def test_replica_known_only_to_master_is_included_in_snapshot() -> None:
     hidden = Address("10.0.0.9", 7001)
     pool = ManyMastersPool([S1], three(names(1)), attached={node_of("cache-0"): hidden})
     found = take_snapshots(pool, names(1), settings=False)["cache-0"]
@@ -318,7 +318,7 @@ def watching(*masters: str) -> Answer:
     return ProbedSentinel(S1, masters, {})
 
 
-def test_the_masters_of_all_given_sentinels_are_found_once_each() -> None:
+def test_master_names_from_all_sentinels_are_merged_without_duplicates() -> None:
     pool = ManyMastersPool(
         [S1, S2, S3], {S1: watching("cache-2", "cache-0"), S2: watching("cache-0", "cache-1"), S3: None}
     )
@@ -339,7 +339,7 @@ def test_the_masters_of_all_given_sentinels_are_found_once_each() -> None:
     ],
     ids=["dead", "not permitted", "data node", "refused"],
 )
-def test_where_no_sentinel_tells_its_masters_the_first_reason_is_given(
+def test_listing_masters_reports_first_error_if_all_sentinels_fail(
     answer: Answer | None, code: str, words: str
 ) -> None:
     with pytest.raises(RefusedError) as caught:
@@ -349,7 +349,7 @@ def test_where_no_sentinel_tells_its_masters_the_first_reason_is_given(
     assert words in caught.value.sentence
 
 
-def test_a_node_that_falls_silent_before_its_settings_are_asked_is_listed_with_the_reason() -> None:
+def test_node_lost_before_settings_query_is_listed_as_unreachable() -> None:
     pool = ManyMastersPool([S1], three(names(1)))
     seen = take_snapshots(pool, names(1), settings=False)
     pool.dead.add(node_of("cache-0", 1))

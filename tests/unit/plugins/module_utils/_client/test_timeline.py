@@ -28,7 +28,7 @@ class StillClock(Clock):
         return 1_700_000_000.0
 
 
-def test_it_is_told_in_the_order_of_time() -> None:
+def test_timeline_entries_are_sorted_by_time() -> None:
     clock = StillClock()
     timeline = Timeline(clock)
     timeline.begin("discover")
@@ -59,19 +59,19 @@ def test_a_moment_by_the_wall_clock_is_in_utc() -> None:
     assert timeline.utc_at(101.25) == "2023-11-14T22:13:21.250Z"
 
 
-def test_a_kind_that_nobody_knows_is_refused() -> None:
+def test_unknown_timeline_entry_kind_is_rejected() -> None:
     with pytest.raises(ValueError, match="no kind of entry"):
         Timeline(StillClock()).add("fense_raised", OM)
 
 
-def test_the_epoch_is_read_from_what_one_sentinel_published_in_its_order() -> None:
+def test_events_can_be_filtered_by_sentinel_and_start_time() -> None:
     timeline = Timeline(StillClock())
     for moment_s, who, channel in ((100.0, L0, "+sdown"), (100.2, L1, "+tilt"), (100.2, L0, "+new-epoch")):
         timeline.add_event(who, moment_s, parse_event(channel, "7"))
     assert [event.channel for event in timeline.events_of(L0, 100.1)] == ["+new-epoch"]
 
 
-def test_events_by_moment_channel_and_master() -> None:
+def test_events_can_be_filtered_by_start_time_channel_and_master() -> None:
     timeline = Timeline(StillClock())
     abort = "-failover-abort-no-good-slave"
     timeline.add_event(L0, 100.0, parse_event(abort, "master mymaster 10.0.0.1 6379"))
@@ -83,7 +83,7 @@ def test_events_by_moment_channel_and_master() -> None:
     assert len(timeline.events(100.0, "-failover-abort", "mymaster")) == 2
 
 
-def test_each_entry_is_handed_on() -> None:
+def test_every_timeline_entry_is_passed_to_callback() -> None:
     seen: list[TimelineEntry] = []
     timeline = Timeline(StillClock(), seen.append)
     timeline.add(EntryKind.FENCE_RAISED, OM, "up")
@@ -91,7 +91,7 @@ def test_each_entry_is_handed_on() -> None:
     assert [(it.who, it.kind) for it in seen] == [("program", EntryKind.FENCE_RAISED), (f"sentinel {L0}", "+tilt")]
 
 
-def test_events_come_from_threads() -> None:
+def test_timeline_keeps_all_events_added_by_concurrent_threads() -> None:
     timeline = Timeline(Clock())
     events = [parse_event(f"{sign}sdown", "master mymaster 10.0.0.1 6379") for sign in "+-"]
 
@@ -108,7 +108,7 @@ def test_events_come_from_threads() -> None:
     assert len(timeline.as_result()) == 800
 
 
-def test_a_sentinel_that_repeats_itself_is_put_down_once() -> None:
+def test_consecutive_duplicate_events_of_one_sentinel_appear_once_in_result() -> None:
     """A Sentinel that cannot resolve the new master's name publishes +switch-master at each of its ticks."""
     timeline = Timeline(Clock())
     event = parse_event("+switch-master", "mymaster 10.0.0.1 6379 replica.example 6379")
@@ -124,7 +124,7 @@ def test_a_sentinel_that_repeats_itself_is_put_down_once() -> None:
     assert len(timeline.events_of(L0, 0.0)) == 5
 
 
-def test_the_clock_goes_on() -> None:
+def test_real_clock_advances_during_sleep() -> None:
     clock = Clock()
     before_s = clock.now_s()
     clock.sleep(0.002)

@@ -53,7 +53,7 @@ def distrust(code: int, message: str) -> ssl.SSLCertVerificationError:
         "anything else",
     ],
 )
-def test_why_a_handshake_failed(failure: BaseException, said: str) -> None:
+def test_tls_handshake_error_is_translated_to_readable_reason(failure: BaseException, said: str) -> None:
     assert refusal(failure) == said
 
 
@@ -84,7 +84,7 @@ def test_why_a_handshake_failed(failure: BaseException, said: str) -> None:
         "strict: CA",
     ],
 )
-def test_what_is_wrong_with_the_certificate_of_a_server(code: int, message: str, said: str) -> None:
+def test_certificate_verification_error_is_translated_to_readable_reason(code: int, message: str, said: str) -> None:
     assert said in refusal(distrust(code, message))
 
 
@@ -100,5 +100,5 @@ def test_what_is_wrong_with_the_certificate_of_a_server(code: int, message: str,
         (exceptions.ResponseError("DENIED Redis is running in protected mode"), ErrorKind.PROTECTED_MODE),
     ],
 )
-def test_the_kind_of_a_failed_connection(cause: BaseException, kind: ErrorKind) -> None:
+def test_connection_failure_is_classified_by_cause(cause: BaseException, kind: ErrorKind) -> None:
     assert link_error(Address("a", 1), Access(tls=Tls()), cause, sent=False, answered=False).kind == kind

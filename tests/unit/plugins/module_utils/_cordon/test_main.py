@@ -56,7 +56,7 @@ def shown(world: World, address: Address) -> set[int]:
 
 
 @pytest.mark.parametrize("priority", [1, 100, 147_483_647])
-def test_a_cordon_is_saved_known_to_the_sentinels_and_undone_exactly(priority: int) -> None:
+def test_cordon_is_saved_seen_by_sentinels_idempotent_and_reversible(priority: int) -> None:
     world = World(priorities={R: priority})
     for cordoned, wanted in ((True, CORDON_PRIORITY + priority), (False, priority)):
         assert set_state(world, R, cordoned=cordoned)["changed"]
@@ -66,7 +66,7 @@ def test_a_cordon_is_saved_known_to_the_sentinels_and_undone_exactly(priority: i
     assert world.nodes[R].rewrites == 2, "a run that reports no change leaves the file alone"
 
 
-def test_check_mode_tells_the_change_and_makes_none() -> None:
+def test_check_mode_reports_diff_without_changing_priority() -> None:
     world = World()
     result = set_state(world, R, Address("typo", 1), check_mode=True)
     assert result["msg"] == f"Nodes on {R.host}, typo: 1 to be cordoned; no server is on typo."
@@ -75,7 +75,7 @@ def test_check_mode_tells_the_change_and_makes_none() -> None:
     assert (result["changed"], result["unknown_hosts"], priorities(world, R)) == (True, ["typo"], (100, 100))
 
 
-def test_priority_0_stays() -> None:
+def test_cordon_leaves_replica_priority_0_unchanged() -> None:
     world = World(priorities={R: 0})
     result = set_state(world, R)
     assert (result["changed"], result["error"], priorities(world, R)) == (False, None, (0, 0))
@@ -83,14 +83,14 @@ def test_priority_0_stays() -> None:
     assert not set_state(world, R, cordoned=False)["changed"]
 
 
-def test_a_priority_without_room_for_a_cordon_is_left() -> None:
+def test_cordon_fails_without_change_if_replica_priority_would_overflow() -> None:
     world = World(priorities={R: 147_483_648})
     result = set_state(world, R)
     assert (result["changed"], result["error"]) == (False, "cordon_incomplete")
     assert "must be at most 147483647" in result["msg"]
 
 
-def test_a_cordon_replaces_a_priority_that_an_interrupted_move_has_raised() -> None:
+def test_cordon_replaces_priority_override_left_by_interrupted_switchover() -> None:
     world = World(priorities={R: 7})
     world.nodes[R].settings["replica-priority"] = str(OVERRIDE_PRIORITY + 7)
     assert not set_state(world, R, cordoned=False)["changed"]
@@ -101,7 +101,7 @@ def test_a_cordon_replaces_a_priority_that_an_interrupted_move_has_raised() -> N
 
 
 @pytest.mark.parametrize("kind", ["kill_before", "kill_after"])
-def test_a_killed_run_is_finished_by_the_next(kind: str) -> None:
+def test_rerun_completes_killed_cordon_run(kind: str) -> None:
     world = World()
     world.faults.append(Fault(kind, SET, R))
     with pytest.raises(Killed):
@@ -136,7 +136,7 @@ def test_a_node_that_is_down_fails_the_task() -> None:
     assert f"{R}: it does not answer" in result["msg"]
 
 
-def test_a_dead_master_and_a_dead_sentinel_do_not_stop_it() -> None:
+def test_cordon_succeeds_despite_dead_master_and_dead_sentinel() -> None:
     world = World(down_after_ms=60_000)
     world.nodes[OM].alive = world.sentinels[L2].alive = False
     result = set_state(world, R)
@@ -144,7 +144,7 @@ def test_a_dead_master_and_a_dead_sentinel_do_not_stop_it() -> None:
     assert result["notes"] == [f"did not wait for Sentinel {L2}, which is unreachable"]
 
 
-def test_a_priority_that_is_not_saved_gets_a_note() -> None:
+def test_result_notes_priority_not_saved_to_config_file() -> None:
     world = World()
     assert set_state(world, R, rewrite_config=False)["notes"][0].startswith("rewrite_config is false")
     world = World()
@@ -157,7 +157,7 @@ def test_a_priority_that_is_not_saved_gets_a_note() -> None:
 
 
 @pytest.mark.parametrize("cordoned", [True, False])
-def test_a_later_run_saves_what_an_earlier_one_has_only_set(cordoned: bool) -> None:
+def test_rerun_saves_priority_set_earlier_without_config_rewrite(cordoned: bool) -> None:
     world = World()
     set_state(world, R, cordoned=not cordoned)
     set_state(world, R, cordoned=cordoned, rewrite_config=False)
@@ -168,7 +168,7 @@ def test_a_later_run_saves_what_an_earlier_one_has_only_set(cordoned: bool) -> N
     assert world.nodes[R].rewritten["cluster-migration-barrier"] == "1"
 
 
-def test_a_cordon_that_was_never_saved_leaves_nothing_when_it_is_lifted() -> None:
+def test_lifting_unsaved_cordon_restores_all_settings_without_config_rewrite() -> None:
     world = World()
     before = dict(world.nodes[R].settings)
     for cordoned in (True, False):
@@ -177,7 +177,7 @@ def test_a_cordon_that_was_never_saved_leaves_nothing_when_it_is_lifted() -> Non
 
 
 @pytest.mark.parametrize("was_saved", [False, True])
-def test_lifting_a_cordon_without_saving_leaves_work_only_if_the_file_has_it(was_saved: bool) -> None:
+def test_rerun_after_unsaved_uncordon_reports_change_only_if_cordon_is_in_config_file(was_saved: bool) -> None:
     world = World()
     for cordoned in (True, False):
         world.faults[:] = [] if cordoned and was_saved else [Fault("refuse", "CONFIG REWRITE", R, skip=1)]
@@ -187,13 +187,13 @@ def test_lifting_a_cordon_without_saving_leaves_work_only_if_the_file_has_it(was
     assert ([result["changed"] for result in runs], priorities(world, R)) == ([was_saved] * 2, (100, 100))
 
 
-def test_sentinels_that_do_not_read_it_in_time_fail_the_task() -> None:
+def test_cordon_fails_if_sentinels_do_not_see_new_priority_in_time() -> None:
     result = set_state(World(), R, timeout_s=0.01)
     assert (result["error"], result["changed"]) == ("cordon_incomplete", True)
     assert "have not read its priority within 0.01 s" in result["msg"]
 
 
-def test_nothing_changes_under_the_lock_of_another_run() -> None:
+def test_cordon_changes_nothing_while_another_run_holds_lock() -> None:
     world = World()
     assert take_lock(FakePool(world).lock(OM)) is None
     assert f"{R}: another run, from 10.9.9.9:1, is changing {NAME}" in set_state(world, R)["msg"]
@@ -201,21 +201,21 @@ def test_nothing_changes_under_the_lock_of_another_run() -> None:
     assert set_state(world, R, cordoned=False)["error"] is None, "there is nothing to change"
 
 
-def test_nothing_changes_if_the_master_dies_at_the_lock() -> None:
+def test_cordon_changes_nothing_if_master_dies_during_locking() -> None:
     world = World()
     world.faults.append(Fault("die_before", "CLIENT ID", OM, alone=True))
     assert f"its master {OM} cannot be locked" in set_state(world, R)["msg"]
     assert priorities(world, R) == (100, 100)
 
 
-def test_nothing_changes_during_a_failover() -> None:
+def test_cordon_changes_nothing_during_failover() -> None:
     world = World()
     world.start_failover(world.sentinels[L2])
     assert f"a failover of {NAME} is in progress" in set_state(world, R)["msg"]
     assert priorities(world, R) == (100, 100)
 
 
-def test_nothing_changes_while_an_interrupted_move_has_left_no_master() -> None:
+def test_cordon_changes_nothing_while_interrupted_switchover_leaves_no_master() -> None:
     world = World()
     world.faults.append(Fault("kill_before", "SENTINEL FAILOVER mymaster"))
     killed(world, target=R)
@@ -234,7 +234,7 @@ def test_hosts_without_a_server_are_refused() -> None:
 @pytest.mark.parametrize(
     "options", [{}, {"promotion": "sentinel"}, {"promotion": "sentinel", "target": S}, {"prefer": (R.host,)}]
 )
-def test_a_move_passes_over_a_cordon_and_leaves_it_alone(options: dict[str, Any]) -> None:
+def test_switchover_skips_cordoned_replica_and_keeps_its_priority(options: dict[str, Any]) -> None:
     world = World(replicas=(R, S, S2), priorities={R: 1})
     set_state(world, R)
     result = run(world, **options)
@@ -245,7 +245,7 @@ def test_a_move_passes_over_a_cordon_and_leaves_it_alone(options: dict[str, Any]
 
 
 @pytest.mark.parametrize("cordoned", [R, S], ids=["the target", "a replica whose priority would be raised"])
-def test_a_drain_notices_a_cordon_that_is_younger_than_its_snapshot(cordoned: Address) -> None:
+def test_drain_refuses_if_replica_was_cordoned_after_planning(cordoned: Address) -> None:
     world = World()
     pool, clock = FakePool(world), FakeClock(world)
     shared = Shared(snapshot=take_snapshot(pool, NAME, PROBED_COMMANDS))
@@ -264,7 +264,7 @@ def test_a_cordoned_target_is_refused() -> None:
     assert "state=absent" in result["remedy"]
 
 
-def test_a_move_is_refused_if_every_replica_is_cordoned_and_the_cordon_has_said_so() -> None:
+def test_cordoning_every_replica_is_noted_and_blocks_switchover() -> None:
     world = World()
     assert set_state(world, R)["notes"] == []
     assert set_state(world, S)["notes"][0].startswith(f"{NAME} has only cordoned replicas left to promote ({R}, {S})")
@@ -273,7 +273,7 @@ def test_a_move_is_refused_if_every_replica_is_cordoned_and_the_cordon_has_said_
     assert f"{R} cannot be promoted: it is cordoned" in result["msg"]
 
 
-def test_the_cordon_of_a_master_holds_once_it_is_a_replica() -> None:
+def test_cordoned_master_cannot_be_target_after_demotion() -> None:
     world = World()
     assert set_state(world, OM)["notes"][0].startswith(f"{OM} stays the master")
     assert run(world, target=R)["repaired"] == []

@@ -50,13 +50,13 @@ def planned(node: NodeView, **options: Any) -> list[int | None]:
         (NodeView(OM, error="WRONGPASS", error_code="auth"), "node_auth"),
     ],
 )
-def test_a_node_or_its_master_that_refuses_something_stops_the_whole_run(node: NodeView, code: str) -> None:
+def test_cordon_is_refused_if_node_or_its_master_denies_access(node: NodeView, code: str) -> None:
     with pytest.raises(RefusedError) as caught:
         planned(node)
     assert caught.value.code == code
 
 
-def test_what_the_run_does_not_need_stops_nothing() -> None:
+def test_cordon_plan_ignores_errors_of_unneeded_commands_and_nodes() -> None:
     full = {"CLIENT LIST": "OOM command not allowed when used memory > 'maxmemory'."}
     assert planned(replica_node(R, refused=NO_REWRITE), rewrite_config=False) == [CORDON_PRIORITY + 100]
     assert planned(master_node(refused=full)) == [CORDON_PRIORITY + 100]
@@ -71,7 +71,7 @@ def with_dead_master(*cordoned: Address) -> Snapshot:
     return snapshot(views, [NodeView(it, error="refused", error_code="unreachable") for it in (OM, R, S)])
 
 
-def test_of_a_node_that_cannot_be_asked_the_sentinels_tell() -> None:
+def test_cordon_state_of_unreachable_replica_is_read_from_sentinels() -> None:
     assert [is_cordoned(with_dead_master(R), it) for it in (OM, R, S)] == [None, True, False]
 
 

@@ -82,14 +82,14 @@ def rows(count: int) -> list[Row]:
     return [Row(f"m-{number}", Request(f"m-{number}"), Plan(Action.MOVE, OM)) for number in range(count)]
 
 
-def test_as_many_at_once_as_may_be() -> None:
+def test_drain_runs_max_parallel_switchovers_concurrently() -> None:
     """Each move waits for three others. If fewer than four ran at once, none would ever end."""
     made = moves(max_parallel=4)
     made.meet = threading.Barrier(4, timeout=LONG_S)
     assert len(made.make(rows(8))) == 8
 
 
-def test_never_more_at_once_than_may_be() -> None:
+def test_drain_never_exceeds_max_parallel() -> None:
     """Each of the many moves lasts long enough for a third one to begin beside it, if it could."""
     made = moves(max_parallel=2)
     made.lasts_s = 0.001
@@ -97,7 +97,7 @@ def test_never_more_at_once_than_may_be() -> None:
     assert max(made.at_once) <= 2
 
 
-def test_one_at_a_time_once_everybody_answers_slowly() -> None:
+def test_drain_becomes_serial_when_servers_reply_slowly() -> None:
     """The first two moves may begin in parallel. All others begin after the first one has ended, and that one was slow."""
     made = moves(max_parallel=2)
     made.lasts_s, made.recheck_ms = 0.001, 500.0
@@ -105,44 +105,44 @@ def test_one_at_a_time_once_everybody_answers_slowly() -> None:
     assert set(made.at_once[2:]) == {1}
 
 
-def test_one_after_the_other_keeps_the_order() -> None:
+def test_serial_drain_keeps_planned_order() -> None:
     made = moves(max_parallel=1)
     made.make(rows(5))
     assert made.begun == [f"m-{number}" for number in range(5)]
 
 
-def test_one_that_fails_does_not_stop_the_others() -> None:
+def test_drain_continues_after_failed_switchover() -> None:
     made = moves(max_parallel=1)
     made.outcomes = {"m-1": "aborted"}
     assert len(made.make(rows(4))) == 4
 
 
-def test_each_move_that_has_ended_is_told_once_and_how_many_there_are() -> None:
+def test_progress_is_reported_once_per_finished_switchover_with_total() -> None:
     made = moves(max_parallel=2)
     made.make(rows(3))
     assert [(ended.count, ended.of) for ended in made.ended] == [(1, 3), (2, 3), (3, 3)]
     assert {ended.row.name for ended in made.ended} == {"m-0", "m-1", "m-2"}
 
 
-def test_if_asked_no_further_one_is_begun_once_one_has_failed() -> None:
+def test_stop_on_failure_starts_no_switchover_after_first_failure() -> None:
     made = moves(max_parallel=1, stop_on_failure=True)
     made.outcomes = {"m-1": "aborted"}
     assert list(made.make(rows(4))) == ["m-0", "m-1"]
 
 
-def test_a_request_to_end_is_heard_before_each_move() -> None:
+def test_stop_request_is_checked_before_each_switchover() -> None:
     made: ScriptedMoves = moves(lambda: len(made.begun) >= 2, max_parallel=1)
     assert list(made.make(rows(4))) == ["m-0", "m-1"]
 
 
-def test_nothing_to_do_is_done_at_once() -> None:
+def test_empty_drain_plan_returns_no_results() -> None:
     assert moves().make([]) == {}
 
 
 # ---- one of the moves ------------------------------------------------------------------------------------------------
 
 
-def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_pause_to_itself() -> None:
+def test_switchover_reuses_snapshot_and_holds_shared_pause_lock_until_sentinels_agree() -> None:
     """A move holds the shared write pause from the last poll before the fence until every Sentinel reports the new master."""
     world = World()
     pool, clock = FakePool(world), FakeClock(world)
@@ -170,7 +170,7 @@ def test_a_move_takes_the_snapshot_that_it_is_handed_and_has_the_write_pause_to_
     assert EntryKind.DISCONNECTED not in held
 
 
-def test_where_sentinel_promotes_nobody_waits_for_the_write_pause_of_another() -> None:
+def test_promotion_by_sentinel_does_not_take_shared_pause_lock() -> None:
     world = World()
     pool, clock = FakePool(world), FakeClock(world)
 
@@ -209,7 +209,7 @@ def hear(channels: list[str], _address: Address, _at_s: float, event: Event) -> 
     channels.append(event.channel)
 
 
-def test_each_run_gets_what_is_about_its_master_and_what_is_about_none() -> None:
+def test_switchover_receives_only_global_events_and_events_of_own_master() -> None:
     pool = Stations()
     events, heard = Events(pool), dict[str, list[str]]()
     for name in ("m-0", "m-1"):
@@ -223,7 +223,7 @@ def test_each_run_gets_what_is_about_its_master_and_what_is_about_none() -> None
     assert heard == {"m-0": ["+new-epoch", "+try-failover"], "m-1": ["+new-epoch"]}
 
 
-def test_each_sentinel_is_listened_to_once_and_again_when_it_has_gone() -> None:
+def test_sentinel_subscription_is_shared_and_reopened_after_disconnect() -> None:
     pool = Stations()
     events = Events(pool)
     for name in ("m-0", "m-1"):
@@ -234,7 +234,7 @@ def test_each_sentinel_is_listened_to_once_and_again_when_it_has_gone() -> None:
     assert len(pool.on_event) == 2
 
 
-def test_a_sentinel_that_sends_no_events_is_asked_once_and_every_run_is_told() -> None:
+def test_failed_sentinel_subscription_raises_for_every_switchover() -> None:
     events = Events(Stations(L0))
     for name in ("m-0", "m-1"):
         with pytest.raises(LinkError, match="subscribing to its events failed"):
@@ -276,7 +276,7 @@ def assert_untouched(world: World) -> None:
     assert all(node.settings == node.rewritten for node in world.nodes.values())
 
 
-def test_the_master_on_the_host_to_leave_is_moved_off_it_and_loses_nothing() -> None:
+def test_drain_moves_master_off_host_without_data_loss() -> None:
     world = World()
     plan, results, ended = drained(world, (OM.host,))
     assert [(row.name, row.action) for row in plan.rows] == [(NAME, Action.MOVE)]
@@ -289,7 +289,7 @@ def test_the_master_on_the_host_to_leave_is_moved_off_it_and_loses_nothing() -> 
     assert_never_split(world)
 
 
-def test_a_replica_that_does_not_keep_up_makes_way_for_another() -> None:
+def test_drain_falls_back_to_another_replica_if_planned_target_lags() -> None:
     """The drain has chosen it to spread the masters. The caller has not."""
     world = World()
     world.nodes[R].delay_s = 2.0
@@ -298,7 +298,7 @@ def test_a_replica_that_does_not_keep_up_makes_way_for_another() -> None:
     assert world.lost() == 0
 
 
-def test_where_sentinel_promoted_another_replica_the_master_moves_on_to_the_one_that_it_was_given() -> None:
+def test_drain_switches_again_to_planned_target_if_sentinel_promoted_another_replica() -> None:
     world = World()
     late(world)
     _plan, results, ended = drained(world, (OM.host,))
@@ -308,7 +308,7 @@ def test_where_sentinel_promoted_another_replica_the_master_moves_on_to_the_one_
     assert_never_split(world)
 
 
-def test_in_check_mode_it_is_said_and_not_done() -> None:
+def test_check_mode_plans_drain_without_changes() -> None:
     world = World()
     plan, results, ended = drained(world, (OM.host,), check_mode=True)
     assert [(row.action, row.plan and row.plan.new_master) for row in plan.rows] == [(Action.MOVE, R)]
@@ -316,7 +316,7 @@ def test_in_check_mode_it_is_said_and_not_done() -> None:
     assert_untouched(world)
 
 
-def test_if_asked_nothing_is_moved_where_one_cannot_be() -> None:
+def test_stop_on_failure_changes_nothing_when_plan_refuses_master() -> None:
     world = World()
     world.nodes[R].alive = world.nodes[S].alive = False
     world.advance(30.0)
@@ -326,7 +326,7 @@ def test_if_asked_nothing_is_moved_where_one_cannot_be() -> None:
     assert_untouched(world)
 
 
-def test_a_master_that_is_elsewhere_stays() -> None:
+def test_drain_leaves_master_on_other_host_in_place() -> None:
     world = World()
     plan, results, _ended = drained(world, (R.host,))
     assert [row.is_to_do for row in plan.rows] == [False]
@@ -334,7 +334,7 @@ def test_a_master_that_is_elsewhere_stays() -> None:
     assert masters(world) == [OM]
 
 
-def test_roles_that_an_earlier_run_has_not_saved_are_saved_once() -> None:
+def test_drain_saves_roles_left_unsaved_by_earlier_run_only_once() -> None:
     world = World(1)
     run(world, target=R, rewrite_config=False)
     told = []
@@ -347,7 +347,7 @@ def test_roles_that_an_earlier_run_has_not_saved_are_saved_once() -> None:
 
 
 @pytest.mark.parametrize(("since_s", "outcome"), [(0.0, "switched"), (15.0, "unchanged")], ids=["begins", "has ended"])
-def test_a_move_that_somebody_made_since_all_were_asked_is_joined_or_found_done(since_s: float, outcome: str) -> None:
+def test_drain_triggers_no_failover_if_operator_started_one_after_planning(since_s: float, outcome: str) -> None:
     world = World()
 
     def operator() -> None:
@@ -362,7 +362,7 @@ def test_a_move_that_somebody_made_since_all_were_asked_is_joined_or_found_done(
     assert not world.sent(f"SENTINEL FAILOVER {NAME}"), "theirs is the only one"
 
 
-def test_a_replica_that_was_to_follow_is_left_alone_if_the_master_was_moved_to_it_since_all_were_asked() -> None:
+def test_drain_does_not_repoint_replica_promoted_after_planning() -> None:
     """An interrupted run had not told S whom to follow. If S was told now, it would become a replica of its own replica."""
     world = World()
     straggler = world.nodes[S]
@@ -381,7 +381,7 @@ def test_a_replica_that_was_to_follow_is_left_alone_if_the_master_was_moved_to_i
     assert (results[NAME]["outcome"], results[NAME]["new_master"], masters(world)) == ("unchanged", S.as_result(), [S])
 
 
-def test_what_was_restored_before_somebody_moved_the_master_is_told_though_nothing_is_left_to_do() -> None:
+def test_drain_reports_repairs_even_if_operator_failed_over_meanwhile() -> None:
     world = World()
     world.nodes[S].settings["replica-priority"] = "1000000100"
 

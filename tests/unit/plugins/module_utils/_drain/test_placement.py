@@ -104,7 +104,7 @@ def _where(row: Row) -> str | None:
         ({"a": ["x"], "b": []}, {}, [("x", 1)]),
     ],
 )
-def test_the_fullest_host_is_as_empty_as_can_be(
+def test_spread_minimizes_master_count_on_busiest_host(
     choices: dict[str, list[str]], load: dict[str, int], expected: list[tuple[str, int]]
 ) -> None:
     given, final = spread(choices, load)
@@ -113,11 +113,11 @@ def test_the_fullest_host_is_as_empty_as_can_be(
     assert all(host in choices[name] for name, host in given.items())
 
 
-def test_a_load_that_is_level_already_is_given_to_the_best_host_of_each() -> None:
+def test_spread_gives_each_master_its_first_choice_if_load_stays_even() -> None:
     assert spread({"a": ["y", "x"], "b": ["x", "y"]}, {})[0] == {"a": "y", "b": "x"}
 
 
-def test_nobody_finds_a_more_even_spread() -> None:
+def test_spread_matches_brute_force_optimum() -> None:
     """The test compares with every spread that there is."""
     numbers = random.Random(7)
     for _round in range(60):
@@ -141,14 +141,14 @@ def test_masters_leave_the_host_and_spread_over_the_others() -> None:
     assert all(row.request.target == row.plan.new_master for row in plan.rows if row.plan)
 
 
-def test_of_equally_empty_hosts_the_one_of_the_best_replica_is_taken() -> None:
+def test_tie_between_equally_loaded_hosts_goes_to_best_replica() -> None:
     """The last replica is on the same host as the first one."""
     snapshot = deployment("m-0", H1, H2, H3, H4)
     plan = planned([replace(snapshot, identities={Address(H4, 7000): Address(H2, 7100)})], H1)
     assert where(plan) == {"m-0": H2}
 
 
-def test_masters_that_a_host_has_today_count() -> None:
+def test_placement_counts_masters_already_on_destination_hosts() -> None:
     there = [deployment(f"m-{number}", H2, H3) for number in range(2)]
     leaving = [deployment(f"m-{number}", H1, H2, H3) for number in (2, 3)]
     plan = planned([*there, *leaving], H1)
@@ -156,31 +156,31 @@ def test_masters_that_a_host_has_today_count() -> None:
     assert not any(row.is_to_do for row in plan.rows if row.name in ("m-0", "m-1"))
 
 
-def test_masters_that_it_is_not_about_count_too() -> None:
+def test_placement_counts_masters_not_selected_for_drain() -> None:
     others = {f"other-{number}": Host(H2, H2) for number in range(2)}
     leaving = replace(deployment("m-0", H1, H2, H3), master_hosts=others)
     assert where(planned([leaving], H1)) == {"m-0": H3}
 
 
-def test_a_target_is_taken_and_counts() -> None:
+def test_explicit_targets_are_honored_and_count_toward_host_load() -> None:
     snapshots = [deployment(f"m-{number}", H1, H2, H3) for number in range(4)]
     targets = {"m-1": Address(H2, 7001), "m-3": Address(H2, 7003)}
     assert where(planned(snapshots, H1, targets=targets)) == {"m-0": H3, "m-1": H2, "m-2": H3, "m-3": H2}
 
 
-def test_a_replica_of_a_higher_priority_number_is_not_taken_for_the_spread() -> None:
+def test_replica_priority_takes_precedence_over_even_spread() -> None:
     late = {"link": {"priority": 200}, "entry": {"priority": 200}}
     snapshots = [deployment(f"m-{number}", H1, H2, H3, on_3=late) for number in range(3)]
     assert set(where(planned(snapshots, H1)).values()) == {H2}
 
 
-def test_a_replica_of_another_version_is_not_taken_for_the_spread() -> None:
+def test_matching_server_version_takes_precedence_over_even_spread() -> None:
     newer = {"version": (7, 2, 0), "compatible_version": (7, 2, 0)}
     snapshots = [deployment(f"m-{number}", H1, H2, H3, on_2=newer) for number in range(3)]
     assert set(where(planned(snapshots, H1)).values()) == {H3}
 
 
-def test_a_replica_that_may_not_be_promoted_is_passed_over() -> None:
+def test_placement_skips_replica_at_maxclients() -> None:
     full = {"info": {"loading": "0", "maxclients": "60", "connected_clients": "60"}}
     on_2 = [deployment(f"m-{number}", H1, H2, H3, on_2=full) for number in range(2)]
     on_3 = [deployment(f"m-{number}", H1, H2, H3, on_3=full) for number in (2, 3)]
@@ -205,7 +205,7 @@ def test_a_replica_that_may_not_be_promoted_is_passed_over() -> None:
         (deployment("m-0", H1), (H1, H2), "no_replica"),
     ],
 )
-def test_one_that_cannot_go_is_refused_with_its_cause_and_the_others_go(
+def test_master_without_eligible_replica_is_refused_while_others_are_planned(
     ill: Snapshot, hosts: Sequence[str], code: str
 ) -> None:
     plan = planned([ill, deployment("m-1", H1, H2, H3)], *hosts)
@@ -221,13 +221,13 @@ def test_a_target_on_a_host_to_leave_is_refused() -> None:
     assert where(planned([deployment("m-0", H1, H2, H3)], H1, H2, targets=targets)) == {"m-0": "target_avoided"}
 
 
-def test_what_an_interrupted_run_left_is_put_back_though_the_master_is_elsewhere() -> None:
+def test_leftover_priority_repair_is_planned_when_only_replica_is_on_drained_host() -> None:
     left = {"config": {"replica-priority": str(100 + OVERRIDE_PRIORITY)}}
     (row,) = planned([deployment("m-0", H2, H1, H3, on_3=left)], H1).rows
     assert (row.action, row.moves, row.is_to_do) == ("nothing", False, True)
 
 
-def test_an_interrupted_move_counts_on_the_host_that_it_goes_to() -> None:
+def test_interrupted_switchover_counts_toward_load_of_its_target_host() -> None:
     for begun, free in ((H2, H3), (H3, H2)):
         whole = deployment("m-0", H1, H2, H3)
         demoted = _replica(Address(H1, 7000), Address(begun, 7000), {})
@@ -236,32 +236,32 @@ def test_an_interrupted_move_counts_on_the_host_that_it_goes_to() -> None:
         assert [(it["host"], it["masters_planned"]) for it in plan.hosts_as_result()] == [(H1, 0), (H2, 1), (H3, 1)]
 
 
-def test_what_is_on_none_of_the_hosts_is_left_alone_whatever_is_the_matter_with_it() -> None:
+def test_deployment_without_node_on_drained_hosts_is_not_repaired() -> None:
     left = {"config": {"replica-priority": str(100 + OVERRIDE_PRIORITY)}}
     (row, _other) = planned([deployment("m-0", H2, H3, on_3=left), deployment("m-1", H1, H4)], H1).rows
     assert not row.is_to_do
 
 
-def test_hosts_that_nobody_has_are_one_clear_error() -> None:
+def test_drain_of_only_unknown_hosts_is_refused_listing_known_hosts() -> None:
     with pytest.raises(RefusedError) as caught:
         planned([deployment("m-0", H1, H2)], "10.9.9.9", "db-7")
     assert caught.value.code == "hosts_unknown"
     assert all(text in caught.value.message for text in ("10.9.9.9", "db-7", H1, H2))
 
 
-def test_one_address_of_a_host_is_enough_and_the_others_are_named() -> None:
+def test_drain_proceeds_with_one_known_host_and_reports_unknown_hosts() -> None:
     plan = planned([deployment("m-0", H1, H2)], "10.9.9.9", H1)
     assert plan.unknown_hosts == ("10.9.9.9",)
     assert where(plan) == {"m-0": H2}
 
 
-def test_a_target_for_a_master_that_it_is_not_about_is_an_error() -> None:
+def test_target_for_unknown_master_name_is_refused() -> None:
     with pytest.raises(RefusedError) as caught:
         planned([deployment("m-0", H1, H2)], H1, targets={"m-9": Address(H2, 7000)})
     assert caught.value.code == "targets_unknown"
 
 
-def test_a_host_is_known_by_its_name_and_by_its_address() -> None:
+def test_drained_host_name_matches_nodes_by_resolved_address() -> None:
     snapshot = deployment("m-0", H1, H2)
     named = replace(snapshot, hosts={"db-1": (H1,)})
     assert where(planned([named], "db-1")) == {"m-0": H2}
@@ -271,7 +271,7 @@ def test_a_host_is_known_by_its_name_and_by_its_address() -> None:
     ("at_once", "recheck_ms", "then"),
     [(4, None, 4), (4, 5.0, 4), (2, 5.0, 3), (3, 20.0, 3), (4, 40.0, 2), (3, 40.0, 1), (1, 4000.0, 1)],
 )
-def test_fewer_are_moved_at_once_where_everybody_answers_slowly(
+def test_parallelism_shrinks_on_slow_replies_and_grows_on_fast_replies(
     at_once: int, recheck_ms: float | None, then: int
 ) -> None:
     assert pace(at_once, 4, recheck_ms) == then
@@ -288,7 +288,7 @@ def moved(old: Address, new: Address, outcome: str = "switched", **changes: Any)
 
 
 @pytest.mark.parametrize("outcome", ["refused", "aborted"])
-def test_a_master_whose_move_came_to_nothing_is_named_where_it_is(outcome: str) -> None:
+def test_refused_or_aborted_switchover_reports_master_at_old_address(outcome: str) -> None:
     plan = planned([deployment("m-0", H1, H2)], H1)
     ended = moved(Address(H1, 7000), Address(H2, 7000), outcome, failed=True, msg="It lags.", remedy="Wait.")
     result = drain_result(plan, request(H1), {"m-0": ended}, check_mode=False)
@@ -297,14 +297,14 @@ def test_a_master_whose_move_came_to_nothing_is_named_where_it_is(outcome: str) 
     assert result["diff"]["after"]["masters"] == {"m-0": f"{H1}:7000"}
 
 
-def test_the_plan_has_the_versions_by_which_a_failback_is_judged() -> None:
+def test_check_mode_result_lists_server_versions_per_master() -> None:
     newer = {"version": (8, 0, 2), "compatible_version": (8, 0, 2)}
     plan = planned([deployment("m-0", H1, H2, H3, on_3=newer), deployment("m-1", H1, H2)], H1)
     masters = drain_result(plan, request(H1), {}, check_mode=True)["masters"]
     assert [master["server_versions"].get(f"{H3}:7000") for master in masters] == ["redis 8.0.2", None]
 
 
-def test_the_result_tells_what_became_of_each() -> None:
+def test_drain_result_reports_outcome_per_master_and_totals() -> None:
     snapshots = [deployment("m-0", H1, H2), deployment("m-1", H1), deployment("m-2", H2, H3), deployment("m-3", H1, H3)]
     plan = planned(snapshots, H1)
     results = {
@@ -351,7 +351,7 @@ def test_check_mode_returns_the_plan() -> None:
     ]
 
 
-def test_one_whose_turn_did_not_come_fails_the_task() -> None:
+def test_planned_switchover_that_never_started_fails_task() -> None:
     plan = planned([deployment("m-0", H1, H2)], H1)
     result = drain_result(plan, request(H1), {}, check_mode=False)
     assert result["counts"] == {"not_begun": 1}
@@ -360,7 +360,7 @@ def test_one_whose_turn_did_not_come_fails_the_task() -> None:
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_a_master_that_is_its_own_target_is_said_to_stay_on_the_hosts(check_mode: bool) -> None:
+def test_master_named_as_own_target_is_reported_as_kept_on_drained_host(check_mode: bool) -> None:
     targets = {"m-0": Address(H1, 7000), "m-1": Address(H2, 7001)}
     plan = planned([deployment("m-0", H1, H2), deployment("m-1", H2, H1)], H1, targets=targets)
     result = drain_result(plan, request(H1), {}, check_mode)
@@ -368,7 +368,7 @@ def test_a_master_that_is_its_own_target_is_said_to_stay_on_the_hosts(check_mode
     assert (result.get("failed"), result["counts"]) == (None, {"unchanged": 2})
 
 
-def test_nothing_to_do_is_no_change() -> None:
+def test_drain_of_host_without_masters_reports_no_change() -> None:
     plan = planned([deployment("m-0", H2, H1)], H1)
     result = drain_result(plan, request(H1), {}, check_mode=False)
     assert (result["changed"], result.get("failed"), result["counts"]) == (False, None, {"unchanged": 1})

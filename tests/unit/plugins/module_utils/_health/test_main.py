@@ -27,7 +27,7 @@ def in_the_table() -> dict[str, set[str]]:
     return statuses
 
 
-def test_the_healthy_deployment_is_healthy() -> None:
+def test_healthy_deployment_passes_all_checks() -> None:
     for phase, context in (("before", before()), ("after", after())):
         checks = examine(context, phase)
         assert [check for check in checks if check.status != "ok"] == []
@@ -38,25 +38,25 @@ def test_every_status_of_every_check_is_declared_and_has_a_case() -> None:
     assert {name: {"ok", *spec.statuses} for name, spec in CHECKS.items()} == in_the_table()
 
 
-def test_every_check_runs() -> None:
+def test_every_registered_check_runs_in_pre_check_or_post_check() -> None:
     saved: dict[str, Any] = {"config_saves": {L0: "", L1: "", L2: ""}, "role_saves": {OM: "", R: ""}}
     checks = [*examine(before(**saved), "before"), *examine(after(**saved), "after")]
     assert {check.name for check in checks} == set(CHECKS)
 
 
-def test_a_warning_is_no_reason_to_call_it_unhealthy() -> None:
+def test_only_critical_findings_make_deployment_unhealthy() -> None:
     assert is_healthy([Check("a", "ok", ""), Check("b", "warning", "")])
     assert not is_healthy([Check("a", "ok", ""), Check("b", "critical", "")])
 
 
-def test_only_what_may_right_itself_is_waited_for() -> None:
+def test_health_check_waits_only_for_transient_findings() -> None:
     assert may_recover([Check("replica_follows", "critical", "")])
     assert may_recover([Check("replica", "warning", "")])
     assert not may_recover([Check("replica_follows", "ok", ""), Check("modules", "warning", "")])
 
 
 @pytest.mark.parametrize("phase", ["before", "after"])
-def test_nothing_fails_where_almost_nobody_answers(phase: str) -> None:
+def test_checks_report_unhealthy_without_raising_when_only_one_sentinel_answers(phase: str) -> None:
     """One Sentinel answers, and no node. The checks name everything, and raise nothing."""
     seen = [views()[0], dead(views()[1]), dead(views()[2])]
     lost = [unreachable(OM), unreachable(R), unreachable(S)]
@@ -66,14 +66,14 @@ def test_nothing_fails_where_almost_nobody_answers(phase: str) -> None:
 
 
 @pytest.mark.parametrize("phase", ["before", "after"])
-def test_nothing_fails_where_nobody_agrees(phase: str) -> None:
+def test_checks_report_disagreement_when_each_sentinel_names_different_master(phase: str) -> None:
     known = views()
     split = [replace(view, current=address) for view, address in zip(known, (OM, R, S), strict=True)]
     checks = examine((before if phase == "before" else after)(split), phase)
     assert {check.status for check in checks if check.name == "sentinels_agree"} == {"critical"}
 
 
-def test_a_view_has_the_same_keys_whether_the_server_answers_or_not() -> None:
+def test_output_has_same_keys_for_reachable_and_unreachable_servers() -> None:
     seen = deployment_view(snapshot([sentinel_view(L0), dead(sentinel_view(L1))], [replica_node(R), unreachable(S)]))
     for kind in ("sentinels", "nodes"):
         answering, silent = seen[kind]
@@ -82,7 +82,7 @@ def test_a_view_has_the_same_keys_whether_the_server_answers_or_not() -> None:
         assert silent["error_code"] == "unreachable"
 
 
-def test_a_client_is_known_by_name_user_and_what_it_waits_for() -> None:
+def test_client_list_parser_reads_id_name_user_flags_and_command() -> None:
     line = "id=7 addr=10.0.0.4:51722 laddr=10.0.0.1:6379 fd=9 name=sentinel-5a59f0a2-cmd age=3 idle=0 flags=b db=0 sub=0 cmd=publish user=watcher resp=2"
     (row,) = parse_client_list(line + "\n")
     assert (row.id, row.name, row.user, row.flags, row.command) == (
@@ -94,7 +94,7 @@ def test_a_client_is_known_by_name_user_and_what_it_waits_for() -> None:
     )
 
 
-def test_the_tables_name_their_cases() -> None:
+def test_check_test_cases_have_unique_ids() -> None:
     ids = [(case.name, case.phase, case.id) for case in TABLE]
     assert len(ids) == len(set(ids))
     assert all(isinstance(case, Case) for case in TABLE)

@@ -160,7 +160,7 @@ def evidence(pool: ProbedFleet, seen: Snapshot | None = None, moving_soon: bool 
 # ---- a healthy deployment --------------------------------------------------------------------------------------------
 
 
-def test_nothing_is_wrong_with_a_healthy_deployment(pool: ProbedFleet) -> None:
+def test_probes_find_no_problem_in_healthy_deployment(pool: ProbedFleet) -> None:
     found = evidence(pool)
     assert found.held == {OM: "", R: "", S: ""}
     assert found.logins == {(OM, R): "", (OM, S): "", (R, S): "", (S, R): ""}
@@ -168,14 +168,14 @@ def test_nothing_is_wrong_with_a_healthy_deployment(pool: ProbedFleet) -> None:
     assert found.write_rate_bytes_s == pytest.approx(RATE_BYTES_S, rel=0.01)
 
 
-def test_after_a_move_logins_and_permissions_are_not_asked_for(pool: ProbedFleet) -> None:
+def test_post_check_skips_login_and_permission_probes(pool: ProbedFleet) -> None:
     found = evidence(pool, moving_soon=False)
     assert (found.logins, found.sentinel_refused) == ({}, {})
     assert not [command for node in (OM, R, S) for command in pool.sent(node) if command[0] == "ACL"]
     assert pool.logged_in == []
 
 
-def test_a_node_that_cannot_be_reached_is_not_asked(pool: ProbedFleet) -> None:
+def test_unreachable_node_is_not_probed(pool: ProbedFleet) -> None:
     pool.servers[S] = None
     found = evidence(pool, seen_with(unreachable(S)))
     assert found.held.keys() == found.sentinel_refused.keys() == {OM, R}
@@ -183,14 +183,14 @@ def test_a_node_that_cannot_be_reached_is_not_asked(pool: ProbedFleet) -> None:
     assert pool.asked(S) == 0
 
 
-def test_a_node_of_another_deployment_is_asked_nothing(pool: ProbedFleet) -> None:
+def test_node_of_another_deployment_is_not_probed(pool: ProbedFleet) -> None:
     apart = {"replid": "c" * 40, "master": Address("10.0.9.9", 6379)}
     found = evidence(pool, seen_with(replica_node(S, link=apart)))
     assert found.held.keys() == {OM, R}
     assert pool.asked(S) == 0
 
 
-def test_what_falls_silent_meanwhile_is_not_known(pool: ProbedFleet) -> None:
+def test_probe_results_are_unknown_for_node_that_becomes_unreachable(pool: ProbedFleet) -> None:
     pool.servers[S] = None
     found = evidence(pool)
     assert (found.held[S], found.sentinel_refused[S]) == (None, None)
@@ -201,7 +201,7 @@ def test_what_falls_silent_meanwhile_is_not_known(pool: ProbedFleet) -> None:
 # ---- is anything held ------------------------------------------------------------------------------------------------
 
 
-def test_a_count_that_is_held_twice_while_ping_is_answered_is_a_pause(pool: ProbedFleet) -> None:
+def test_write_pause_is_detected_when_pfcount_times_out_twice_but_ping_works(pool: ProbedFleet) -> None:
     pool.nodes[OM].held = HELD
     found = evidence(pool)
     assert "PFCOUNT is not answered within 0.5 s, twice" in found.held[OM]
@@ -209,7 +209,7 @@ def test_a_count_that_is_held_twice_while_ping_is_answered_is_a_pause(pool: Prob
     assert (found.held[R], found.held[S]) == ("", "")
 
 
-def test_a_count_that_is_held_once_is_chance(pool: ProbedFleet) -> None:
+def test_single_pfcount_timeout_is_not_reported_as_write_pause(pool: ProbedFleet) -> None:
     answers = iter([HELD, 0])
 
     def answer(command: Sequence[object]) -> Any:
@@ -220,7 +220,7 @@ def test_a_count_that_is_held_once_is_chance(pool: ProbedFleet) -> None:
     assert evidence(pool).held[OM] == ""
 
 
-def test_a_connection_that_is_lost_before_anything_was_sent_is_no_pause(pool: ProbedFleet) -> None:
+def test_pause_state_is_unknown_if_connection_fails_before_probe_is_sent(pool: ProbedFleet) -> None:
     pool.nodes[OM].held = LinkError(str(OM), "Connection refused", sent=False)
     assert evidence(pool).held[OM] is None
 
@@ -237,12 +237,14 @@ def test_a_connection_that_is_lost_before_anything_was_sent_is_no_pause(pool: Pr
     ],
     ids=["nothing", "writes", "all"],
 )
-def test_a_server_that_tells_of_its_pause_is_not_tried(pool: ProbedFleet, info: dict[str, str], held: str) -> None:
+def test_pfcount_probe_is_skipped_when_info_reports_pause_state(
+    pool: ProbedFleet, info: dict[str, str], held: str
+) -> None:
     assert evidence(pool, seen_with(master_node(info={"loading": "0", **info}))).held[OM] == held
     assert "PFCOUNT" not in [command[0] for command in pool.sent(OM)]
 
 
-def test_before_6_2_an_answer_shows_that_nothing_is_held(pool: ProbedFleet) -> None:
+def test_responding_server_before_6_2_counts_as_unpaused_without_probe(pool: ProbedFleet) -> None:
     old = master_node(version=(6, 0, 16), compatible_version=(6, 0, 16))
     assert evidence(pool, seen_with(old)).held[OM] == ""
     assert "PFCOUNT" not in [command[0] for command in pool.sent(OM)]
@@ -258,7 +260,9 @@ def test_before_6_2_an_answer_shows_that_nothing_is_held(pool: ProbedFleet) -> N
     ],
     ids=["hello of a Sentinel", "what the master sends", "a client that waits for a list", "a Sentinel at work"],
 )
-def test_the_list_of_clients_shows_what_a_pause_holds(pool: ProbedFleet, row: str, held: str) -> None:
+def test_write_pause_is_detected_from_blocked_sentinel_or_master_in_client_list(
+    pool: ProbedFleet, row: str, held: str
+) -> None:
     pool.nodes[R].clients = f"{row}\n"
     assert evidence(pool).held[R] == held
 
@@ -268,7 +272,7 @@ def test_the_list_of_clients_shows_what_a_pause_holds(pool: ProbedFleet, row: st
     [(f"{SENTINEL_ROW}\n", ""), ("id=9 name=worker flags=N cmd=get\n", None), (NOT_PERMITTED, None)],
     ids=["a Sentinel is connected", "nobody watches", "the list is not permitted"],
 )
-def test_where_the_count_is_not_permitted_a_sentinel_at_work_is_proof_enough(
+def test_unblocked_sentinel_client_rules_out_pause_when_pfcount_is_denied(
     pool: ProbedFleet, clients: Any, held: str | None
 ) -> None:
     pool.nodes[OM].clients = clients
@@ -279,7 +283,7 @@ def test_where_the_count_is_not_permitted_a_sentinel_at_work_is_proof_enough(
 # ---- may Sentinel do its work ----------------------------------------------------------------------------------------
 
 
-def test_the_commands_that_the_users_of_sentinels_may_not_send_are_named(pool: ProbedFleet) -> None:
+def test_probe_lists_denied_commands_per_sentinel_user(pool: ProbedFleet) -> None:
     pool.nodes[R].clients = f"{SENTINEL_ROW}\n{SENTINEL_ROW.replace('user=watcher', 'user=default')}\n"
     pool.nodes[R].forbidden = frozenset({"SLAVEOF", "CONFIG"})
     found = evidence(pool).sentinel_refused[R]
@@ -295,7 +299,9 @@ def test_the_commands_that_the_users_of_sentinels_may_not_send_are_named(pool: P
     ],
     ids=["not to us", "before 7.0", "renamed"],
 )
-def test_what_the_server_does_not_tell_is_not_known(pool: ProbedFleet, answer: Any, found: Any) -> None:
+def test_acl_dryrun_errors_are_not_reported_as_missing_sentinel_permissions(
+    pool: ProbedFleet, answer: Any, found: Any
+) -> None:
     pool.nodes[R].dry_run = answer
     assert evidence(pool).sentinel_refused[R] == found
 
@@ -303,7 +309,7 @@ def test_what_the_server_does_not_tell_is_not_known(pool: ProbedFleet, answer: A
 @pytest.mark.parametrize(
     ("version", "asked"), [((9, 0, 0), True), ((9, 0, 1), False), ((7, 0, 15), False)], ids=["9.0.0", "9.0.1", "7.0"]
 )
-def test_failover_abort_is_asked_for_where_sentinel_sends_it(
+def test_failover_abort_permission_is_probed_only_for_sentinel_9_0_0(
     pool: ProbedFleet, version: tuple[int, int, int], asked: bool
 ) -> None:
     pool.nodes[R].forbidden = frozenset({"FAILOVER"})
@@ -316,7 +322,7 @@ def test_failover_abort_is_asked_for_where_sentinel_sends_it(
 # ---- could a replica log in ------------------------------------------------------------------------------------------
 
 
-def test_each_node_is_tried_with_its_own_login_once_for_all_that_have_the_same(pool: ProbedFleet) -> None:
+def test_login_probe_tries_each_distinct_replication_credential_once(pool: ProbedFleet) -> None:
     for node in (OM, R):
         pool.nodes[node].settings = {"masteruser": "repl", "masterauth": "hidden"}
     pool.nodes[S].settings = {"masteruser": "left over", "masterauth": ""}
@@ -324,7 +330,7 @@ def test_each_node_is_tried_with_its_own_login_once_for_all_that_have_the_same(p
     assert pool.logged_in == [Access("repl", "hidden"), Access(None, None)], "a user name counts with a password only"
 
 
-def test_a_login_that_fails_is_told_of_who_has_it_and_where(pool: ProbedFleet) -> None:
+def test_failed_replication_login_is_reported_per_node_pair(pool: ProbedFleet) -> None:
     pool.nodes[OM].settings = {"masterauth": "wrong"}
 
     def login(leader: Address, access: Access) -> Any:
@@ -339,7 +345,7 @@ def test_a_login_that_fails_is_told_of_who_has_it_and_where(pool: ProbedFleet) -
     assert found == {(OM, R): "it refuses the login: WRONGPASS", (OM, S): None, (R, S): "", (S, R): ""}
 
 
-def test_a_login_that_may_not_replicate_is_named_with_its_user(pool: ProbedFleet) -> None:
+def test_login_probe_names_user_lacking_psync_permission(pool: ProbedFleet) -> None:
     pool.nodes[OM].settings = {"masteruser": "repl", "masterauth": "hidden"}
     pool.nodes[R].forbidden = frozenset({"PSYNC"})
     found = evidence(pool).logins
@@ -355,21 +361,21 @@ def test_an_error_after_the_login_is_no_failed_login(pool: ProbedFleet) -> None:
     assert found == {(OM, R): "", (OM, S): ""}, "what it may send there cannot be queried of R, and that is no failure"
 
 
-def test_settings_that_may_not_be_read_tell_nothing(pool: ProbedFleet) -> None:
+def test_login_result_is_unknown_when_config_get_is_denied(pool: ProbedFleet) -> None:
     node = pool.nodes[OM]
     pool.servers[OM] = lambda command: NOT_PERMITTED if command[:2] == ("CONFIG", "GET") else node(command)
     found = evidence(pool).logins
     assert (found[OM, R], found[OM, S], found[R, S]) == (None, None, "")
 
 
-def test_replicas_log_in_by_tls_as_we_do(pool: ProbedFleet) -> None:
+def test_login_probe_uses_module_tls_settings_but_not_module_credentials(pool: ProbedFleet) -> None:
     tls = Tls(ca_certs="/ca.pem")
     pool.options = replace(pool.options, node_access=Access("ops", "ours", tls))
     try_logins(pool, [OM], [R])
     assert pool.logged_in == [Access(None, None, tls)], "our own user has nothing to do with it"
 
 
-def test_who_may_become_the_master_is_whom_sentinel_may_choose_and_whom_the_move_promotes() -> None:
+def test_login_probe_covers_promotable_replicas_and_explicit_target() -> None:
     seen = snapshot(nodes=nodes(replica_node(R, link={"priority": 0}), replica_node(S2)))
     assert possible_links(seen, None) == ([OM, R, S, S2], [S, S2])
     assert possible_links(seen, S)[1] == [S, S2]
@@ -379,7 +385,7 @@ def test_who_may_become_the_master_is_whom_sentinel_may_choose_and_whom_the_move
 # ---- are writes coming -----------------------------------------------------------------------------------------------
 
 
-def test_the_second_look_waits_for_a_replica_that_comes_late(pool: ProbedFleet) -> None:
+def test_offset_sampling_waits_for_lagging_replica(pool: ProbedFleet) -> None:
     pool.nodes[R].lag_s = 1.0
     pool.clock.at_s += 2.0
     found = evidence(pool)
@@ -388,7 +394,7 @@ def test_the_second_look_waits_for_a_replica_that_comes_late(pool: ProbedFleet) 
     assert found.write_rate_bytes_s == pytest.approx(RATE_BYTES_S, rel=0.01)
 
 
-def test_the_second_look_does_not_wait_for_ever_nor_for_a_link_that_is_down(pool: ProbedFleet) -> None:
+def test_offset_sampling_has_time_limit_and_skips_replica_with_link_down(pool: ProbedFleet) -> None:
     pool.nodes[R].lag_s = 1e6
     began_s = pool.clock.at_s = 52.0
     evidence(pool)
@@ -399,7 +405,7 @@ def test_the_second_look_does_not_wait_for_ever_nor_for_a_link_that_is_down(pool
     assert pool.clock.at_s - began_s == pytest.approx(SAMPLING_S, abs=2 * SAMPLING_POLL_S)
 
 
-def test_a_master_that_goes_back_has_no_negative_rate(pool: ProbedFleet) -> None:
+def test_write_rate_is_zero_when_master_offset_decreases(pool: ProbedFleet) -> None:
     looks = iter([5000, 100, 100, 100, 100, 100, 100, 100])
     node = pool.nodes[OM]
 
@@ -413,13 +419,13 @@ def test_a_master_that_goes_back_has_no_negative_rate(pool: ProbedFleet) -> None
 
 
 @pytest.mark.parametrize("master", [unreachable(OM), replica_node(OM)], ids=["cannot be queried", "is none"])
-def test_without_a_master_there_is_no_second_look(pool: ProbedFleet, master: NodeView) -> None:
+def test_offset_sampling_is_skipped_without_master(pool: ProbedFleet, master: NodeView) -> None:
     found = evidence(pool, seen_with(master), moving_soon=False)
     assert (found.later, found.write_rate_bytes_s) == ({}, None)
     assert pool.clock.at_s == 50.0
 
 
-def test_where_the_master_falls_silent_the_rate_is_not_known(pool: ProbedFleet) -> None:
+def test_write_rate_is_unknown_when_master_becomes_unreachable(pool: ProbedFleet) -> None:
     pool.servers[OM] = None
     found = evidence(pool, moving_soon=False)
     assert found.later.keys() == {R, S}
@@ -429,7 +435,7 @@ def test_where_the_master_falls_silent_the_rate_is_not_known(pool: ProbedFleet) 
 # ---- configuration files ---------------------------------------------------------------------------------------------
 
 
-def test_each_sentinel_saves_its_file_and_says_why_not(pool: ProbedFleet) -> None:
+def test_flushconfig_probe_reports_error_per_sentinel(pool: ProbedFleet) -> None:
     pool.servers[L1] = lambda _command: ReplyError(str(L1), "ERR", "Failed to save config file: Permission denied")
     pool.servers[L2] = None
     assert save_sentinel_configs(pool, snapshot()) == {
@@ -439,7 +445,7 @@ def test_each_sentinel_saves_its_file_and_says_why_not(pool: ProbedFleet) -> Non
     }
 
 
-def test_each_node_saves_its_file_and_says_why_not(pool: ProbedFleet) -> None:
+def test_config_rewrite_probe_reports_error_per_node(pool: ProbedFleet) -> None:
     pool.nodes[R].rewrite = ReplyError(str(R), "ERR", "The server is running without a config file")
     assert save_role(pool, [OM, R]) == {OM: "", R: "ERR The server is running without a config file"}
     assert pool.asked(S) == 0

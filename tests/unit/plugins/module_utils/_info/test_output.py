@@ -13,11 +13,11 @@ from unit.builders import L0, L1, NAME, OM, R, S, master_node, sentinel_view, sn
 from unit.situations import dead, nodes, views
 
 
-def test_a_deployment_that_can_be_looked_at_is_looked_at() -> None:
+def test_one_reachable_sentinel_is_enough_to_find_master() -> None:
     require_master(snapshot([sentinel_view(L0), dead(sentinel_view(L1))]))
 
 
-def test_without_a_sentinel_that_answers_each_is_named_with_its_reason() -> None:
+def test_error_names_address_and_reason_when_no_sentinel_is_reachable() -> None:
     with pytest.raises(RefusedError) as caught:
         require_master(snapshot([dead(view) for view in views()]))
     assert caught.value.code == "sentinel_unreachable"
@@ -25,14 +25,14 @@ def test_without_a_sentinel_that_answers_each_is_named_with_its_reason() -> None
     assert "Connection refused" in caught.value.sentence
 
 
-def test_a_master_that_no_sentinel_knows_is_named() -> None:
+def test_error_names_master_unknown_to_all_sentinels() -> None:
     with pytest.raises(RefusedError) as caught:
         require_master(snapshot(views(master=None, current=None, replicas=())))
     assert caught.value.code == "master_unknown"
     assert NAME in caught.value.sentence
 
 
-def test_who_is_attached_to_the_master_is_shown_with_what_it_has() -> None:
+def test_output_lists_attached_replicas_with_state_offset_and_lag() -> None:
     attached = (AttachedReplica(R, "online", 990, 1), AttachedReplica(S, "wait_bgsave", 0, 0))
     view = deployment_view(snapshot(nodes=nodes(master_node(link={"attached": attached}))))
     (master,) = [node for node in view["nodes"] if node["address"] == str(OM)]

@@ -46,7 +46,7 @@ def arrivals(text):
 
 @SEEDED
 @given(SERVERS, SEPARATORS, EDGES, EDGES, FORMS)
-def test_any_spelling_of_a_list_of_servers_is_the_clean_list(servers, separator, before, after, form):
+def test_server_list_parses_identically_with_any_separator_quoting_or_url_form(servers, separator, before, after, form):
     text = before + separator.join(form.format(it, it.host, it.port) for it in servers) + after
     for value in arrivals(text):
         assert addresses.sentinels(value, master_name="mymaster") == tuple(servers)
@@ -56,7 +56,7 @@ def test_any_spelling_of_a_list_of_servers_is_the_clean_list(servers, separator,
 
 @SEEDED
 @given(SERVERS)
-def test_the_structures_of_applications_are_the_clean_list(servers):
+def test_sentinel_list_accepts_strings_pairs_and_mappings_even_when_serialized(servers):
     texts, pairs = [str(it) for it in servers], [(it.host, it.port) for it in servers]
     mappings = [it.as_result() for it in servers]
     for value in (texts, pairs, mappings):
@@ -66,7 +66,7 @@ def test_the_structures_of_applications_are_the_clean_list(servers):
 
 @SEEDED
 @given(st.lists(HOSTS, min_size=1, max_size=4, unique=True), SEPARATORS, EDGES, EDGES)
-def test_any_spelling_of_a_list_of_hosts_is_the_clean_list(hosts, separator, before, after):
+def test_host_list_parses_identically_from_delimited_text_yaml_and_json(hosts, separator, before, after):
     for text in (before + separator.join(hosts) + after, "".join(f"- {host}\n" for host in hosts), json.dumps(hosts)):
         assert lists.words(text) == tuple(hosts)
         for value in arrivals(text):
@@ -85,7 +85,7 @@ VALUES = st.recursive(
 
 @settings(SEEDED, max_examples=600)
 @given(VALUES)
-def test_anything_gives_a_value_or_our_error_and_a_value_reads_as_itself(value):
+def test_arbitrary_input_raises_input_error_or_parses_idempotently(value):
     for reader in (addresses.sentinels, addresses.servers, addresses.hosts):
         try:
             found = reader(value)
@@ -111,7 +111,7 @@ def test_anything_gives_a_value_or_our_error_and_a_value_reads_as_itself(value):
         ("", ()),
     ],
 )
-def test_sentinels(value, expected):
+def test_sentinel_list_accepts_urls_ipv6_and_default_port(value, expected):
     assert addresses.sentinels(value, master_name="mymaster") == expected
 
 
@@ -134,7 +134,7 @@ def test_sentinels(value, expected):
         (["", ""], "separators but no entry"),
     ],
 )
-def test_what_could_mean_two_things_is_refused_with_its_cause(value, cause):
+def test_ambiguous_or_invalid_sentinel_address_is_rejected_with_reason(value, cause):
     with pytest.raises(InputError, match=cause):
         addresses.sentinels(value, master_name="mymaster")
 
@@ -149,14 +149,14 @@ def test_what_could_mean_two_things_is_refused_with_its_cause(value, cause):
         [{"host": "a", "password": "hunter2"}],
     ],
 )
-def test_a_pasted_password_is_refused_and_not_quoted(value):
+def test_password_in_sentinel_address_is_rejected_without_being_echoed(value):
     with pytest.raises(InputError, match="sentinel_password") as refused:
         addresses.sentinels(value)
     assert "ter2" not in str(refused.value)
     assert shown(value) == MASK
 
 
-def test_one_server():
+def test_single_server_option_accepts_at_most_one_address():
     assert addresses.server(" 10.0.0.1 26379\r") == A
     assert addresses.server("") is addresses.one(None) is None
     assert addresses.one("b.example") == addresses.Entry("b.example")
@@ -164,7 +164,7 @@ def test_one_server():
         addresses.one("a:1,b:1")
 
 
-def test_a_name_of_a_real_list_may_have_a_blank():
+def test_names_split_on_spaces_in_string_but_not_in_list_items():
     assert lists.names(["a b ", "", "c"]) == ("a b", "c")
     assert lists.names("a b,c") == ("a", "b", "c")
 
@@ -184,7 +184,7 @@ TWO_O_CLOCK_S = 1_769_824_800.0
         (datetime(2026, 1, 31, 2, tzinfo=UTC), TWO_O_CLOCK_S),
     ],
 )
-def test_deadlines(value, expected_s):
+def test_deadline_accepts_seconds_durations_and_timestamps(value, expected_s):
     assert times.deadline_s(value, 100.0) == expected_s
 
 
@@ -201,12 +201,12 @@ def test_deadlines(value, expected_s):
         ("2026-12-25", "no time zone"),
     ],
 )
-def test_a_deadline_that_could_mean_several_times_is_refused_with_an_accepted_form(value, cause):
+def test_ambiguous_deadline_is_rejected_with_valid_example(value, cause):
     with pytest.raises(InputError, match=f"{cause}.*2026-01-31T02:00:00Z"):
         times.deadline_s(value, 100.0)
 
 
-def test_secrets_are_masked_at_any_depth_and_prose_loses_its_escapes():
+def test_output_masks_nested_secrets_and_replaces_control_characters_in_messages():
     mask = Mask(["pw", "pw2", ""], ["Hidden"])
     result = {"msg": "pw2 \x1b[2J", "rows": [{"name": "a\x1b", "detail": "no 'hidden|set'\r"}], "count": 2}
     assert mask(result) == {

@@ -35,7 +35,7 @@ def absent(model, selection=None, check_mode=False, min_replicas=1):
     return job.result_of(lambda: detach(job, "", selection or Selection(frozenset({OLD})), min_replicas))
 
 
-def test_a_new_replica_ranks_last_until_every_sentinel_lists_it_in_sync():
+def test_attach_deprioritizes_new_replica_until_synced_and_listed_by_sentinels():
     model, priorities = with_a_new_server(), []
     assert present(model, check_mode=True)["changed"]
     assert model.nodes[NEW].master is None
@@ -47,7 +47,7 @@ def test_a_new_replica_ranks_last_until_every_sentinel_lists_it_in_sync():
     assert not present(model)["changed"]
 
 
-def test_a_copy_that_stalls_is_given_up_and_the_next_run_restores_the_priority():
+def test_attach_fails_on_stalled_full_resync_and_rerun_restores_priority():
     model = with_a_new_server()
     model.copy_s = 60
     stalled = present(model, stall_timeout_s=20)
@@ -57,7 +57,7 @@ def test_a_copy_that_stalls_is_given_up_and_the_next_run_restores_the_priority()
 
 
 @pytest.mark.parametrize("priority", ["0", "2000000100"], ids=["never promoted", "cordoned"])
-def test_a_priority_that_is_last_already_stays(priority):
+def test_attach_keeps_priority_0_and_cordon_priority(priority):
     model = with_a_new_server(settings={"replica-priority": priority})
     assert present(model)["error"] is None
     assert model.nodes[NEW].saved == (MASTER, priority)
@@ -73,14 +73,14 @@ def test_a_priority_that_is_last_already_stays(priority):
     ],
     ids=["data", "an old master", "of another master", "too old"],
 )
-def test_a_server_is_refused(fields, code, despite_accept_loss):
+def test_attach_refuses_non_empty_foreign_or_too_old_server(fields, code, despite_accept_loss):
     model = with_a_new_server(**fields)
     assert present(model)["error"] == code
     assert model.nodes[NEW].saved == ()
     assert present(model, accept_loss=True)["error"] == (code if despite_accept_loss else None)
 
 
-def test_a_file_that_cannot_be_written_is_found_before_any_change():
+def test_unwritable_config_file_stops_attach_and_detach_before_any_change():
     model = with_a_new_server(is_writable=False)
     model.nodes[OLD].is_writable = False
     for run in (present, absent):
@@ -104,7 +104,7 @@ def test_a_server_with_fewer_databases_is_refused_only_if_the_master_uses_a_high
     ]
 
 
-def test_a_missing_module_is_a_warning():
+def test_attach_warns_if_new_replica_lacks_module_of_master():
     model = with_a_new_server()
     model.nodes[MASTER].modules = ("ReJSON",)
     assert present(model)["notes"] == [
@@ -112,7 +112,7 @@ def test_a_missing_module_is_a_warning():
     ]
 
 
-def test_priority_0_is_a_warning_only_if_a_removal_has_left_it():
+def test_attach_warns_of_priority_0_only_if_left_by_earlier_detach():
     (removed,) = present(with_a_new_server(master=NEW, replid="a" * 40, settings={"replica-priority": "0"}))["notes"]
     (wanted,) = present(with_a_new_server(settings={"replica-priority": "0"}))["notes"]
     assert removed.startswith(f"warning: {NEW} has replica-priority 0 since it was removed")
@@ -130,7 +130,7 @@ def test_a_replica_that_sentinel_attaches_again_is_detached_again():
     assert not absent(model)["changed"]
 
 
-def test_a_whole_host_leaves_with_one_reset_of_each_master_and_its_running_sentinel_stays():
+def test_detaching_host_resets_each_master_once_per_sentinel_and_keeps_live_sentinel():
     model = Model(masters=3)
     del model.nodes[OLD]
     assert len(absent(model, Selection(hosts=(C,)))["forgotten"]) == 3
@@ -147,20 +147,20 @@ def test_a_whole_host_leaves_with_one_reset_of_each_master_and_its_running_senti
         (lambda model: model.refused.add("CONFIG REWRITE"), "node_not_permitted"),
     ],
 )
-def test_a_removal_is_refused(prepare, code):
+def test_unsafe_or_unpermitted_detach_is_refused_without_changes(prepare, code):
     model = Model()
     prepare(model)
     assert absent(model)["error"] == code
     assert (model.nodes[OLD].master, model.nodes[OLD].settings["replica-priority"]) == (MASTER, "100")
 
 
-def test_a_removal_names_the_state_of_the_replica_that_does_not_count():
+def test_detach_refusal_explains_why_remaining_replica_is_ineligible():
     model = Model()
     model.nodes[OTHER].copies_until_s = 999
     assert f"min_replicas is 1; {OTHER} has no link to {MASTER}" in absent(model)["msg"]
 
 
-def test_a_refusal_begins_with_a_dead_master_and_does_not_advise_starting_it():
+def test_attach_and_detach_report_dead_master_first_and_advise_against_starting_it():
     model = with_a_new_server()
     del model.nodes[MASTER]
     for tables in model.tables.values():
@@ -170,7 +170,7 @@ def test_a_refusal_begins_with_a_dead_master_and_does_not_advise_starting_it():
         assert (result["error"], result["remedy"][:19]) == ("master_unstable", "Do not start it yet")
 
 
-def test_a_second_master_is_a_warning_and_the_new_server_is_none():
+def test_attach_warns_of_split_brain_without_counting_new_server_as_master():
     model = with_a_new_server()
     assert present(model, check_mode=True)["notes"][0].startswith("check mode")
     model.nodes[OTHER].master = None
@@ -178,7 +178,7 @@ def test_a_second_master_is_a_warning_and_the_new_server_is_none():
     assert result["notes"][0].startswith(f"warning: m0: Two nodes take writes: {MASTER}, {OTHER}."), result
 
 
-def test_a_replica_that_cannot_read_the_masters_format_is_refused_at_once():
+def test_attach_refuses_already_syncing_replica_too_old_for_master_rdb_format():
     model = with_a_new_server(master=MASTER, version="6.2.14", copies_until_s=999)
     assert present(model)["error"] == "replica_incompatible"
 
@@ -192,7 +192,7 @@ def plan(model, old_host=A, **request):
     [(("7.0.15", "7.0.15"), [], [D]), (("7.0.15", "8.0.2"), [], [C, D]), (("8.0.2", "8.0.2"), [D], [])],
     ids=["first host", "second host", "last host"],
 )
-def test_masters_stay_on_the_old_version_until_its_last_host(others, prefer, avoid):
+def test_replacement_plan_keeps_masters_on_old_version_until_last_host(others, prefer, avoid):
     model = with_a_new_server(version="8.0.2")
     model.nodes[OTHER].version, model.nodes[OLD].version = others
     found = plan(model)
@@ -201,7 +201,7 @@ def test_masters_stay_on_the_old_version_until_its_last_host(others, prefer, avo
     assert found["nodes"] == [{"master_name": "m0", "old": str(MASTER), "new": str(NEW), "is_master": True}]
 
 
-def test_the_comparison_wants_the_new_server_attached():
+def test_replacement_comparison_requires_new_server_to_be_attached():
     model = with_a_new_server(keys=1)
     with pytest.raises(FailoverError, match="does not replicate"):
         plan(model, compare=True, accept_loss=True)
@@ -209,7 +209,7 @@ def test_the_comparison_wants_the_new_server_attached():
     assert plan(model, compare=True)["sentinel_runs"]
 
 
-def test_a_dead_host_can_be_replaced_but_no_other_one_meanwhile():
+def test_dead_host_can_be_replaced_but_blocks_replacing_other_hosts():
     model = with_a_new_server()
     model.kill(C)
     found = plan(model, C)
@@ -238,7 +238,7 @@ def test_a_sentinel_that_is_alone_on_its_host_leaves_only_if_a_majority_stays(fu
         assert plan(model, alone[0].host)["sentinels"] == [str(alone[0])]
 
 
-def test_a_move_that_a_killed_run_left_half_done_is_named_and_a_dead_master_is_refused():
+def test_replacement_plan_lists_interrupted_switchover_and_refuses_dead_master():
     model = with_a_new_server()
     present(model)
     assert plan(model)["unfinished"] == []
@@ -250,7 +250,7 @@ def test_a_move_that_a_killed_run_left_half_done_is_named_and_a_dead_master_is_r
 
 
 @pytest.mark.parametrize(("version", "prefer", "avoid"), [("7.0.15", [D], []), ("8.0.2", [], [D])])
-def test_a_half_done_move_is_steered_while_the_sentinels_report_different_masters(version, prefer, avoid):
+def test_replacement_plan_sets_prefer_and_avoid_while_sentinels_disagree_mid_switchover(version, prefer, avoid):
     model = with_a_new_server(version=version)
     present(model)
     model.nodes[MASTER].master = OTHER

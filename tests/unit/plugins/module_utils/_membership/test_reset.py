@@ -33,7 +33,7 @@ def assert_one_at_a_time(model):
 
 
 @pytest.mark.parametrize("masters", [1, 12])
-def test_each_sentinel_takes_one_period_and_is_without_replicas_for_about_a_second(masters):
+def test_sentinels_are_reset_serially_and_rediscover_replicas_in_about_one_second(masters):
     model = Model(masters)
     model.kill(C)
     began_s = model.time_s
@@ -45,7 +45,7 @@ def test_each_sentinel_takes_one_period_and_is_without_replicas_for_about_a_seco
     assert_one_at_a_time(model)
 
 
-def test_servers_that_are_down_for_less_than_dead_for_are_named():
+def test_servers_down_for_less_than_dead_for_are_reported_but_not_forgotten():
     model = Model()
     assert run(model, Selection(dead_for_s=61))["notes"] == []
     model.kill(C)
@@ -55,7 +55,7 @@ def test_servers_that_are_down_for_less_than_dead_for_are_named():
     assert result["notes"][0].endswith(f"servers={C}:6379,{C}:26379")
 
 
-def test_an_address_that_no_sentinel_lists_is_a_warning():
+def test_forget_warns_of_given_sentinel_address_unknown_to_other_sentinels():
     model = Model()
     (note,) = run(model, Selection(), given=[Address("10.0.0.9", 26379), *model.sentinels])["notes"]
     assert note.startswith("warning: the option sentinels names 10.0.0.9:26379")
@@ -71,7 +71,7 @@ def test_only_sentinels_that_list_the_entry_are_reset():
     assert not run(model)["changed"]
 
 
-def test_a_sentinel_that_a_killed_run_has_reset_is_waited_for_and_does_not_hide_the_others():
+def test_forget_waits_for_sentinel_reset_by_killed_run_and_still_finds_its_peers():
     model = with_a_dead_replica()
     model.time_s = 100.6
     model.answer(model.sentinels[0], ["SENTINEL", "RESET", "m0"])
@@ -96,7 +96,7 @@ FAULTS = {
 
 @pytest.mark.parametrize("fault", FAULTS)
 @pytest.mark.parametrize("after_s", [0.1, 4, 9.1, 9.7, 12, 15.3])
-def test_after_a_fault_no_sentinel_is_reset_and_the_result_is_true(fault, after_s):
+def test_forget_stops_resetting_sentinels_after_fault_and_reports_failure(fault, after_s):
     model = with_a_dead_replica()
     struck_s = model.time_s + after_s
     model.events.append((struck_s, lambda: FAULTS[fault](model)))
@@ -109,7 +109,7 @@ def test_after_a_fault_no_sentinel_is_reset_and_the_result_is_true(fault, after_
     assert sum(not tables["m0"].replicas for tables in model.tables.values()) <= 1
 
 
-def test_the_time_limit_holds():
+def test_forget_fails_with_reset_timeout_at_time_limit():
     model = with_a_dead_replica()
     assert run(model, timeout_s=5)["error"] == "reset_timeout"
     assert model.time_s < 106
@@ -130,12 +130,12 @@ def test_the_time_limit_holds():
         (lambda model: setattr(model, "holder", "id=1 addr=h:1 name=redis_ha.sentinel:failover"), "another_run"),
     ],
 )
-def test_refusals(prepare, code):
+def test_forget_refuses_unsafe_or_unpermitted_reset_without_changes(prepare, code):
     model = with_a_dead_replica()
     prepare(model)
     result = run(model)
     assert (result["error"], result["changed"], model.resets) == (code, False, [])
 
 
-def test_a_name_is_no_pattern():
+def test_glob_characters_in_master_name_are_escaped():
     assert as_pattern(r"a*b?[c]\d") == r"a\*b\?\[c\]\\d"

@@ -18,5 +18,5 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.abridged 
         (["a, b", "c", "d", "e"], "; ", "a, b; c; and 2 more"),
     ],
 )
-def test_the_first_items_are_named(items, separator, text):
+def test_long_list_shows_first_items_and_count_of_rest(items, separator, text):
     assert abridged(items, 2, separator) == text

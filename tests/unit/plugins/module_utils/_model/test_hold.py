@@ -24,14 +24,14 @@ def node_with(masteruser: str) -> NodeView:
         ("redis_ha.sentinel:hold:1:100:a:b%", Hold("a:b%", 100)),
     ],
 )
-def test_a_hold_is_read_as_it_was_stored(stored: str, hold: Hold) -> None:
+def test_hold_marker_round_trips_through_masteruser_setting(stored: str, hold: Hold) -> None:
     assert (hold.marker, hold_of(node_with(stored)), is_held(node_with(stored))) == (stored, hold, True)
 
 
-def test_a_later_format_is_recognised_but_not_read() -> None:
+def test_hold_marker_of_newer_format_is_detected_but_not_parsed() -> None:
     later = node_with("redis_ha.sentinel:hold:2::")
     assert (is_held(later), hold_of(later)) == (True, None)
 
 
-def test_an_ordinary_user_is_no_hold() -> None:
+def test_ordinary_masteruser_is_not_mistaken_for_hold_marker() -> None:
     assert (is_held(node_with("replication")), hold_of(node_with("")), is_held(None)) == (False, None, False)

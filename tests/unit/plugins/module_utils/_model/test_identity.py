@@ -109,7 +109,7 @@ AFTER_ONE_FAILOVER = master_node(link={"replid": B, "replid2": A, "second_offset
         ),
     ],
 )
-def test_what_is_ours(nodes: list[NodeView]) -> None:
+def test_own_nodes_in_unusual_replication_states_are_not_flagged_as_foreign(nodes: list[NodeView]) -> None:
     assert foreign_nodes(table(*nodes)) == ()
 
 
@@ -132,7 +132,7 @@ def test_what_is_ours(nodes: list[NodeView]) -> None:
         pytest.param([unreachable(OM), replica({"replid": F, "master": ELSEWHERE})], id="the master cannot be queried"),
     ],
 )
-def test_what_is_foreign(nodes: list[NodeView]) -> None:
+def test_node_of_another_deployment_is_detected_and_blocks_switchover(nodes: list[NodeView]) -> None:
     seen = table(*nodes)
     assert [node.address for node in foreign_nodes(seen)] == [S2]
     for strategy in ("auto", "plain", "coordinated"):
@@ -143,7 +143,9 @@ def test_what_is_foreign(nodes: list[NodeView]) -> None:
 
 @pytest.mark.parametrize("strategy", ["auto", "plain", "coordinated"])
 @pytest.mark.parametrize("flags", [(), ("s_down", "o_down")], ids=["the master is up", "the master is down"])
-def test_no_strategy_discards_a_replica_that_somebody_has_promoted(strategy: str, flags: tuple[str, ...]) -> None:
+def test_manually_promoted_replica_makes_every_strategy_refuse_as_split_brain(
+    strategy: str, flags: tuple[str, ...]
+) -> None:
     seen = table(master({"replid": F, "replid2": A}), *([unreachable(OM)] if flags else []))
     entry = master_entry(flags=frozenset({"master", *flags}))
     seen = replace(seen, sentinels=tuple(replace(it, master=entry) for it in seen.sentinels))
@@ -163,14 +165,16 @@ def test_no_strategy_discards_a_replica_that_somebody_has_promoted(strategy: str
     ],
     ids=["in step", "without a link", "down", "chained", "not known"],
 )
-def test_of_a_node_that_cannot_be_asked_the_sentinels_tell_whom_it_follows(row: dict[str, Any], foreign: bool) -> None:
+def test_unreachable_node_is_foreign_if_sentinels_see_live_link_to_outside_master(
+    row: dict[str, Any], foreign: bool
+) -> None:
     rows = (replica_entry(R), replica_entry(S), replica_entry(S2, **row))
     seen = snapshot(views(replicas=rows), [master_node(), replica_node(R), replica_node(S), unreachable(S2)])
     assert [node.address for node in foreign_nodes(seen)] == ([S2] if foreign else [])
     assert bool(check_foreign_nodes(seen)[0].remedy) == foreign
 
 
-def test_nothing_that_a_foreign_node_says_is_taken_for_ours() -> None:
+def test_plan_does_not_repair_replica_priority_of_foreign_node() -> None:
     """A run that moves the other deployment has raised the priority number of this node."""
     node = replica({"replid": F, "master": ELSEWHERE, "priority": 1_000_000_100})
     plan = decide(table(node), Request(NAME, target=OM))
@@ -192,7 +196,7 @@ OURS = master_entry(run_id="1" * 40)
     ],
     ids=["by run id", "by address", "a replica", "somebody else's"],
 )
-def test_another_name(other: Any, expected: Address | None) -> None:
+def test_node_monitored_under_second_master_name_blocks_switchover(other: Any, expected: Address | None) -> None:
     seen = snapshot(with_view(0, masters=(OURS, other)))
     found = other_names(seen)
     assert found == ([OtherName("other", str(L0), expected)] if expected else [])
@@ -211,7 +215,7 @@ def test_another_name(other: Any, expected: Address | None) -> None:
     ],
     ids=["left behind by a failover", "set up with a replica", "beside it"],
 )
-def test_a_name_that_was_left_behind_is_finished_first(other: Any, advised: bool) -> None:
+def test_remedy_advises_finishing_failover_of_second_master_name_left_on_replica(other: Any, advised: bool) -> None:
     (found,) = check_other_names(snapshot(with_view(0, masters=(OURS, other))))
     assert ("master_name=other" in found.remedy) is advised
 
@@ -239,12 +243,12 @@ ALL = dict.fromkeys(IDS.values(), 1)
 
 
 @pytest.mark.parametrize("told", [True, False], ids=["6.2", "6.0"])
-def test_sentinels_that_are_known_raise_no_suspicion(told: bool) -> None:
+def test_connections_of_known_sentinels_are_not_flagged(told: bool) -> None:
     assert unexplained_watchers(watched(ALL, told=told)) == {}
     assert other_names(watched(ALL, told=told)) == []
 
 
-def test_the_only_sentinel_of_6_0_tells_its_run_id_to_nobody() -> None:
+def test_lone_6_0_sentinel_without_run_id_accounts_for_only_one_pubsub_connection() -> None:
     only = sentinel_view(L0, run_id="", peers=())
     shown = snapshot([only], [master_node(watchers={"a0a0a0a0": 1}), replica_node(R), replica_node(S)])
     assert unexplained_watchers(shown) == {}
@@ -253,7 +257,7 @@ def test_the_only_sentinel_of_6_0_tells_its_run_id_to_nobody() -> None:
 
 
 @pytest.mark.parametrize(("count", "suspicious"), [(2, False), (3, True)])
-def test_the_only_sentinel_of_6_0_may_list_a_server_twice_too(count: int, suspicious: bool) -> None:
+def test_lone_6_0_sentinel_may_have_two_connections_to_node_listed_twice(count: int, suspicious: bool) -> None:
     rows = (replica_entry(R, run_id="2" * 40), replica_entry(ELSEWHERE, run_id="2" * 40))
     only = sentinel_view(L0, run_id="", peers=(), replicas=rows)
     nodes = [master_node(), replica_node(R, run_id="2" * 40, watchers={"a0a0a0a0": count})]
@@ -279,14 +283,14 @@ def test_the_only_sentinel_of_6_0_may_list_a_server_twice_too(count: int, suspic
         "twice, and one is dead",
     ],
 )
-def test_a_node_shows_who_watches_it(
+def test_extra_monitoring_of_node_is_detected_from_sentinel_connections_and_hellos(
     watchers: dict[str, int], hellos: tuple[Hello, ...] | None, expected: list[OtherName]
 ) -> None:
     assert other_names(watched(watchers, hellos)) == expected
 
 
 @pytest.mark.parametrize(("count", "suspicious"), [(2, False), (3, True)])
-def test_names_that_a_sentinel_tells_explain_its_connections(count: int, suspicious: bool) -> None:
+def test_sentinel_may_have_one_pubsub_connection_per_monitored_master_name(count: int, suspicious: bool) -> None:
     """The module does not listen for a name that a Sentinel has told already."""
     seen = watched({**ALL, IDS[L1]: count})
     telling = [
@@ -298,7 +302,9 @@ def test_names_that_a_sentinel_tells_explain_its_connections(count: int, suspici
 
 @pytest.mark.parametrize("told", [True, False], ids=["6.2", "6.0"])
 @pytest.mark.parametrize(("count", "suspicious"), [(2, False), (3, True)])
-def test_a_server_that_is_listed_twice_is_watched_twice(count: int, suspicious: bool, told: bool) -> None:
+def test_sentinel_may_have_two_pubsub_connections_to_node_listed_twice(
+    count: int, suspicious: bool, told: bool
+) -> None:
     second = replica_entry(ELSEWHERE, run_id="2" * 40)
     seen = watched(ALL, told=told)
     listed = [
@@ -312,7 +318,7 @@ def test_a_server_that_is_listed_twice_is_watched_twice(count: int, suspicious: 
     assert bool(unexplained_watchers(snapshot(listed, nodes))) is suspicious
 
 
-def test_connections_and_hellos_are_read() -> None:
+def test_sentinel_pubsub_clients_and_hello_messages_are_parsed() -> None:
     lines = "".join(
         f"id={number} addr=10.0.0.1:1 name={name} flags=P cmd=subscribe\n"
         for number, name in enumerate(
@@ -336,7 +342,7 @@ def hidden(node: NodeView) -> Snapshot:
 
 
 @pytest.mark.parametrize("priority", [10, 100, 500])
-def test_a_hidden_replica_in_sync_is_waited_for_and_never_overridden(priority: int) -> None:
+def test_plan_includes_synced_replica_unlisted_by_sentinel_without_changing_priority(priority: int) -> None:
     plan = decide(hidden(replica_node(S2, link={"priority": priority})), Request(NAME))
     assert plan.new_master in (R, S)
     assert S2 in plan.other_candidates
@@ -349,14 +355,14 @@ def test_a_hidden_replica_in_sync_is_waited_for_and_never_overridden(priority: i
     [unreachable(S2), replica_node(S2, link={"link_up": False}), replica_node(S2, link={"sync_in_progress": True})],
     ids=["cannot be queried", "link down", "synchronizes"],
 )
-def test_a_hidden_replica_that_is_behind_is_a_reason_to_refuse(node: NodeView) -> None:
+def test_unsynced_replica_unlisted_by_sentinel_blocks_switchover(node: NodeView) -> None:
     with pytest.raises(RefusedError) as refused:
         decide(hidden(node), Request(NAME))
     assert refused.value.code == "hidden_replica"
 
 
 @pytest.mark.parametrize("node", [replica_node(S2), replica_node(S2, link={"sync_in_progress": True})])
-def test_a_hidden_replica_cannot_be_the_target(node: NodeView) -> None:
+def test_replica_unlisted_by_sentinel_is_refused_as_target(node: NodeView) -> None:
     with pytest.raises(RefusedError) as refused:
         decide(hidden(node), Request(NAME, target=S2))
     assert refused.value.code == "hidden_replica"
@@ -385,21 +391,21 @@ def outcome(node: NodeView, **options: Any) -> Plan | str:
         (10, {"avoid": (OM.host, S2.host), "promotion": "program"}, R),
     ],
 )
-def test_sentinel_must_not_choose_a_hidden_one_that_is_not_wanted(
+def test_switchover_is_refused_if_sentinel_could_promote_unwanted_unlisted_replica(
     priority: int, options: dict[str, Any], expected: Address | str
 ) -> None:
     found = outcome(replica_node(S2, link={"priority": priority}), **options)
     assert (found.new_master if isinstance(found, Plan) else found) == expected
 
 
-def test_one_that_is_listed_at_another_address_does_not_hide() -> None:
+def test_replica_listed_under_another_address_does_not_count_as_unlisted() -> None:
     assert unlisted_replicas(hidden(replica_node(S2, run_id="3" * 40))) == ()
 
 
 # ---- one server, several addresses -------------------------------------------------------------------------------------
 
 
-def test_equal_run_ids_are_one_server() -> None:
+def test_nodes_with_same_run_id_are_merged() -> None:
     second = replica_node(S2, run_id="2" * 40)
     nodes, merged = one_server_once([master_node(), replica_node(R), second, unreachable(S), unreachable(ELSEWHERE)])
     assert [node.address for node in nodes] == [OM, R, S, ELSEWHERE]
@@ -416,7 +422,9 @@ def test_equal_run_ids_are_one_server() -> None:
     ],
     ids=["a replica", "the master", "one address is dead", "never seen"],
 )
-def test_a_sentinel_takes_one_server_for_two(row: Any, expected: list[tuple[Address, ...]]) -> None:
+def test_server_listed_under_two_live_addresses_blocks_switchover(
+    row: Any, expected: list[tuple[Address, ...]]
+) -> None:
     seen = snapshot(views(replicas=(replica_entry(R), replica_entry(S), row)))
     assert [found.addresses for found in duplicate_addresses(seen)] == expected
     if expected:
@@ -425,7 +433,7 @@ def test_a_sentinel_takes_one_server_for_two(row: Any, expected: list[tuple[Addr
         assert refused.value.code == "one_address"
 
 
-def test_a_replica_that_the_master_shows_by_a_name_that_says_nothing_here_is_the_one_that_sentinel_shows() -> None:
+def test_unresolvable_replica_names_count_as_unlisted_only_if_sentinel_lists_fewer() -> None:
     """The names are counted against the replicas that Sentinel lists and that follow. One name more means that a replica is hidden."""
     called = [Address(f"redis-{number}", 6379) for number in (2, 3, 4)]
 

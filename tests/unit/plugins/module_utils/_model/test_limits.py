@@ -55,7 +55,7 @@ def calls(work: Callable[[Snapshot], Any], seen: Snapshot) -> int:
 
 @pytest.mark.parametrize("are_dead", [False, True], ids=["alive", "dead"])
 @pytest.mark.parametrize("name", WORK)
-def test_ten_times_the_replicas_are_ten_times_the_work(name: str, are_dead: bool) -> None:
+def test_planning_and_checks_scale_linearly_with_replica_count(name: str, are_dead: bool) -> None:
     few, many = (calls(WORK[name], with_replicas(count, are_dead)) for count in (20, 200))
     assert few < many <= 12 * few
 
@@ -70,7 +70,7 @@ def test_ten_times_the_replicas_are_ten_times_the_work(name: str, are_dead: bool
     ],
     ids=["masters", "replicas", "Sentinels", "named Sentinels"],
 )
-def test_one_more_than_the_limit_is_refused(require: Callable[[int], None], most: int) -> None:
+def test_master_replica_or_sentinel_count_above_limit_is_refused(require: Callable[[int], None], most: int) -> None:
     require(most)
     with pytest.raises(RefusedError, match=f"{most + 1} .* {most}") as refused:
         require(most + 1)

@@ -40,7 +40,7 @@ def planned(rows: list[ClientRow], lease_ms: int = 1250, in_one_command: bool = 
         (0, 9000, 250, True, False),
     ],
 )
-def test_all_workers_are_closed_or_the_plan_warns(
+def test_demotion_disconnects_all_blocked_clients_or_plan_warns(
     idle: int, workers: int, lease_ms: int, in_one_command: bool, fits: bool
 ) -> None:
     rows = [IDLE] * idle + [WORKER] * workers
@@ -51,7 +51,7 @@ def test_all_workers_are_closed_or_the_plan_warns(
     assert closed * release.cost.each_ms <= lease_ms / 4
 
 
-def test_idle_connections_do_not_displace_workers_and_writers() -> None:
+def test_demotion_disconnects_blocked_and_active_clients_in_preference_to_idle_clients() -> None:
     rows = [IDLE_RESENDER] * 7000 + [RESENDER] * 500 + [WORKER] * 1500
     release = planned(rows)
     for chosen in (release.to_list(rows), release.to_close(rows)):
@@ -59,12 +59,12 @@ def test_idle_connections_do_not_displace_workers_and_writers() -> None:
     assert release_warnings(release) == []
 
 
-def test_too_many_writers_that_resend_get_a_warning() -> None:
+def test_plan_warns_of_readonly_errors_with_too_many_ioredis_clients_to_disconnect() -> None:
     (text,) = release_warnings(planned([RESENDER] * 9000))
     assert "READONLY" in text
 
 
-def test_one_command_closes_many_connections_and_none_is_sent_for_nobody() -> None:
+def test_client_kill_batches_ids_and_is_skipped_for_empty_list() -> None:
     assert kill_commands([WORKER, IDLE], in_one_command=True) == [("CLIENT", "KILL", "ID", 1, 2)]
     assert kill_commands([], in_one_command=True) == []
 
@@ -81,7 +81,7 @@ def test_one_command_closes_many_connections_and_none_is_sent_for_nobody() -> No
         (IDLE._replace(command="client|list"), ""),
     ],
 )
-def test_the_servers_name_wins_then_the_first_rule_then_the_default(row: ClientRow, library: str) -> None:
+def test_client_library_comes_from_lib_name_then_first_matching_rule_then_default(row: ClientRow, library: str) -> None:
     entries = ["Lettuce", "user:a=b=jedis", "host:10.0.0.0/24=ioredis", "host:[fd00::1]=other"]
     assert with_libraries([row], entries)[0].library == library
 
@@ -89,7 +89,7 @@ def test_the_servers_name_wins_then_the_first_rule_then_the_default(row: ClientR
 @pytest.mark.parametrize(
     "entries", [["=jedis"], ["app=jedis"], ["user:=jedis"], ["host:web1=jedis"], ["jedis", "lettuce"]]
 )
-def test_a_malformed_rule_is_refused_with_the_forms(entries: list[str]) -> None:
+def test_malformed_client_library_rule_is_refused_with_expected_syntax(entries: list[str]) -> None:
     with pytest.raises(ValueError, match="user:NAME=LIBRARY"):
         parse_library_rules(entries)
 
@@ -100,6 +100,6 @@ def test_an_unknown_library_is_refused_with_the_known_ones() -> None:
 
 
 @pytest.mark.parametrize("entry", ["user:app=letuce", "usr:app=lettuce"])
-def test_a_bad_entry_is_named_by_its_position(entry: str) -> None:
+def test_error_names_position_of_invalid_client_library_rule(entry: str) -> None:
     with pytest.raises(ValueError, match="entry 2 "):
         parse_library_rules(["ioredis", entry])

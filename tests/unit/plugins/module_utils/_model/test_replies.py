@@ -34,7 +34,7 @@ def load(version: str, name: str) -> dict[str, Any]:
     return content
 
 
-def test_every_version_is_here() -> None:
+def test_recorded_replies_exist_for_expected_redis_and_valkey_versions() -> None:
     assert VERSIONS == ["redis-6.0", "redis-6.2", "redis-7.0", "redis-8.0", "redis-8.2", "valkey-8.1", "valkey-9.1"]
 
 
@@ -42,7 +42,7 @@ def test_every_version_is_here() -> None:
 class TestRealReplies:
     """Replies of every version become the same dataclasses."""
 
-    def test_master_entry(self, version: str) -> None:
+    def test_sentinel_master_reply_is_parsed(self, version: str) -> None:
         replies = load(version, "sentinel")
         entry = parse_master_entry(replies["SENTINEL MASTER"])
         assert entry.name == "mymaster"
@@ -57,11 +57,11 @@ class TestRealReplies:
         assert not entry.failover_in_progress
         assert not entry.objectively_down
 
-    def test_masters_holds_the_same_row(self, version: str) -> None:
+    def test_sentinel_masters_row_is_parsed_as_master_entry(self, version: str) -> None:
         (row,) = load(version, "sentinel")["SENTINEL MASTERS"]
         assert parse_master_entry(row).name == "mymaster"
 
-    def test_replica_entries(self, version: str) -> None:
+    def test_sentinel_replicas_reply_is_parsed(self, version: str) -> None:
         replies = load(version, "sentinel")
         master = parse_master_entry(replies["SENTINEL MASTER"])
         entries = parse_replica_entries(replies["SENTINEL REPLICAS"])
@@ -77,7 +77,7 @@ class TestRealReplies:
             assert 0 <= entry.last_ok_ping_ms < 5_000
             assert len(entry.run_id) == 40
 
-    def test_peer_entries(self, version: str) -> None:
+    def test_sentinel_sentinels_reply_is_parsed(self, version: str) -> None:
         entries = parse_peer_entries(load(version, "sentinel")["SENTINEL SENTINELS"])
         assert len(entries) == 2
         for entry in entries:
@@ -85,10 +85,10 @@ class TestRealReplies:
             assert len(entry.run_id) == 40
             assert not entry.down
 
-    def test_quorum_is_told(self, version: str) -> None:
+    def test_recorded_ckquorum_reply_starts_with_ok_and_sentinel_count(self, version: str) -> None:
         assert load(version, "sentinel")["SENTINEL CKQUORUM"].startswith("OK 3 usable Sentinels")
 
-    def test_sentinel_info(self, version: str) -> None:
+    def test_sentinel_info_reply_is_parsed(self, version: str) -> None:
         info = parse_info(load(version, "sentinel")["INFO"])
         assert info["sentinel_masters"] == "1"
         assert info["sentinel_tilt"] == "0"
@@ -98,10 +98,10 @@ class TestRealReplies:
         assert ".".join(map(str, found[:2])) == wanted
         assert ("valkey_version" in info) is version.startswith("valkey")
 
-    def test_sentinel_role(self, version: str) -> None:
+    def test_role_reply_of_sentinel_is_parsed(self, version: str) -> None:
         assert parse_role(load(version, "sentinel")["ROLE"]).role == "sentinel"
 
-    def test_replication_of_a_master(self, version: str) -> None:
+    def test_info_replication_of_master_is_parsed(self, version: str) -> None:
         replies = load(version, "nodes")["master"]
         state = parse_replication(parse_info(replies["INFO replication"]))
         assert state.is_master
@@ -117,7 +117,7 @@ class TestRealReplies:
         whole = parse_replication(parse_info(replies["INFO"]))
         assert whole.is_master
 
-    def test_replication_of_a_replica(self, version: str) -> None:
+    def test_info_replication_of_replica_is_parsed(self, version: str) -> None:
         replies = load(version, "nodes")
         state = parse_replication(parse_info(replies["replica"]["INFO replication"]))
         master = parse_replication(parse_info(replies["master"]["INFO replication"]))
@@ -129,7 +129,7 @@ class TestRealReplies:
         assert state.link_down_s == -1
         assert state.attached == ()
 
-    def test_role(self, version: str) -> None:
+    def test_role_replies_of_master_and_replica_are_parsed(self, version: str) -> None:
         replies = load(version, "nodes")
         master, replica = parse_role(replies["master"]["ROLE"]), parse_role(replies["replica"]["ROLE"])
         assert (master.role, master.is_master, master.master) == ("master", True, None)
@@ -137,21 +137,21 @@ class TestRealReplies:
         assert replica.master is not None
         assert master.offset >= replica.offset >= 0
 
-    def test_client_list(self, version: str) -> None:
+    def test_client_list_reply_is_parsed(self, version: str) -> None:
         rows = parse_client_list(load(version, "nodes")["master"]["CLIENT LIST"])
         assert len(rows) >= 8, "two connections of each Sentinel, two replicas, and our own"
         assert len({row.id for row in rows}) == len(rows)
         assert all(row.id > 0 and row.address for row in rows)
         assert sum(row.name.startswith("sentinel-") for row in rows) == 6
 
-    def test_the_entry_after_a_failover(self, version: str) -> None:
+    def test_sentinel_master_reply_after_failover_has_new_address_and_epoch(self, version: str) -> None:
         before, after = load(version, "sentinel"), load(version, "sentinel_after")
         old, new = parse_master_entry(before["SENTINEL MASTER"]), parse_master_entry(after["SENTINEL MASTER"])
         assert new.address != old.address
         assert new.config_epoch == 1
         assert old.address in {entry.address for entry in parse_replica_entries(after["SENTINEL REPLICAS"])}
 
-    def test_events_of_a_failover(self, version: str) -> None:
+    def test_failover_events_are_parsed_with_master_name_and_instance(self, version: str) -> None:
         replies = load(version, "sentinel_after")
         old = parse_master_entry(load(version, "sentinel")["SENTINEL MASTER"]).address
         new = parse_master_entry(replies["SENTINEL MASTER"]).address
@@ -178,7 +178,7 @@ class TestRealReplies:
         ("[2001:db8::1]", 26379, Address("2001:db8::1", 26379)),
     ],
 )
-def test_addresses(text: str, default_port: int | None, expected: Address) -> None:
+def test_valid_address_is_parsed_into_host_and_port(text: str, default_port: int | None, expected: Address) -> None:
     assert parse_address(text, default_port) == expected
 
 
@@ -201,20 +201,20 @@ def test_addresses(text: str, default_port: int | None, expected: Address) -> No
         ("host", 0, "from 1 to 65535"),
     ],
 )
-def test_what_is_no_address(text: str, default_port: int | None, reason: str) -> None:
+def test_malformed_address_is_rejected_with_reason(text: str, default_port: int | None, reason: str) -> None:
     with pytest.raises(ValueError, match=r"is not|has no port|must be from") as caught:
         parse_address(text, default_port)
     assert reason in str(caught.value)
 
 
 @pytest.mark.parametrize("host", ["redis..example", f"{'a' * 64}.example"])
-def test_what_no_host_can_be_called(host: str) -> None:
+def test_invalid_host_name_is_rejected(host: str) -> None:
     with pytest.raises(ValueError, match=f"'{host}:1': this is not a valid host name"):
         parse_address(f"{host}:1")
 
 
 @pytest.mark.parametrize("text", ["10.0.0.1:6379", "[::1]:6379", "redis.example:1"])
-def test_an_address_is_written_as_it_is_read(text: str) -> None:
+def test_address_round_trips_through_parsing_and_formatting(text: str) -> None:
     assert str(parse_address(text)) == text
 
 
@@ -222,7 +222,7 @@ def test_an_address_is_written_as_it_is_read(text: str) -> None:
     ("text", "expected"),
     [("7.0.15", (7, 0, 15)), ("8.0", (8, 0, 0)), ("7.4.0-rc1", (7, 4, 0)), ("", (0, 0, 0)), ("unstable", (0, 0, 0))],
 )
-def test_versions(text: str, expected: tuple[int, int, int]) -> None:
+def test_version_string_is_parsed_into_three_numbers(text: str, expected: tuple[int, int, int]) -> None:
     assert parse_version(text) == expected
 
 
@@ -230,14 +230,14 @@ def test_versions(text: str, expected: tuple[int, int, int]) -> None:
     ("shown", "expected"),
     [("0", NEVER_MS), ("1", 1), ("9999", 9999), ("1700000000000", NEVER_MS), ("", NEVER_MS), ("x", NEVER_MS)],
 )
-def test_the_age_of_an_info_that_never_came(shown: str, expected: int) -> None:
+def test_zero_or_invalid_info_refresh_means_never_refreshed(shown: str, expected: int) -> None:
     assert parse_master_entry(["info-refresh", shown]).info_age_ms == expected
     (entry,) = parse_replica_entries([["ip", "h", "port", "1", "info-refresh", shown]])
     assert entry.info_age_ms == expected
 
 
 @pytest.mark.parametrize(("run_id", "expected"), [("a" * 40, 0), ("", NEVER_MS)])
-def test_an_age_of_0_ms_is_not_never_where_info_has_brought_the_run_id(run_id: str, expected: int) -> None:
+def test_zero_info_refresh_means_just_refreshed_if_run_id_is_known(run_id: str, expected: int) -> None:
     assert parse_master_entry(["info-refresh", "0", "runid", run_id]).info_age_ms == expected
     (entry,) = parse_replica_entries([["ip", "h", "port", "1", "info-refresh", "0", "runid", run_id]])
     assert entry.info_age_ms == expected
@@ -254,19 +254,19 @@ def test_an_age_of_0_ms_is_not_never_where_info_has_brought_the_run_id(run_id: s
         ("slave,master_down", False),
     ],
 )
-def test_flags_of_a_replica(flags: str, down: bool) -> None:
+def test_s_down_o_down_and_disconnected_flags_mark_instance_down(flags: str, down: bool) -> None:
     (entry,) = parse_replica_entries([["ip", "h", "port", "1", "flags", flags]])
     assert entry.down is down
     (peer,) = parse_peer_entries([["ip", "h", "port", "1", "flags", flags.replace("slave", "sentinel")]])
     assert peer.down is down
 
 
-def test_a_replica_that_is_not_announced() -> None:
+def test_replica_announced_0_is_parsed_as_unannounced() -> None:
     (entry,) = parse_replica_entries([["ip", "h", "port", "1", "replica-announced", "0"]])
     assert not entry.announced
 
 
-def test_a_replica_in_the_middle_of_a_full_synchronization() -> None:
+def test_full_resync_progress_is_parsed_from_replica_info() -> None:
     state = parse_replication(
         parse_info(
             "role:slave\r\nmaster_host:::1\r\nmaster_port:6379\r\nmaster_link_status:down\r\n"
@@ -316,16 +316,18 @@ OM, R, PEER = Address("10.0.0.1", 6379), Address("10.0.0.2", 6379), Address("10.
         ("", "", "", None),
     ],
 )
-def test_events(channel: str, payload: str, name: str, instance: Address | None) -> None:
+def test_sentinel_event_payload_yields_master_name_and_instance(
+    channel: str, payload: str, name: str, instance: Address | None
+) -> None:
     event = parse_event(channel, payload)
     assert (event.channel, event.payload, event.master_name, event.instance) == (channel, payload, name, instance)
 
 
-def test_the_value_that_was_set_is_not_kept() -> None:
+def test_parsed_set_event_omits_possibly_secret_value() -> None:
     assert "secret" not in str(parse_event("+set", f"{MASTER} auth-pass secret"))
 
 
-def test_the_names_of_clients() -> None:
+def test_client_list_parser_handles_empty_names_and_ipv6_addresses() -> None:
     rows = parse_client_list(
         "id=7 addr=10.0.0.1:5 name=ours user=ops flags=bN cmd=set\nid=8 addr=[::1]:5 name= cmd=ping\n"
     )
@@ -333,7 +335,7 @@ def test_the_names_of_clients() -> None:
     assert (rows[0].user, rows[0].flags, rows[0].command) == ("ops", "bN", "set")
 
 
-def test_a_client_that_copied_the_data_is_no_replica() -> None:
+def test_sentinel_replica_entry_with_port_0_is_ignored() -> None:
     """`redis-cli --rdb` has no port. Sentinel lists it until SENTINEL RESET."""
     rows = [["ip", "10.0.0.9", "port", "0"], ["ip", "10.0.0.2", "port", "6379"]]
     assert [str(entry.address) for entry in parse_replica_entries(rows)] == ["10.0.0.2:6379"]
@@ -363,10 +365,12 @@ def master_of(replid: str, offset: int, replid2: str = "0" * 40, second_offset: 
         pytest.param(master_of("b", 9_000), True, id="promoted empty, and written to beyond the old offset"),
     ],
 )
-def test_a_master_that_was_promoted_empty_does_not_pass_for_the_successor(new: Replication, has_broken: bool) -> None:
+def test_master_promoted_while_empty_is_detected_as_break_in_replication_history(
+    new: Replication, has_broken: bool
+) -> None:
     assert new.has_broken_with(master_of("a", 500)) is has_broken
 
 
-def test_at_offset_0_only_the_replid_shows_the_successor() -> None:
+def test_replication_history_break_at_offset_0_is_detected_by_replid() -> None:
     assert not master_of("b", 100, "a", 1).has_broken_with(master_of("a", 0))
     assert master_of("c", 100, "b", 1).has_broken_with(master_of("a", 0))

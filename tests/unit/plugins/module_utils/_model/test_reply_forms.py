@@ -31,7 +31,7 @@ NO_PORTS = ["abc", "", "-1", "65536", "9" * 5000, "\u00b2"]
         ("PING", 1),
     ],
 )
-def test_a_reply_of_redis_passes(command: str, reply: Any) -> None:
+def test_well_formed_reply_passes_validation(command: str, reply: Any) -> None:
     assert why_garbled(command.split(), reply) == ""
 
 
@@ -50,7 +50,7 @@ def test_a_reply_of_redis_passes(command: str, reply: Any) -> None:
         ("SENTINEL GET-MASTER-ADDR-BY-NAME x", ["10.0.0.1"]),
     ],
 )
-def test_a_reply_of_another_form_is_named(command: str, reply: Any) -> None:
+def test_malformed_reply_is_reported_with_command_name(command: str, reply: Any) -> None:
     assert why_garbled(command.split(), reply).startswith(f"its reply to {command.removesuffix(' x')} has ")
 
 

@@ -9,7 +9,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.role_changes import would_save
 
 
-def test_the_note_agrees_with_the_number_of_nodes():
+def test_config_rewrite_note_uses_singular_or_plural_by_node_count():
     one, two = Address("a", 6379), Address("b", 6379)
     assert would_save([one]) == "a:6379 would be told to save its role with CONFIG REWRITE"
     assert would_save([one, two]) == "a:6379, b:6379 would be told to save their roles with CONFIG REWRITE"

@@ -11,16 +11,16 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.strategy 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.text_enum import text_or_none
 
 
-def test_a_member_prints_as_its_value() -> None:
+def test_enum_member_formats_and_serializes_as_its_value() -> None:
     member = PromotedBy.MODULE
     assert (str(member), f"{member}", f"{member:>9}") == ("program", "program", "  program")
     assert json.dumps({member: member}) == '{"program": "program"}'
 
 
-def test_a_member_is_found_by_its_value() -> None:
+def test_enum_dict_key_can_be_looked_up_by_plain_string() -> None:
     assert {PromotedBy.MODULE: 1}["program"] == 1
 
 
-def test_a_result_gets_a_plain_string() -> None:
+def test_text_or_none_converts_enum_member_to_plain_str() -> None:
     assert type(text_or_none(PromotedBy.MODULE)) is str  # pylint: disable=unidiomatic-typecheck  # no subclass
     assert text_or_none(None) is None

@@ -47,26 +47,26 @@ def upstreams(*nodes: NodeView, **changes: Any) -> list[Address | None]:
 
 
 @pytest.mark.parametrize("name", [NAME, Address("10.96.0.7", 6379)], ids=["name", "service address"])
-def test_the_node_that_lists_a_replica_is_its_master(name: Address) -> None:
+def test_unknown_master_host_resolves_to_node_that_lists_replica(name: Address) -> None:
     assert upstreams(master(R, S), replica(R, name), replica(S, name)) == [OM, OM]
     assert upstreams(master(R), replica(R, name, attached=lines(S)), replica(S, name)) == [OM, R]
 
 
-def test_the_servers_count_more_than_this_hosts_dns() -> None:
+def test_replication_info_overrides_local_dns_when_identifying_master() -> None:
     assert upstreams(master(R, S), replica(R), replica(S), identities={NAME: S}) == [OM, OM]
 
 
-def test_a_demoted_master_points_to_an_address_that_this_host_can_connect_to() -> None:
+def test_master_alias_in_role_of_demoted_node_is_replaced_by_real_address() -> None:
     seen = with_upstreams(snapshot(nodes=(replica(OM), master_node(R, link={"attached": lines(OM)}))))
     assert seen.nodes[0].role == Role("replica", 1000, R)
 
 
-def test_a_stale_line_proves_nothing() -> None:
+def test_master_of_replica_stays_unknown_if_replid_differs_or_two_nodes_list_replica() -> None:
     assert upstreams(master(R, S), replica(R), replica(S, replid=OTHER_HISTORY)) == [OM, None]
     assert upstreams(master(R, S), replica(R, attached=lines(S)), replica(S)) == [OM, None]
 
 
-def test_the_master_needs_one_announced_name_for_each_replica() -> None:
+def test_replicas_announced_by_name_are_matched_only_if_master_lists_enough_names() -> None:
     names = [Address(f"redis-{number}", 6379) for number in (1, 2)]
     assert upstreams(master(*names), replica(R), replica(S)) == [OM, OM]
     assert upstreams(master(names[0]), replica(R), replica(S)) == [None, None]
@@ -78,19 +78,19 @@ def test_chained_and_foreign_replicas_are_recognised_while_the_master_is_down() 
     assert upstreams(silent(OM), replica(R, link_up=False, attached=lines(S)), replica(S)) == [OM, R]
 
 
-def test_after_a_failover_the_name_may_be_that_of_the_dead_old_master() -> None:
+def test_master_alias_of_disconnected_replica_stays_unresolved_after_failover() -> None:
     rows = (replica_entry(R), replica_entry(S, flags=frozenset({"slave", "s_down"})))
     sentinels = views(master=master_entry(config_epoch=1), replicas=rows)
     assert upstreams(master(), replica(R, link_up=False), silent(S), sentinels=sentinels) == [None]
 
 
 @pytest.mark.parametrize("name", [NAME, replace(NAME, port=7000), Address("10.96.0.7", 6379)], ids=str)
-def test_no_node_is_foreign_because_it_cannot_be_reached(name: Address) -> None:
+def test_unreachable_replicas_using_master_alias_are_not_flagged_as_foreign(name: Address) -> None:
     sentinels = views(replicas=tuple(replica_entry(it, master=name) for it in (R, S)))
     assert foreign_nodes(with_upstreams(snapshot(sentinels, map(silent, (OM, R, S))))) == ()
 
 
-def test_a_replica_that_cannot_be_identified_is_neither_called_foreign_nor_overwritten() -> None:
+def test_unidentifiable_replica_fails_check_with_address_map_advice() -> None:
     def seen(**changes: Any) -> Snapshot:
         nodes = (master(R), replica(R, OM), replica(S, link_up=False, replid=OTHER_HISTORY))
         return with_upstreams(snapshot(nodes=nodes, **changes))

@@ -34,7 +34,7 @@ def node(spec: str) -> NodeView:
 
 
 @pytest.mark.parametrize("master", COPIED)
-def test_who_can_copy_a_master(master: str) -> None:
+def test_full_resync_compatibility_matches_measured_version_table(master: str) -> None:
     assert "".join("x" if can_copy(node(it), node(master)) else "." for it in COPIED) == COPIED[master]
     assert all(node(it).older_than(node(master)) for it in COPIED if not can_copy(node(it), node(master)))
     assert can_copy(NodeView(R, error="Connection refused"), node(master))
@@ -46,12 +46,12 @@ def test_valkey_9_is_newer_than_every_redis(valkey: str) -> None:
     assert not node(valkey).older_than(node("redis-7.2"))
 
 
-def test_valkey_8_is_of_the_series_of_redis_7_2_alone() -> None:
+def test_valkey_8_is_treated_as_equivalent_only_to_redis_7_2() -> None:
     assert [it for it in COPIED if node(it).same_series(node("valkey-8.1"))] == ["redis-7.2", "valkey-8.1"]
 
 
 @pytest.mark.parametrize(("hashes", "like"), [(0, "valkey-9.1"), (10, "valkey-9.0")])
-def test_only_valkey_9_copies_hash_fields_with_a_ttl(hashes: int, like: str) -> None:
+def test_valkey_9_master_with_hash_field_ttls_can_resync_only_valkey_9_replicas(hashes: int, like: str) -> None:
     info = {"db3": f"keys=10,expires=0,avg_ttl=0,keys_with_volatile_items={hashes}"}
     master = NodeView(R, product="valkey", version=(9, 1, 2), info=info)
     assert "".join("x" if can_copy(node(spec), master) else "." for spec in COPIED) == COPIED[like]
@@ -75,11 +75,13 @@ def test_only_valkey_9_copies_hash_fields_with_a_ttl(hashes: int, like: str) -> 
         ("valkey-10.0", "valkey-9.2", True),
     ],
 )
-def test_can_copy_does_not_guess_the_format_of_a_newer_version(replica: str, master: str, verdict: bool | None) -> None:
+def test_resync_compatibility_is_not_guessed_for_unknown_newer_versions(
+    replica: str, master: str, verdict: bool | None
+) -> None:
     assert can_copy(node(replica), node(master)) is verdict
 
 
-def test_attaching_a_replica_to_a_master_of_unknown_format_gets_a_warning_and_no_refusal() -> None:
+def test_attaching_replica_to_unknown_newer_master_version_only_warns() -> None:
     replica, master = node("redis-7.2"), node("valkey-10.0")
     require_compatible(master, replica, speaks_tls=False)
     assert risks(master, replica)[0].startswith(f"Valkey 10.0.3 is newer than this collection knows, so {R} may be")

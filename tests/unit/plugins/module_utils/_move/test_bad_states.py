@@ -49,7 +49,7 @@ def show_script(world: World) -> None:
 
 
 @pytest.mark.parametrize("hurt", [forbid_publish, show_script], ids=["no publish", "client-reconfig-script"])
-def test_sentinel_promotes_where_the_hello_cannot_be_published(hurt: Callable[[World], None]) -> None:
+def test_sentinel_promotes_when_publish_is_denied_or_reconfig_script_is_set(hurt: Callable[[World], None]) -> None:
     world = World(1)
     hurt(world)
     result = run(world)
@@ -58,19 +58,19 @@ def test_sentinel_promotes_where_the_hello_cannot_be_published(hurt: Callable[[W
     assert_moved(world, result, "sentinel")
 
 
-def test_a_sentinel_alone_promotes_by_itself() -> None:
+def test_promotion_is_left_to_sentinel_in_single_sentinel_deployment() -> None:
     world = World(1, sentinels=(L0,), quorum=1)
     assert_moved(world, run(world), "sentinel")
 
 
-def test_a_script_is_no_hindrance_where_the_module_is_told_to_promote() -> None:
+def test_explicit_promotion_by_module_works_despite_client_reconfig_script() -> None:
     world = World(1)
     show_script(world)
     assert_moved(world, run(world, promotion="program"), "program")
 
 
 @pytest.mark.parametrize("closed", [L0, L1, L2])
-def test_sentinel_promotes_where_one_of_them_cannot_be_told(closed: Address) -> None:
+def test_promotion_is_left_to_sentinel_if_any_sentinel_denies_hello(closed: Address) -> None:
     """A Sentinel that cannot be told would not know that the epoch is taken."""
     world = World(1)
     world.sentinels[closed].refuses_hello = NOPERM
@@ -84,7 +84,7 @@ def test_sentinel_promotes_where_one_of_them_cannot_be_told(closed: Address) -> 
 
 
 @pytest.mark.parametrize("low", [L0, L1])
-def test_a_sentinel_of_an_old_file_is_refused_before_anything_is_touched(low: Address) -> None:
+def test_switchover_is_refused_until_sentinel_with_stale_epoch_catches_up(low: Address) -> None:
     world = World(1)
     for address, sentinel in world.sentinels.items():
         if address != low:
@@ -96,7 +96,7 @@ def test_a_sentinel_of_an_old_file_is_refused_before_anything_is_touched(low: Ad
     assert_moved(world, run(world), "program")
 
 
-def test_the_leader_stalls_between_its_trigger_and_the_hello() -> None:
+def test_other_sentinels_get_no_hello_while_leader_is_frozen() -> None:
     world = World(1)
 
     def stand_still() -> None:
@@ -122,7 +122,7 @@ def test_the_leader_stalls_between_its_trigger_and_the_hello() -> None:
     ],
     ids=["slow", "silent replica", "lost hello"],
 )
-def test_why_it_was_left_to_sentinel_is_told(fault: Fault, reason: str) -> None:
+def test_result_explains_why_promotion_was_left_to_sentinel(fault: Fault, reason: str) -> None:
     world = World(1)
     world.faults.append(fault)
     result = run(world)
@@ -134,7 +134,7 @@ def test_why_it_was_left_to_sentinel_is_told(fault: Fault, reason: str) -> None:
 
 @pytest.mark.parametrize("other", [L1, L2])
 @pytest.mark.parametrize("comes_back", [True, False], ids=["it comes back during the run", "it stays silent"])
-def test_another_stalls_while_it_is_told(other: Address, comes_back: bool) -> None:
+def test_non_leader_sentinel_freezing_during_hello_loses_no_writes(other: Address, comes_back: bool) -> None:
     world = World(1)
     world.faults.append(Fault("freeze", NEW_MASTER_HELLO, other, delay_s=8.0 if comes_back else 15.0))
     result = run(world)
@@ -163,7 +163,7 @@ def announced_by_name(*who_cannot: Address) -> World:
     return world
 
 
-def test_a_replica_with_an_announced_name() -> None:
+def test_hello_and_result_use_announced_hostname_of_new_master() -> None:
     world = announced_by_name()
     result = run(world)
     assert (result["outcome"], result["new_master"]["host"]) == ("switched", "replica.example")
@@ -172,7 +172,7 @@ def test_a_replica_with_an_announced_name() -> None:
     assert world.lost() == 0
 
 
-def test_a_name_that_one_of_them_cannot_resolve_is_told_as_left_to_do() -> None:
+def test_switchover_is_incomplete_if_one_sentinel_cannot_resolve_new_master() -> None:
     world = announced_by_name(L1)
     began_s = world.now_s
     result = run(world)
@@ -186,7 +186,7 @@ def test_a_name_that_one_of_them_cannot_resolve_is_told_as_left_to_do() -> None:
     assert world.lost() == 0
 
 
-def test_a_leader_that_cannot_resolve_a_name_keeps_the_others_waiting_until_they_fail_over_themselves() -> None:
+def test_switchover_is_slow_but_lossless_if_leader_cannot_resolve_new_master() -> None:
     world = announced_by_name(L0)
     result = run(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("switched", None, True)
@@ -215,7 +215,9 @@ def cut_off(world: World, address: Address) -> None:
 
 
 @pytest.mark.parametrize("hurt", [die, stand_still, cut_off])
-def test_two_of_five_do_not_answer(hurt: Callable[[World, Address], None]) -> None:
+def test_switchover_with_two_of_five_sentinels_unreachable_needs_min_sentinels(
+    hurt: Callable[[World, Address], None],
+) -> None:
     world = World(1, sentinels=FIVE, quorum=3)
     for address in FIVE[3:]:
         hurt(world, address)
@@ -230,7 +232,7 @@ def test_two_of_five_do_not_answer(hurt: Callable[[World, Address], None]) -> No
 
 
 @pytest.mark.parametrize("moment", ["before", "after"])
-def test_a_failover_of_another_master_shares_the_epochs(moment: str) -> None:
+def test_switchover_uses_correct_epoch_during_failover_of_another_master(moment: str) -> None:
     world = World(1)
     leader = world.sentinels[L0]
 
@@ -299,7 +301,7 @@ def rival_at(number: int, ours: Address, theirs: Address, seed: int = 1) -> Worl
 
 
 @pytest.mark.parametrize(("ours", "theirs"), [(R, R), (S, S), (R, S), (S, R)])
-def test_an_operators_failover_after_the_last_poll_yields_to_the_hello(ours: Address, theirs: Address) -> None:
+def test_hello_overrides_manual_failover_started_after_last_poll(ours: Address, theirs: Address) -> None:
     for number in range(LEADER_TOLD, OTHERS_TOLD + 1):
         world = rival_at(number, ours, theirs, seed=number)
         result = run(world)
@@ -312,7 +314,7 @@ def test_an_operators_failover_after_the_last_poll_yields_to_the_hello(ours: Add
 
 
 @pytest.mark.parametrize("ahead", [0, 1, 7])
-def test_the_epoch_is_taken_everywhere_before_anybody_hears_of_the_new_master(ahead: int) -> None:
+def test_all_sentinels_learn_new_epoch_before_new_master_is_announced(ahead: int) -> None:
     """This holds even if the leader has led failovers of other masters that no other Sentinel has heard of."""
     world = World(1)
     world.sentinels[L0].current_epoch += ahead
@@ -326,7 +328,7 @@ def test_the_epoch_is_taken_everywhere_before_anybody_hears_of_the_new_master(ah
 
 
 @pytest.mark.parametrize("preferred", [R, S])
-def test_an_operators_failover_between_the_polls_is_joined(preferred: Address) -> None:
+def test_switchover_joins_manual_failover_started_between_polls(preferred: Address) -> None:
     for number in range(LAST_POLL_BEFORE, LEADER_TOLD):
         world = rival_at(number, preferred, preferred, seed=number)
         result = run(world)
@@ -353,7 +355,7 @@ def stalled_after_the_demotion(meanwhile: Callable[[World], None]) -> World:
 
 
 @pytest.mark.parametrize("theirs", [R, S])
-def test_an_operators_failover_that_has_promoted_before_the_trigger_is_joined(theirs: Address) -> None:
+def test_switchover_joins_manual_failover_that_already_promoted_replica(theirs: Address) -> None:
     """The offset of the old master goes on, because it gets the writes of the new master. It has taken none itself."""
     world = stalled_after_the_demotion(partial(fail_over_to, theirs))
     result = run(world)
@@ -375,7 +377,7 @@ def give_back_for_a_moment(world: World) -> None:
 
 
 @pytest.mark.parametrize("meanwhile", [promote_by_hand, give_back_for_a_moment])
-def test_an_old_master_that_has_gone_on_in_another_way_stops_the_run(meanwhile: Callable[[World], None]) -> None:
+def test_unexplained_offset_growth_on_demoted_master_stops_switchover(meanwhile: Callable[[World], None]) -> None:
     world = stalled_after_the_demotion(meanwhile)
     result = run(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "promotion_in_doubt", None)
@@ -383,7 +385,7 @@ def test_an_old_master_that_has_gone_on_in_another_way_stops_the_run(meanwhile: 
     assert not world.sent(TRIGGER)
 
 
-def test_a_second_failover_to_another_replica_is_never_called_lossless() -> None:
+def test_writes_lost_to_concurrent_failover_are_never_reported_as_lossless() -> None:
     """The second failover makes another replica the master while R is one already. What clients wrote to R meanwhile is lost."""
     with_loss = 0
     for number in range(DEMOTED + 1, LEADER_TOLD):
@@ -397,7 +399,7 @@ def test_a_second_failover_to_another_replica_is_never_called_lossless() -> None
 
 
 @pytest.mark.parametrize("theirs", [R, S])
-def test_an_operators_failover_before_the_demotion_stops_ours(theirs: Address) -> None:
+def test_run_triggers_no_failover_if_manual_failover_starts_before_demotion(theirs: Address) -> None:
     for number in range(0, LAST_POLL_BEFORE, 3):
         world = rival_at(number, R, theirs)
         result = run(world)
@@ -417,7 +419,7 @@ def test_an_operators_failover_before_the_demotion_stops_ours(theirs: Address) -
         ("lose_after", "REPLICAOF", OM),
     ],
 )
-def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_fails(
+def test_master_replaced_by_manual_failover_is_demoted_despite_one_failed_command(
     kind: str, word: str, server: Address
 ) -> None:
     """Sentinel would leave two masters for ten seconds."""
@@ -429,7 +431,7 @@ def test_a_master_that_an_operator_has_replaced_is_demoted_although_one_message_
     assert (result["error"], masters(world), world.nodes[OM].rewritten_master) == ("rival_won", [S], S)
 
 
-def test_a_leader_that_has_died_in_its_failover_is_not_waited_for() -> None:
+def test_run_does_not_wait_for_dead_leader_of_concurrent_failover() -> None:
     world = rival_at(LAST_POLL_BEFORE - 3, R, S)
     dies = Fault("die_before", "SENTINEL MASTER", L1, skip=1)
     world.faults.append(Fault("run", "CLIENT UNPAUSE", OM, alone=True, action=lambda: world.faults.append(dies)))
@@ -440,7 +442,7 @@ def test_a_leader_that_has_died_in_its_failover_is_not_waited_for() -> None:
 
 @pytest.mark.parametrize("preferred", [R, S])
 @pytest.mark.parametrize("word", [PROMOTE, NEW_MASTER_HELLO])
-def test_a_late_hello_and_an_operators_failover(word: str, preferred: Address) -> None:
+def test_stalled_run_and_concurrent_failover_to_same_replica_lose_no_writes(word: str, preferred: Address) -> None:
     """The module stalls right before it promotes or tells the leader, until both leaders have gone on by themselves."""
     for delay_s in (0.06, 0.15, 0.4, 1.5):
         world = rival_at(DEMOTED + 1, preferred, preferred)
@@ -466,7 +468,7 @@ def two_leaders(seed: int = 1) -> World:
     return world
 
 
-def test_two_leaders_that_lead_each_others_replica_are_brought_together() -> None:
+def test_same_epoch_failovers_that_demote_each_others_master_are_reconciled() -> None:
     """Each leader has made the other one's choice a replica of its own. No node is a master, until Sentinel fails over again half a minute later."""
     world = two_leaders()
     result = run(world)
@@ -479,7 +481,7 @@ def test_two_leaders_that_lead_each_others_replica_are_brought_together() -> Non
     assert any(it[1] == R and "CONFIG REWRITE" in text(it[2][-1]) for it in world.exchanges[again:])
 
 
-def test_one_that_does_not_take_it_hears_it_from_the_others() -> None:
+def test_conflicting_failovers_are_reconciled_even_if_one_sentinel_denies_hello() -> None:
     world = two_leaders()
     world.faults.append(Fault("refuse", f"{TAKEN}{R.host},{R.port},4", L1, error="NOPERM no permission"))
     result = run(world)
@@ -487,7 +489,7 @@ def test_one_that_does_not_take_it_hears_it_from_the_others() -> None:
     assert_truthful(world, result)
 
 
-def test_of_two_leaders_the_only_master_is_kept() -> None:
+def test_reconciling_conflicting_failovers_keeps_only_remaining_master() -> None:
     """The other replica follows the only master by now, so the writes that it alone had are gone anyway."""
     world = two_leaders()
     world.faults.append(Fault("run", TAKEN, L2, action=lambda: world.promote(world.nodes[S])))
@@ -498,7 +500,7 @@ def test_of_two_leaders_the_only_master_is_kept() -> None:
     assert {node.master for node in world.nodes.values()} == {None, S}
 
 
-def test_from_the_only_master_that_is_no_target_the_run_moves_on_to_it() -> None:
+def test_run_switches_again_to_target_if_conflicting_failover_left_other_master() -> None:
     world = two_leaders()
     world.faults.append(Fault("run", TAKEN, L2, action=lambda: world.promote(world.nodes[S])))
     result = run(world, target=R)
@@ -507,7 +509,7 @@ def test_from_the_only_master_that_is_no_target_the_run_moves_on_to_it() -> None
     assert (result["new_master"], named(world), masters(world)) == (R.as_result(), {R}, [R])
 
 
-def test_one_that_is_led_away_in_that_moment_is_made_a_master_again() -> None:
+def test_master_demoted_while_reconciling_failovers_is_promoted_again() -> None:
     """Until it is told, a leader that has promoted still makes other nodes follow its own choice."""
     world = two_leaders()
 
@@ -523,7 +525,7 @@ def test_one_that_is_led_away_in_that_moment_is_made_a_master_again() -> None:
     assert_truthful(world, result)
 
 
-def test_a_node_that_does_not_answer_may_be_a_master_and_no_second_one_is_made() -> None:
+def test_reconciling_failovers_promotes_no_node_while_possible_master_is_unreachable() -> None:
     world = two_leaders()
 
     def hide() -> None:
@@ -537,7 +539,7 @@ def test_a_node_that_does_not_answer_may_be_a_master_and_no_second_one_is_made()
     assert masters(world) == [S]
 
 
-def test_a_node_that_sentinels_spell_in_two_ways_is_one() -> None:
+def test_reconciling_failovers_recognizes_one_node_under_two_addresses() -> None:
     world = two_leaders()
     announced = Address("10.9.9.3", 6379)
     world.announced[announced] = S
@@ -556,9 +558,7 @@ def assert_the_winner_decides_the_result(world: World, result: dict[str, Any]) -
 
 @pytest.mark.parametrize("late_s", [0.15, 0.3, 0.4])
 @pytest.mark.parametrize("seed", range(1, 9))
-def test_a_concurrent_failover_of_a_later_epoch_that_leads_each_to_the_other_leaves_a_master(
-    seed: int, late_s: float
-) -> None:
+def test_concurrent_failover_with_higher_epoch_ends_with_one_master(seed: int, late_s: float) -> None:
     world = rival_at(DEMOTED + 1, R, S, seed)
     world.sentinels[L1].current_epoch += 3
     world.faults.append(Fault("stall", TRIGGER, L0, delay_s=late_s))
@@ -567,7 +567,7 @@ def test_a_concurrent_failover_of_a_later_epoch_that_leads_each_to_the_other_lea
     assert_the_winner_decides_the_result(world, result)
 
 
-def test_a_lost_order_to_be_a_master_again_is_repeated() -> None:
+def test_lost_replicaof_no_one_is_retried_when_promoting_new_master_again() -> None:
     """The leaders close the connections of each node that they give an order."""
     world = World(1)
     lost = Fault("lose_before", PROMOTE, R, alone=True)
@@ -584,7 +584,7 @@ def test_a_lost_order_to_be_a_master_again_is_repeated() -> None:
     assert world.now_s - began_s < 5.0
 
 
-def test_a_node_that_cannot_be_made_a_master_again_is_left_to_do() -> None:
+def test_switchover_is_incomplete_if_demoted_new_master_cannot_be_promoted_again() -> None:
     world = two_leaders()
     refuse = Fault("refuse", PROMOTE, R, error="NOPERM no permission", times=999)
     world.faults.append(Fault("run", TAKEN, L2, action=lambda: world.faults.append(refuse)))
@@ -596,7 +596,7 @@ def test_a_node_that_cannot_be_made_a_master_again_is_left_to_do() -> None:
 
 @pytest.mark.parametrize("seed", range(1, 13))
 @pytest.mark.parametrize("late_s", [0.15, 0.4])
-def test_two_leaders_behind_a_host_that_stalls_end_with_one_master(late_s: float, seed: int) -> None:
+def test_conflicting_failovers_during_stalled_run_end_with_one_master(late_s: float, seed: int) -> None:
     """All Sentinels report the node that is the master in the end, whichever it is. They do so at once, not half a minute later."""
     world = rival_at(DEMOTED + 1, R, S, seed)
     world.sentinels[L0].current_epoch += 1
@@ -628,7 +628,7 @@ def stuck(world: World) -> None:
     ],
     ids=["silent", "not reached", "leads", "lost", "the old master is one"],
 )
-def test_two_leaders_that_cannot_be_brought_together_are_never_called_switched(
+def test_irreconcilable_failovers_report_sentinels_split_with_reason(
     trouble: Callable[[World], object], why: str
 ) -> None:
     """The result names the split, the reason why it stays, and what heals it."""
@@ -641,7 +641,7 @@ def test_two_leaders_that_cannot_be_brought_together_are_never_called_switched(
     assert result["remedy"]
 
 
-def test_where_the_old_master_was_not_demoted_first_nobody_is_told_otherwise() -> None:
+def test_plain_strategy_reports_conflicting_failovers_without_reconciling() -> None:
     """Nobody knows which of the two replicas has more."""
     world = World(2)
     world.nodes[OM].alive = False
@@ -661,9 +661,7 @@ def test_where_the_old_master_was_not_demoted_first_nobody_is_told_otherwise() -
 
 @pytest.mark.parametrize("delay_s", [0.2, 0.45, 0.52])
 @pytest.mark.parametrize("promotion", ["auto", "sentinel"])
-def test_an_operators_failover_by_a_sentinel_that_fell_silent_under_the_fence_is_not_met(
-    promotion: str, delay_s: float
-) -> None:
+def test_switchover_aborts_before_demotion_if_sentinel_becomes_unreachable(promotion: str, delay_s: float) -> None:
     """Nobody can see the operator's failover. Beside the module's own failover of the same epoch, it would make a second master."""
     world = World(2)
 
@@ -686,7 +684,7 @@ def test_an_operators_failover_by_a_sentinel_that_fell_silent_under_the_fence_is
 
 
 @pytest.mark.parametrize("seed", [0, 1, 4, 5])
-def test_a_replica_that_was_named_beside_one_that_is_finished_is_told(seed: int) -> None:
+def test_resumed_switchover_reports_second_master_promoted_by_manual_failover(seed: int) -> None:
     """The operator's failover has a lower epoch than the run's. Its Sentinel leads clients to another replica until it hears of the run's."""
     world = World(seed)
     world.faults.append(Fault("kill_after", "REPLICAOF 10.0.0.", OM))
@@ -710,7 +708,7 @@ def test_a_replica_that_was_named_beside_one_that_is_finished_is_told(seed: int)
 # A kill after a message leaves the servers as a kill before the next one does. So only one of the two is tried.
 
 
-def test_killed_at_any_message_it_recovers_alone() -> None:
+def test_deployment_recovers_unaided_without_loss_after_kill_at_any_command() -> None:
     for number in range(LENGTH):
         world = World(number)
         fault = Fault("kill_before", "", skip=number)
@@ -749,17 +747,17 @@ OTHER_FOLLOWS = message(PATTERN, "REPLICAOF 10.0.0.2 6379", S)
 
 
 @pytest.mark.parametrize("preferred", [R, S])
-def test_killed_at_any_message_and_run_again_it_is_finished(preferred: Address) -> None:
+def test_rerun_completes_switchover_killed_at_any_command(preferred: Address) -> None:
     for number in range(len(PATTERN.exchanges)):
         assert run_again_after_a_kill(number, preferred) <= 5.0, number
 
 
-def test_a_replica_that_a_killed_run_had_not_yet_told_is_told_by_the_next_at_once() -> None:
+def test_rerun_promptly_repoints_replica_missed_by_killed_run() -> None:
     assert run_again_after_a_kill(OTHER_FOLLOWS) <= 5.0
 
 
 @pytest.mark.parametrize(("rewrite_config", "saved"), [(True, R), (False, OM)])
-def test_a_kill_cannot_come_between_repointing_a_replica_and_saving_that(rewrite_config: bool, saved: Address) -> None:
+def test_kill_cannot_separate_repointing_replica_from_its_config_rewrite(rewrite_config: bool, saved: Address) -> None:
     """The next run would find nothing to repair, and cannot read the file."""
     world = World(1)
     world.faults.append(Fault("kill_after", f"REPLICAOF {R.host}", S))
@@ -786,7 +784,7 @@ def test_a_lost_reply_to_replicaof_is_noted_as_unconfirmed() -> None:
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_two_faults_anywhere(seed: int) -> None:
+def test_two_random_faults_cause_no_split_brain_or_data_loss(seed: int) -> None:
     """The faults are drawn at random, but they are the same in each run of the test."""
     world = World(seed)
     draw = world.random

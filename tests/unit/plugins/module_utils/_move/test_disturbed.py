@@ -27,7 +27,7 @@ TRIGGER = f"SENTINEL FAILOVER {NAME}"
 
 @pytest.mark.parametrize("modern", [True, False], ids=["7.0", "6.0"])
 @pytest.mark.parametrize("written_bytes", [0, 500])
-def test_a_second_master_that_nobody_names_becomes_a_replica_and_what_it_had_taken_is_said(
+def test_manually_promoted_second_master_is_demoted_and_lost_bytes_are_reported(
     written_bytes: int, modern: bool
 ) -> None:
     """Somebody has promoted a replica by hand, while the Sentinels learned that another one is the master."""
@@ -66,7 +66,7 @@ def without_replid(world: World, address: Address) -> None:
     world.nodes[address].linked, world.nodes[address].stuck = False, True
 
 
-def test_a_copy_that_does_not_come_in_time_is_named_as_left_to_do() -> None:
+def test_switchover_is_incomplete_if_full_resync_times_out() -> None:
     world = World(1)
     without_replid(world, S)
     result = run(world, timeout_s=8.0)
@@ -82,7 +82,7 @@ def test_a_copy_that_does_not_come_in_time_is_named_as_left_to_do() -> None:
 
 
 @pytest.mark.parametrize("when", ["before it is told", "while it gets its copy"])
-def test_a_replica_that_dies_before_it_has_its_copy_is_left_to_sentinel(when: str) -> None:
+def test_switchover_is_incomplete_if_replica_dies_before_full_resync_ends(when: str) -> None:
     world = World(1)
     without_replid(world, S)
     kind = "die_before" if when == "before it is told" else "die_after"
@@ -98,7 +98,7 @@ def test_a_replica_that_dies_before_it_has_its_copy_is_left_to_sentinel(when: st
 
 
 @pytest.mark.parametrize("deaf", [L0, L2], ids=["the first one", "another"])
-def test_a_sentinel_that_sends_no_events_is_named_and_does_not_stop_the_run(
+def test_failed_sentinel_subscription_is_noted_and_switchover_continues(
     deaf: Address, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     listen = FakePool.listen
@@ -121,7 +121,7 @@ def test_a_sentinel_that_sends_no_events_is_named_and_does_not_stop_the_run(
 @pytest.mark.parametrize(
     ("kind", "code"), [("refuse", "sentinel_not_permitted"), ("lose_before", "sentinel_unreachable")]
 )
-def test_a_failover_timeout_that_may_not_be_lowered_ends_it_before_anything_is_moved(kind, code) -> None:
+def test_coordinated_switchover_is_refused_if_failover_timeout_cannot_be_lowered(kind, code) -> None:
     world = World(1)
     for sentinel in world.sentinels.values():
         sentinel.coordinated = True
@@ -132,7 +132,7 @@ def test_a_failover_timeout_that_may_not_be_lowered_ends_it_before_anything_is_m
     assert [sentinel.failover_timeout_ms for sentinel in world.sentinels.values()] == [60_000] * 3
 
 
-def test_a_failover_timeout_that_is_low_already_is_left_as_it_is() -> None:
+def test_coordinated_switchover_keeps_already_low_failover_timeout() -> None:
     world = World(1)
     for sentinel in world.sentinels.values():
         sentinel.coordinated, sentinel.failover_timeout_ms = True, 9_000
@@ -144,7 +144,7 @@ def test_a_failover_timeout_that_is_low_already_is_left_as_it_is() -> None:
 
 
 @pytest.mark.parametrize("refused", [False, True], ids=["", "it refuses"])
-def test_a_new_master_that_a_second_failover_has_made_a_replica_is_made_a_master_again(refused: bool) -> None:
+def test_run_tries_to_promote_new_master_again_after_second_failover_demotes_it(refused: bool) -> None:
     """Two leaders chose two replicas, and each has made the other's choice a replica. All Sentinels agree on a master that takes no writes."""
     world = World(1)
 
@@ -167,7 +167,7 @@ def test_a_new_master_that_a_second_failover_has_made_a_replica_is_made_a_master
     assert world.lost() == 0
 
 
-def test_a_new_master_that_is_lost_right_after_it_was_made_one_again_has_its_file_left_to_do() -> None:
+def test_switchover_is_incomplete_if_config_rewrite_fails_after_second_promotion() -> None:
     world = World(1)
 
     def lead_each_to_the_other() -> None:
@@ -183,7 +183,7 @@ def test_a_new_master_that_is_lost_right_after_it_was_made_one_again_has_its_fil
 
 
 @pytest.mark.parametrize("answers", [True, False])
-def test_a_new_master_that_has_become_a_replica_is_left_alone_while_another_node_may_be_a_master(answers: bool) -> None:
+def test_demoted_new_master_is_not_promoted_again_while_another_master_may_exist(answers: bool) -> None:
     """The module may not reach the other master, and clients may write to it all the same."""
     world = World(1)
 
@@ -200,7 +200,7 @@ def test_a_new_master_that_has_become_a_replica_is_left_alone_while_another_node
     assert (result["lossless"], masters(world)) == (False, [S])
 
 
-def test_the_master_of_a_later_failover_is_left_a_replica_while_the_one_that_it_follows_does_not_answer() -> None:
+def test_target_of_later_failover_is_not_promoted_while_its_master_is_unreachable() -> None:
     """Every Sentinel reports S by now. Its leader has not promoted it, and clients of R go on writing."""
     world = World(1)
 
@@ -226,7 +226,7 @@ def mislead(world: World) -> None:
 
 
 @pytest.mark.parametrize("masters_are", ["R", "R and S", "none"])
-def test_sentinels_that_name_two_masters_only_at_the_end_are_brought_together(masters_are: str) -> None:
+def test_sentinels_that_disagree_late_in_switchover_are_reconciled(masters_are: str) -> None:
     world = World(1)
 
     def disturb() -> None:
@@ -244,7 +244,7 @@ def test_sentinels_that_name_two_masters_only_at_the_end_are_brought_together(ma
     assert {sentinel.named for sentinel in world.sentinels.values()} == set(masters(world)) == {R}
 
 
-def test_a_replica_that_no_leader_leads_any_more_is_told_of_the_master_that_was_kept() -> None:
+def test_replica_is_repointed_to_surviving_master_after_sentinels_are_reconciled() -> None:
     """Sentinels that were brought together have ended their failovers before every replica was told whom to follow."""
     third = Address("10.0.0.4", 6379)
     world = World(1, replicas=(R, S, third))
@@ -259,7 +259,7 @@ def test_a_replica_that_no_leader_leads_any_more_is_told_of_the_master_that_was_
     assert world.nodes[third].master == R
 
 
-def test_the_only_master_that_a_part_of_the_sentinels_names_at_the_end_is_kept() -> None:
+def test_late_sentinel_disagreement_is_resolved_in_favor_of_only_actual_master() -> None:
     world = World(1)
 
     def disturb() -> None:
@@ -275,7 +275,7 @@ def test_the_only_master_that_a_part_of_the_sentinels_names_at_the_end_is_kept()
     assert world.nodes[OM].master == S
 
 
-def test_sentinels_that_cannot_be_brought_together_at_the_end_are_told() -> None:
+def test_unresolvable_late_sentinel_disagreement_is_reported_as_sentinels_split() -> None:
     world = World(1)
 
     def disturb() -> None:
@@ -289,7 +289,7 @@ def test_sentinels_that_cannot_be_brought_together_at_the_end_are_told() -> None
     assert "not every Sentinel has read that epoch" in result["msg"]
 
 
-def test_a_failover_of_somebody_else_that_does_not_end_is_not_waited_for_for_ever(
+def test_wait_for_stuck_external_failover_times_out(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     world = World(1)
@@ -302,7 +302,7 @@ def test_a_failover_of_somebody_else_that_does_not_end_is_not_waited_for_for_eve
     assert not world.sent(TRIGGER)
 
 
-def test_a_failover_of_somebody_else_that_ends_without_a_move_moved_nothing() -> None:
+def test_run_aborts_unchanged_when_joined_failover_is_abandoned() -> None:
     world = World(1)
     world.start_failover(world.sentinels[L1])
 

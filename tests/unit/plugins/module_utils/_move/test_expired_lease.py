@@ -31,7 +31,7 @@ def stall_at_the_last_poll(world: World, times: int) -> None:
     world.faults.append(Fault("run", f"{PAUSE} 1250", OM, times=times, action=arm))
 
 
-def test_the_master_is_not_demoted_after_the_lease_but_fenced_again() -> None:
+def test_writes_are_paused_again_before_demotion_if_first_pause_expired() -> None:
     world = world_with_quick_copies()
     stall_at_the_last_poll(world, times=1)
     result = run(world)
@@ -42,7 +42,7 @@ def test_the_master_is_not_demoted_after_the_lease_but_fenced_again() -> None:
     assert_never_split(world)
 
 
-def test_if_the_second_attempt_chooses_another_replica_that_one_is_promoted() -> None:
+def test_retry_after_expired_pause_promotes_another_replica_if_first_choice_lags() -> None:
     world = World(1)
 
     def fall_behind() -> None:
@@ -55,7 +55,7 @@ def test_if_the_second_attempt_chooses_another_replica_that_one_is_promoted() ->
     assert_truthful(world, result)
 
 
-def test_a_host_that_is_too_slow_each_time_demotes_nothing() -> None:
+def test_switchover_aborts_without_demotion_if_pause_expires_on_every_attempt() -> None:
     world = world_with_quick_copies()
     stall_at_the_last_poll(world, times=9)
     result = run(world)
@@ -65,7 +65,7 @@ def test_a_host_that_is_too_slow_each_time_demotes_nothing() -> None:
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_a_host_that_is_too_far_for_the_lease_stops_no_write(check_mode: bool) -> None:
+def test_latency_too_high_for_write_pause_is_refused_before_pausing(check_mode: bool) -> None:
     world = World(1)
     world.latency_s = 0.3
     result = run(world, check_mode)
@@ -85,7 +85,7 @@ def answer_slowly(monkeypatch: pytest.MonkeyPatch, world: World, delay_s: float)
 
 
 @pytest.mark.parametrize("delay_s", [0.95, 2.5])
-def test_a_master_that_alone_is_too_slow_is_not_touched(monkeypatch: pytest.MonkeyPatch, delay_s: float) -> None:
+def test_consistently_slow_master_is_refused_without_changes(monkeypatch: pytest.MonkeyPatch, delay_s: float) -> None:
     world = World(1, bytes_per_s=100, down_after_ms=30_000)
     settings = [dict(node.settings) for node in world.nodes.values()]
     answer_slowly(monkeypatch, world, delay_s)
@@ -95,7 +95,7 @@ def test_a_master_that_alone_is_too_slow_is_not_touched(monkeypatch: pytest.Monk
     assert [node.settings for node in world.nodes.values()] == settings
 
 
-def test_one_slow_answer_of_the_master_is_no_distance(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_latency_check_ignores_single_slow_master_reply(monkeypatch: pytest.MonkeyPatch) -> None:
     world = World(1)
     slow = Fault("run", "INFO replication", OM, alone=True, action=lambda: setattr(world, "latency_s", 0.95))
     world.faults += [Fault("stall", "CKQUORUM", delay_s=PAST_THE_LEASE_S), slow]
@@ -103,14 +103,14 @@ def test_one_slow_answer_of_the_master_is_no_distance(monkeypatch: pytest.Monkey
     assert (run(world, target=R)["outcome"], slow.struck) == ("switched", 1)
 
 
-def test_a_few_slow_answers_are_no_distance() -> None:
+def test_latency_check_ignores_several_slow_replies_in_check_mode() -> None:
     world = World(1)
     slow = Fault("stall", "INFO replication", OM, alone=True, times=4, delay_s=PAST_THE_LEASE_S)
     world.faults += [Fault("stall", "CKQUORUM", delay_s=PAST_THE_LEASE_S), slow]
     assert (run(world, check_mode=True)["outcome"], slow.struck) == ("planned", 4)
 
 
-def test_a_lease_that_ends_while_the_transaction_is_opened_demotes_nothing() -> None:
+def test_pause_expiring_during_multi_postpones_demotion_to_next_attempt() -> None:
     world = world_with_quick_copies()
     # Without the second connection, the transaction is opened under the fence.
     no_spare = Fault("lose_before", "MULTI", OM)
@@ -122,7 +122,7 @@ def test_a_lease_that_ends_while_the_transaction_is_opened_demotes_nothing() -> 
     assert "fence_lifted" in kinds(result)
 
 
-def test_a_renewal_that_comes_after_the_lease_does_not_hide_the_break() -> None:
+def test_pause_expiry_is_detected_despite_late_renewal() -> None:
     world = world_with_quick_copies()
     world.nodes[R].delay_s = 0.6
     world.advance(1.0)
@@ -134,7 +134,7 @@ def test_a_renewal_that_comes_after_the_lease_does_not_hide_the_break() -> None:
     assert_truthful(world, result)
 
 
-def test_a_demotion_that_arrives_late_is_rolled_back_before_a_small_copy_comes() -> None:
+def test_late_demotion_is_rolled_back_before_full_resync_overwrites_writes() -> None:
     world = world_with_quick_copies(0.02)
     world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
     result = run(world)
@@ -143,7 +143,7 @@ def test_a_demotion_that_arrives_late_is_rolled_back_before_a_small_copy_comes()
     assert_truthful(world, result)
 
 
-def test_a_copy_that_came_before_the_roll_back_is_told_as_a_loss() -> None:
+def test_full_resync_before_rollback_is_reported_as_data_loss() -> None:
     world = world_with_quick_copies()
     world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
     result = run(world)
@@ -159,7 +159,7 @@ def test_a_copy_that_came_before_the_roll_back_is_told_as_a_loss() -> None:
         assert "Acknowledged writes may be lost." in page
 
 
-def test_a_master_that_does_not_say_what_it_has_kept_is_not_moved() -> None:
+def test_possible_loss_is_reported_if_master_is_unreachable_after_rollback() -> None:
     world = world_with_quick_copies(5.0)
     world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
     silence = Fault("hang_before", "INFO", OM, times=9)
@@ -169,7 +169,7 @@ def test_a_master_that_does_not_say_what_it_has_kept_is_not_moved() -> None:
     assert "not known whether" in result["msg"]
 
 
-def test_a_master_that_is_loading_the_copy_cannot_be_rolled_back_and_the_loss_is_told() -> None:
+def test_rollback_fails_and_reports_loss_if_master_is_loading_full_resync() -> None:
     world = world_with_quick_copies()
     world.faults.append(Fault("stall", DEMOTE, OM, delay_s=PAST_THE_LEASE_S))
     world.faults.append(Fault("refuse", "REPLICAOF NO ONE", OM, alone=True, error="LOADING Redis is loading"))
@@ -181,7 +181,7 @@ def test_a_master_that_is_loading_the_copy_cannot_be_rolled_back_and_the_loss_is
 
 
 @pytest.mark.parametrize(("fault", "promoted"), [("hang_after", False), ("kill_after", False), ("kill_after", True)])
-def test_the_offset_of_a_copy_is_not_taken_for_the_end_of_the_old_master(fault: str, promoted: bool) -> None:
+def test_equal_offsets_after_full_resync_are_not_taken_as_proof_of_no_loss(fault: str, promoted: bool) -> None:
     """No run has read the answer to the demotion. After the copy both nodes have the same offset."""
     world = world_with_quick_copies()
 

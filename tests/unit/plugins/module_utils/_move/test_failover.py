@@ -63,7 +63,7 @@ def test_a_healthy_deployment_is_switched_without_loss(seed: int, modern: bool) 
     assert world.lost() == 0
 
 
-def test_the_write_pause_is_what_the_model_measured() -> None:
+def test_reported_write_gap_matches_simulated_write_outage() -> None:
     world = World(3)
     result = run(world)
     assert result["write_gap_ms"] == pytest.approx(world.writes_refused_s * 1000, abs=10)
@@ -79,7 +79,7 @@ def test_the_named_target_is_promoted_and_the_priorities_are_restored(target: Ad
     assert_never_split(world)
 
 
-def test_check_mode_plans_and_sends_nothing_that_changes() -> None:
+def test_check_mode_plans_switchover_without_changing_servers() -> None:
     world = World(1)
     result = run(world, check_mode=True)
     assert (result["outcome"], result["changed"], result.get("failed", False)) == ("planned", True, False)
@@ -98,7 +98,7 @@ def test_the_target_that_is_master_already_is_left_alone() -> None:
     assert masters(world) == [OM]
 
 
-def test_a_master_that_stays_is_not_called_the_only_one_right_after_a_plain_failover() -> None:
+def test_no_op_run_warns_of_split_brain_right_after_sentinel_failover() -> None:
     """Sentinel leaves the old master writable for about ten seconds."""
     world = World(1)
     prefer(world, R)
@@ -109,7 +109,7 @@ def test_a_master_that_stays_is_not_called_the_only_one_right_after_a_plain_fail
     assert "warning: Two nodes take writes" in result["notes"][-1]
 
 
-def test_a_master_that_stays_and_does_not_answer_is_named() -> None:
+def test_no_op_run_warns_of_unreachable_master() -> None:
     world = World(1)
     world.nodes[OM].alive = False
     result = run(world, target=OM)
@@ -119,7 +119,7 @@ def test_a_master_that_stays_and_does_not_answer_is_named() -> None:
     )
 
 
-def test_promoted_by_sentinel_it_loses_nothing_either() -> None:
+def test_promotion_by_sentinel_is_lossless() -> None:
     world = World(5)
     result = run(world, promotion="sentinel")
     assert (result["outcome"], result["lossless"], result["promotion"]) == ("switched", True, "sentinel")
@@ -129,7 +129,7 @@ def test_promoted_by_sentinel_it_loses_nothing_either() -> None:
 
 
 @pytest.mark.parametrize("modern", [True, False], ids=["pause", "min_replicas"])
-def test_coordinated_lowers_failover_timeout_and_restores_it(modern: bool) -> None:
+def test_coordinated_strategy_lowers_and_restores_failover_timeout(modern: bool) -> None:
     world = World(1, modern=modern)
     for sentinel in world.sentinels.values():
         sentinel.coordinated = True
@@ -142,7 +142,7 @@ def test_coordinated_lowers_failover_timeout_and_restores_it(modern: bool) -> No
 
 
 @pytest.mark.parametrize("refused", [False, True])
-def test_a_failover_timeout_that_a_killed_run_left_lowered_is_restored_by_the_next(refused: bool) -> None:
+def test_rerun_restores_or_reports_failover_timeout_lowered_by_killed_run(refused: bool) -> None:
     world = World(1)
     for sentinel in world.sentinels.values():
         sentinel.coordinated = True
@@ -160,7 +160,7 @@ def test_a_failover_timeout_that_a_killed_run_left_lowered_is_restored_by_the_ne
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_a_caller_who_reaches_sentinels_only_is_told_that_it_was_switched(seed: int) -> None:
+def test_coordinated_switchover_succeeds_when_only_sentinels_are_reachable(seed: int) -> None:
     """After a coordinated failover, the Sentinels show what the nodes do."""
     world = World(seed)
     for sentinel in world.sentinels.values():
@@ -197,7 +197,7 @@ def failing_handover(reaches_master: bool) -> World:
 
 
 @pytest.mark.parametrize("reaches_master", [True, False])
-def test_a_failed_handover_is_aborted_if_the_master_is_seen_to_be_one(reaches_master: bool) -> None:
+def test_failed_coordinated_failover_is_reported_aborted_if_master_kept_role(reaches_master: bool) -> None:
     world = failing_handover(reaches_master)
     result = run(world, strategy="coordinated")
     assert (result["outcome"], result["error"], result["changed"]) == ("aborted", "trigger_refused", False)
@@ -205,7 +205,7 @@ def test_a_failed_handover_is_aborted_if_the_master_is_seen_to_be_one(reaches_ma
 
 
 @pytest.mark.parametrize("case", ["seen as a replica", "reported as a replica", "unheard", "no node answers"])
-def test_a_handover_that_may_have_left_no_master_says_so(case: str) -> None:
+def test_failed_coordinated_failover_is_reported_unknown_if_master_may_be_demoted(case: str) -> None:
     world = failing_handover(reaches_master=case == "seen as a replica")
     world.cut_off |= {R, S} if case == "no node answers" else set()
 
@@ -225,7 +225,7 @@ def test_a_handover_that_may_have_left_no_master_says_so(case: str) -> None:
     assert "nothing was moved" not in (result["msg"] + result["lossless_reason"]).lower()
 
 
-def test_a_failover_timeout_that_stays_lowered_is_named_where_nothing_was_moved() -> None:
+def test_aborted_run_reports_failover_timeout_left_lowered() -> None:
     world = World(1)
     for sentinel in world.sentinels.values():
         sentinel.coordinated = True
@@ -240,7 +240,7 @@ def test_a_failover_timeout_that_stays_lowered_is_named_where_nothing_was_moved(
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_a_replica_that_is_back_since_the_plan_was_made_has_to_catch_up_too(promotion: str) -> None:
+def test_switchover_is_lossless_when_dead_replica_returns_after_planning(promotion: str) -> None:
     """When the plan is made, every Sentinel sees S down. Right after that each of them could choose S instead of the target."""
     world = World(1)
     world.nodes[S].alive = False
@@ -259,7 +259,7 @@ def test_a_replica_that_is_back_since_the_plan_was_made_has_to_catch_up_too(prom
     assert world.lost() == 0
 
 
-def test_a_priority_that_stays_raised_is_named_where_nothing_was_moved() -> None:
+def test_cancelled_run_reports_replica_priority_left_overridden() -> None:
     world = World(1)
     cut: list[bool] = []
 
@@ -279,7 +279,7 @@ def test_a_priority_that_stays_raised_is_named_where_nothing_was_moved() -> None
     assert result["changed"]
 
 
-def test_a_priority_that_may_not_be_raised_is_not_said_to_be_changed() -> None:
+def test_denied_priority_override_is_not_reported_as_change() -> None:
     world = World(1)
     refused = Fault("refuse", "CONFIG SET replica-priority", S, skip=1, times=9, error="NOPERM none")
     world.faults.append(refused)
@@ -288,7 +288,7 @@ def test_a_priority_that_may_not_be_raised_is_not_said_to_be_changed() -> None:
     assert not any("set replica-priority back" in note for note in result["notes"])
 
 
-def test_plain_says_that_writes_may_be_lost() -> None:
+def test_plain_strategy_reports_possible_data_loss() -> None:
     world = World(1)
     result = run(world, strategy="plain", accept_loss=True)
     assert (result["changed"], result["lossless"]) == (True, False)
@@ -368,7 +368,7 @@ def faulty(step: str, kind: str, seed: int = 1) -> tuple[World, Fault]:
 
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.parametrize("step", STEPS)
-def test_one_fault_in_one_step(step: str, kind: str) -> None:
+def test_single_fault_in_any_step_causes_no_split_brain_or_avoidable_loss(step: str, kind: str) -> None:
     world, fault = faulty(step, kind)
     try:
         result = run(world, **STEPS[step].request)
@@ -392,7 +392,7 @@ def test_one_fault_in_one_step(step: str, kind: str) -> None:
         *("announce others", "follow", "rewrite", "disconnect", "kill", "trigger by sentinel", "steer", "unsteer"),
     ],
 )
-def test_the_next_run_finishes_what_a_killed_one_left(step: str, kind: str) -> None:
+def test_rerun_completes_switchover_killed_in_any_step(step: str, kind: str) -> None:
     world, _fault = faulty(step, kind)
     killed(world, **STEPS[step].request)
     world.advance(0.5)
@@ -406,7 +406,7 @@ def test_the_next_run_finishes_what_a_killed_one_left(step: str, kind: str) -> N
         assert node.settings["replica-priority"] == "100"
 
 
-def test_killed_between_demotion_and_trigger_sentinel_recovers_alone() -> None:
+def test_sentinel_recovers_unaided_if_run_is_killed_right_after_demotion() -> None:
     world, _fault = faulty("trigger", "kill_before")
     killed(world)
     assert masters(world) == []
@@ -417,7 +417,7 @@ def test_killed_between_demotion_and_trigger_sentinel_recovers_alone() -> None:
     assert world.lost() == 0
 
 
-def test_a_failover_that_somebody_else_began_is_joined() -> None:
+def test_run_joins_external_failover_already_in_progress() -> None:
     world = World(1)
     world.start_failover(world.sentinels[L1])
     result = run(world)
@@ -425,7 +425,7 @@ def test_a_failover_that_somebody_else_began_is_joined() -> None:
     assert not world.sent(TRIGGER)
 
 
-def test_a_run_that_joins_does_not_wait_its_whole_timeout_for_an_old_master_that_has_just_died() -> None:
+def test_joined_failover_stops_waiting_early_for_dead_old_master() -> None:
     world = World(1)
     world.start_failover(world.sentinels[L1])
     world.nodes[OM].alive = False
@@ -474,7 +474,9 @@ def test_a_run_that_joins_does_not_wait_its_whole_timeout_for_an_old_master_that
         ("lock", "refuse", "refused", None),
     ],
 )
-def test_outcome_of_a_fault(step: str, kind: str, outcome: str, error: str | None) -> None:
+def test_fault_in_step_gives_expected_outcome_and_error_code(
+    step: str, kind: str, outcome: str, error: str | None
+) -> None:
     world, fault = faulty(step, kind)
     if step == "lock":
         fault.error = "NOPERM this user has no permissions to run the 'client|setname' command"
@@ -489,14 +491,14 @@ def test_outcome_of_a_fault(step: str, kind: str, outcome: str, error: str | Non
 
 
 @pytest.mark.parametrize("kind", ["lose_after", "hang_after"])
-def test_a_trigger_whose_answer_was_lost_is_not_sent_again(kind: str) -> None:
+def test_sentinel_failover_is_not_resent_after_lost_reply(kind: str) -> None:
     world, _fault = faulty("trigger", kind)
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", True)
     assert len(world.sent(TRIGGER)) == 1
 
 
-def test_no_sentinel_takes_the_trigger_and_the_old_master_is_given_back() -> None:
+def test_demotion_is_rolled_back_if_every_sentinel_refuses_failover() -> None:
     world = World(1)
     world.faults.append(Fault("refuse", TRIGGER, times=9, error="NOGOODSLAVE No suitable replica to promote"))
     result = run(world)
@@ -508,7 +510,7 @@ def test_no_sentinel_takes_the_trigger_and_the_old_master_is_given_back() -> Non
     assert world.lost() == 0
 
 
-def test_the_first_sentinel_given_leads_where_no_other_takes_it() -> None:
+def test_first_sentinel_leads_when_other_sentinels_would_refuse_failover() -> None:
     world = World(1)
     world.faults += [Fault("refuse", TRIGGER, server, times=9, error="NOGOODSLAVE none") for server in (L1, L2)]
     result = run(world)
@@ -521,7 +523,7 @@ AFTER_THE_TRIGGER = pytest.mark.parametrize(
 
 
 @AFTER_THE_TRIGGER
-def test_a_leader_that_dies_after_its_answer(after_s: float, promotion: str) -> None:
+def test_leader_dying_after_accepting_failover_loses_no_writes(after_s: float, promotion: str) -> None:
     """The leader dies before it has ordered the promotion or has told the others. Only if it had ordered none, another Sentinel is told to lead."""
     world = World(1)
     died: list[Address] = []
@@ -547,7 +549,7 @@ def test_a_leader_that_dies_after_its_answer(after_s: float, promotion: str) -> 
 
 
 @AFTER_THE_TRIGGER
-def test_a_leader_that_we_lose_goes_on(after_s: float, promotion: str) -> None:
+def test_no_second_failover_is_triggered_when_leader_becomes_unreachable(after_s: float, promotion: str) -> None:
     """Some Sentinels may know already that R is the master. If one of them were triggered, it would move the master away from R."""
     world = World(1)
     lose_when_told(world, lambda leader: (leader,), after_s)
@@ -560,7 +562,7 @@ def test_a_leader_that_we_lose_goes_on(after_s: float, promotion: str) -> None:
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_a_replica_that_we_lose_is_a_master_where_its_leader_says_so(promotion: str) -> None:
+def test_sentinel_confirms_promotion_when_target_becomes_unreachable(promotion: str) -> None:
     world = World(1)
     world.faults.append(Fault("run", TRIGGER, action=lambda: world.cut_off.add(R)))
     result = run(world, promotion=promotion)
@@ -573,7 +575,7 @@ def test_a_replica_that_we_lose_is_a_master_where_its_leader_says_so(promotion: 
 @pytest.mark.parametrize(
     ("after_s", "promotion"), [(0.0, "program"), (0.001, "sentinel"), (0.3, "sentinel"), (0.6, "sentinel")]
 )
-def test_a_host_with_leader_and_replica_that_we_lose_is_not_robbed_of_the_master(
+def test_no_second_failover_is_triggered_when_leader_and_target_become_unreachable(
     after_s: float, promotion: str
 ) -> None:
     """The other Sentinels report R as soon as the leader has told them. If one of them were triggered, it would move the master away from R."""
@@ -599,7 +601,7 @@ def lose_when_told(world: World, whom: Callable[[Address], tuple[Address, ...]],
     world.faults += [Fault("run", TRIGGER, leader, action=lose(leader)) for leader in (L0, L1, L2)]
 
 
-def test_a_failover_that_begins_while_a_replica_does_not_catch_up_leaves_one_master() -> None:
+def test_concurrent_failover_during_stalled_catch_up_leaves_one_master() -> None:
     world = World(1)
 
     def stick() -> None:
@@ -612,7 +614,7 @@ def test_a_failover_that_begins_while_a_replica_does_not_catch_up_leaves_one_mas
     assert len(masters(world)) == 1
 
 
-def test_the_master_is_not_demoted_while_another_replica_that_sentinel_may_choose_is_behind() -> None:
+def test_master_is_not_demoted_while_any_promotable_replica_lags() -> None:
     world = World(1)
 
     def fall_behind() -> None:
@@ -628,7 +630,7 @@ def test_the_master_is_not_demoted_while_another_replica_that_sentinel_may_choos
     assert not world.sent(DEMOTE)
 
 
-def test_a_save_does_not_hide_what_a_script_writes_behind_the_fence() -> None:
+def test_script_write_bypassing_fence_is_detected_despite_rdb_save() -> None:
     """The save resets the counter of changes, so it is 0 both before and after the write."""
     world = World(1, modern=False)
     world.bytes_per_s = 0
@@ -646,7 +648,7 @@ def test_a_save_does_not_hide_what_a_script_writes_behind_the_fence() -> None:
     assert any(line["kind"] == "rolled_back" for line in result["timeline"])
 
 
-def test_a_replica_that_does_not_catch_up_under_the_fence() -> None:
+def test_catch_up_timeout_aborts_switchover_and_resumes_writes() -> None:
     world = World(1)
 
     def stick() -> None:
@@ -672,7 +674,7 @@ def test_a_target_that_lags_is_refused_before_writes_stop() -> None:
 
 
 @pytest.mark.parametrize("promotion", ["auto", "sentinel"])
-def test_a_replica_that_nobody_asked_for_and_that_does_not_keep_up_makes_way_for_another(promotion: str) -> None:
+def test_lagging_auto_selected_replica_is_replaced_by_another(promotion: str) -> None:
     """It looks fit at first, as a replica does on which somebody has just paused writes."""
     world = World(1)
     world.nodes[R].delay_s = 2.0
@@ -684,7 +686,7 @@ def test_a_replica_that_nobody_asked_for_and_that_does_not_keep_up_makes_way_for
     assert world.lost() == 0
 
 
-def test_a_sentinel_that_dies_while_priorities_are_awaited_is_named() -> None:
+def test_refusal_names_sentinel_that_dies_during_priority_override() -> None:
     """The run waits until every Sentinel shows that it would not choose the replica that lags."""
     world = World(1)
     world.nodes[S].delay_s = 3.0
@@ -696,7 +698,7 @@ def test_a_sentinel_that_dies_while_priorities_are_awaited_is_named() -> None:
     assert str(L2) in result["msg"]
 
 
-def test_where_no_replica_keeps_up_the_best_one_is_named() -> None:
+def test_refusal_names_best_replica_when_all_replicas_lag() -> None:
     world = World(1)
     world.nodes[R].delay_s = world.nodes[S].delay_s = 2.0
     result = run(world, catch_up_timeout_s=0.5)
@@ -705,7 +707,7 @@ def test_where_no_replica_keeps_up_the_best_one_is_named() -> None:
     assert world.writes_refused_s == 0
 
 
-def test_a_candidate_that_lags_is_overridden_and_not_waited_for() -> None:
+def test_switchover_does_not_wait_for_lagging_non_target_replica() -> None:
     world = World(1)
     world.nodes[S].delay_s = 3.0
     result = run(world, target=R)
@@ -715,7 +717,7 @@ def test_a_candidate_that_lags_is_overridden_and_not_waited_for() -> None:
     assert world.lost() == 0
 
 
-def test_what_was_written_after_a_lease_that_ended_unnoticed_is_not_lost() -> None:
+def test_writes_after_unnoticed_pause_expiry_are_not_lost() -> None:
     """The module stalls between the fence and the demotion until the lease is over."""
     world = World(1)
     world.faults.append(Fault("stall", DEMOTE, OM, delay_s=2.0))
@@ -725,7 +727,7 @@ def test_what_was_written_after_a_lease_that_ended_unnoticed_is_not_lost() -> No
 
 
 @pytest.mark.parametrize("times", [1, 9])
-def test_late_writes_that_the_replica_does_not_get_are_given_back(times: int) -> None:
+def test_demotion_is_rolled_back_if_replica_lacks_late_writes(times: int) -> None:
     world = World(1)
 
     def fall_behind() -> None:
@@ -746,7 +748,7 @@ def test_late_writes_that_the_replica_does_not_get_are_given_back(times: int) ->
     assert world.lost() == 0
 
 
-def test_a_replica_that_falls_silent_at_the_demotion_is_called_unreachable_and_not_late() -> None:
+def test_target_cut_off_at_demotion_is_reported_unreachable_not_lagging() -> None:
     world = World(1)
 
     def lose() -> None:
@@ -761,7 +763,7 @@ def test_a_replica_that_falls_silent_at_the_demotion_is_called_unreachable_and_n
     assert world.lost() == 0
 
 
-def test_a_ping_between_fence_and_demotion_is_not_taken_for_a_write() -> None:
+def test_replication_ping_during_write_pause_causes_no_rollback() -> None:
     world = World(1)
     om = world.nodes[OM]
     world.faults.append(Fault("run", DEMOTE, OM, action=lambda: om.set_offset(om.offset + 14)))
@@ -771,7 +773,7 @@ def test_a_ping_between_fence_and_demotion_is_not_taken_for_a_write() -> None:
 
 
 @pytest.mark.parametrize("times", [1, 9])
-def test_what_a_script_writes_behind_the_fence_of_6_0_is_not_lost(times: int) -> None:
+def test_script_write_bypassing_redis_6_0_fence_is_preserved_by_rollback(times: int) -> None:
     """On 6.0, min-replicas-to-write does not refuse EVAL, so its write is acknowledged. And a master of 6.0 drops its replicas when it is demoted."""
     world = World(1, modern=False)
     om = world.nodes[OM]
@@ -795,7 +797,7 @@ def test_what_a_script_writes_behind_the_fence_of_6_0_is_not_lost(times: int) ->
     [("SENTINEL MASTER ", L2, 2, False), (DEMOTE, OM, 0, True)],
     ids=["before the last look", "right before the demotion"],
 )
-def test_what_a_script_writes_behind_the_fence_is_not_lost_through_another_replica(
+def test_script_write_bypassing_fence_survives_promotion_of_slower_replica(
     word: str, server: Address, skip: int, rolled_back: bool
 ) -> None:
     """R gets the write at once. S, which Sentinel promotes, gets it later, and a master of 6.0 drops its replicas when it is demoted."""
@@ -819,7 +821,7 @@ def test_what_a_script_writes_behind_the_fence_is_not_lost_through_another_repli
     assert world.lost() == 0
 
 
-def test_a_ping_behind_the_fence_of_6_0_is_not_taken_for_a_write() -> None:
+def test_replication_ping_during_redis_6_0_fence_causes_no_rollback() -> None:
     world = World(1, modern=False)
     om = world.nodes[OM]
     world.faults.append(Fault("run", DEMOTE, OM, action=lambda: om.set_offset(om.offset + 14)))
@@ -842,7 +844,7 @@ def before_the_fence(world: World, step: str, action: Callable[[], None]) -> Non
 
 
 @pytest.mark.parametrize("step", BEFORE_THE_FENCE)
-def test_a_failover_by_sentinel_in_the_middle_stops_ours_before_writes_stop(step: str) -> None:
+def test_switchover_is_refused_if_sentinel_failover_starts_before_write_pause(step: str) -> None:
     world = World(1)
     before_the_fence(world, step, lambda: world.start_failover(world.sentinels[L0]))
     result = run(world)
@@ -851,7 +853,7 @@ def test_a_failover_by_sentinel_in_the_middle_stops_ours_before_writes_stop(step
     assert not world.sent(TRIGGER)
 
 
-def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_master() -> None:
+def test_sentinel_failover_during_write_pause_leaves_no_second_master() -> None:
     """Sentinel would leave the old master writable until it demotes it."""
     world = World(1)
     world.faults.append(Fault("run", PAUSE, OM, action=lambda: world.start_failover(world.sentinels[L1])))
@@ -865,7 +867,7 @@ def test_a_failover_by_sentinel_that_begins_under_the_fence_leaves_no_second_mas
     assert {node.settings["replica-priority"] for node in world.nodes.values()} == {"100"}
 
 
-def test_an_election_that_begins_under_the_fence_and_is_lost_lets_writes_resume() -> None:
+def test_failed_sentinel_election_during_pause_aborts_switchover_and_resumes_writes() -> None:
     world = World(1, quorum=1)
 
     def begin_an_election() -> None:
@@ -881,7 +883,7 @@ def test_an_election_that_begins_under_the_fence_and_is_lost_lets_writes_resume(
     assert world.writes_refused_s < 0.1
 
 
-def test_tilt_right_before_the_fence() -> None:
+def test_switchover_is_refused_if_tilt_begins_just_before_write_pause() -> None:
     world = World(1)
     before_the_fence(world, "recheck", lambda: setattr(world.sentinels[L0], "tilt", True))
     result = run(world)
@@ -889,7 +891,7 @@ def test_tilt_right_before_the_fence() -> None:
     assert world.writes_refused_s == 0
 
 
-def test_two_runs_do_not_meet() -> None:
+def test_switchover_is_refused_while_another_run_holds_lock() -> None:
     world = World(1)
     world.nodes[OM].strangers.append((3, LOCK_NAME))
     result = run(world)
@@ -899,13 +901,13 @@ def test_two_runs_do_not_meet() -> None:
     assert not world.sent(PAUSE)
 
 
-def test_a_run_that_came_later_yields_to_ours() -> None:
+def test_earlier_run_wins_lock_over_later_run() -> None:
     world = World(1)
     world.nodes[OM].strangers.append((10**6, LOCK_NAME))
     assert run(world)["outcome"] == "switched"
 
 
-def test_asked_to_end_it_stops_before_the_fence() -> None:
+def test_cancelled_run_stops_before_pausing_writes() -> None:
     world = World(1)
     clock = FakeClock(world)
     result = fail_over(Run(FakePool(world), Request(NAME, target=R), clock, Timeline(clock), lambda: True))
@@ -924,7 +926,7 @@ def with_master_called_dead() -> World:
     return world
 
 
-def test_a_dead_master_is_moved_plainly_and_the_loss_is_not_denied() -> None:
+def test_dead_master_gets_plain_failover_not_reported_as_lossless() -> None:
     world = with_master_called_dead()
     result = run(world)
     assert (result["strategy"], result["lossless"]) == ("plain", False)
@@ -933,7 +935,7 @@ def test_a_dead_master_is_moved_plainly_and_the_loss_is_not_denied() -> None:
 
 
 @pytest.mark.parametrize("leftover", ["steering", "fence"])
-def test_what_a_killed_run_left_is_restored(leftover: str) -> None:
+def test_rerun_restores_priority_and_min_replicas_left_by_killed_run(leftover: str) -> None:
     world = World(1)
     if leftover == "steering":
         world.nodes[S].settings["replica-priority"] = "1000000100"
@@ -951,7 +953,7 @@ def test_what_a_killed_run_left_is_restored(leftover: str) -> None:
 # ---- cases that the model has found --------------------------------------------------------------------------------
 
 
-def test_a_finished_run_promotes_the_replica_that_the_killed_one_had_chosen() -> None:
+def test_rerun_promotes_target_of_killed_run_over_preferred_lagging_replica() -> None:
     """If the priorities were restored before the trigger, Sentinel could choose a replica that lags, and lose acknowledged writes."""
     world = World(1, priorities={R: 50, S: 100})
     world.nodes[R].stuck = True
@@ -966,7 +968,7 @@ def test_a_finished_run_promotes_the_replica_that_the_killed_one_had_chosen() ->
     assert (result["new_master"], result["lossless"]) == (S.as_result(), True)
 
 
-def test_of_equal_priorities_the_finished_run_promotes_the_one_that_was_chosen() -> None:
+def test_rerun_promotes_target_of_killed_run_when_priorities_are_equal() -> None:
     world, _fault = faulty("trigger", "kill_before")
     killed(world)
     result = run(world)
@@ -976,7 +978,7 @@ def test_of_equal_priorities_the_finished_run_promotes_the_one_that_was_chosen()
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_an_override_left_on_the_replica_to_promote_is_off_before_the_trigger(seed: int) -> None:
+def test_leftover_priority_override_does_not_prevent_promotion_of_best_replica(seed: int) -> None:
     """If the priority of R is restored, but the leader has not seen that yet, Sentinel promotes the other replica."""
     world = World(seed, priorities={R: 1_000_000_100, S: 200})
     for sentinel in world.sentinels.values():
@@ -985,7 +987,7 @@ def test_an_override_left_on_the_replica_to_promote_is_off_before_the_trigger(se
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", R.as_result(), True)
 
 
-def test_the_old_master_is_not_given_back_while_a_lost_trigger_may_still_take_effect() -> None:
+def test_failover_command_pending_on_frozen_sentinel_causes_no_split_brain() -> None:
     """The leader stalls for 8 s with the trigger in its socket, and no other Sentinel takes it."""
     world = World(1)
     world.faults.append(Fault("freeze", TRIGGER, delay_s=8.0))
@@ -997,7 +999,7 @@ def test_the_old_master_is_not_given_back_while_a_lost_trigger_may_still_take_ef
 
 
 @pytest.mark.parametrize("kind", ["refuse", "hang_before", "die_before"])
-def test_a_master_that_cannot_be_asked_in_the_probe_ends_in_a_result(kind: str) -> None:
+def test_master_failing_during_probe_is_refused_as_node_unreachable(kind: str) -> None:
     world = World(1)
     world.faults.append(Fault(kind, "INFO replication", OM, alone=True))
     result = run(world)
@@ -1005,7 +1007,7 @@ def test_a_master_that_cannot_be_asked_in_the_probe_ends_in_a_result(kind: str) 
 
 
 @pytest.mark.parametrize("kind", ["refuse", "lose_before", "hang_before"])
-def test_a_fence_that_cannot_be_lifted_ends_in_a_result(kind: str) -> None:
+def test_timeline_reports_pause_expiry_when_client_unpause_fails(kind: str) -> None:
     world = World(1)
     began_s = world.now_s
     stuck = Fault("run", PAUSE, OM, action=lambda: setattr(world.nodes[R], "stuck", True))
@@ -1018,7 +1020,7 @@ def test_a_fence_that_cannot_be_lifted_ends_in_a_result(kind: str) -> None:
     assert_truthful(world, result)
 
 
-def test_a_run_that_stopped_writes_is_not_called_refused() -> None:
+def test_failure_after_pausing_writes_is_reported_as_aborted_not_refused() -> None:
     """R dies at the demotion. OM is made a master again, and the next attempt ends because R does not answer."""
     world = World(1)
     world.faults.append(Fault("run", DEMOTE, OM, action=lambda: setattr(world.nodes[R], "alive", False)))
@@ -1029,7 +1031,7 @@ def test_a_run_that_stopped_writes_is_not_called_refused() -> None:
     assert "is steered" not in result["msg"], "R is down; steering has nothing to do with it"
 
 
-def test_a_repair_that_fails_is_not_called_a_move() -> None:
+def test_failed_repair_is_reported_as_refused_without_change() -> None:
     world = World(1)
     world.nodes[S].settings["replica-priority"] = "1000000100"
     world.faults.append(Fault("refuse", "CONFIG SET replica-priority 100", S, skip=1, times=9))
@@ -1039,7 +1041,7 @@ def test_a_repair_that_fails_is_not_called_a_move() -> None:
 
 
 @pytest.mark.parametrize("down_after_ms", [1000, 2000, 5000, 20000])
-def test_no_pause_is_asked_for_beyond_half_of_down_after(down_after_ms: int) -> None:
+def test_write_pause_never_exceeds_half_of_down_after_milliseconds(down_after_ms: int) -> None:
     """If the module is killed after its last renewal, Sentinel must not take the pause that is left for a dead master."""
     world = World(1, down_after_ms=down_after_ms)
 
@@ -1061,7 +1063,7 @@ def test_no_pause_is_asked_for_beyond_half_of_down_after(down_after_ms: int) -> 
     assert max(asked_until_s) - fenced_at_s[0] <= down_after_ms / 2000 + 0.002
 
 
-def test_a_lock_that_was_lost_with_its_connection_is_checked_anew() -> None:
+def test_switchover_is_refused_if_another_run_takes_lock_after_disconnect() -> None:
     """The server closes the connection that holds the lock, and another run takes the lock meanwhile. That run goes on, so this one must not."""
     world = World(1)
     old = world.nodes[OM]
@@ -1081,7 +1083,7 @@ def test_a_lock_that_was_lost_with_its_connection_is_checked_anew() -> None:
 @pytest.mark.parametrize(
     ("lost", "error"), [(L0, "sentinels_missing"), (L2, "sentinels_missing"), (R, "node_unreachable")]
 )
-def test_what_stops_answering_before_the_fence_costs_no_writes(lost: Address, error: str) -> None:
+def test_server_unreachable_at_final_check_stops_run_before_write_pause(lost: Address, error: str) -> None:
     world = World(1)
     before_the_fence(world, "recheck", lambda: world.cut_off.add(lost))
     result = run(world)
@@ -1091,7 +1093,7 @@ def test_what_stops_answering_before_the_fence_costs_no_writes(lost: Address, er
     assert world.nodes[S].settings["replica-priority"] == "100"
 
 
-def test_a_sentinel_that_the_caller_can_do_without_may_stop_answering() -> None:
+def test_switchover_stays_lossless_when_sentinel_beyond_min_sentinels_drops_out() -> None:
     world = World(1)
     before_the_fence(world, "probe", lambda: world.cut_off.add(L0))
     result = run(world, min_sentinels=2)
@@ -1099,7 +1101,7 @@ def test_a_sentinel_that_the_caller_can_do_without_may_stop_answering() -> None:
     assert world.lost() == 0
 
 
-def test_a_plain_failover_yields_to_one_that_began_meanwhile() -> None:
+def test_plain_failover_is_refused_if_another_failover_starts_first() -> None:
     """A leader that reports the new master already would take a later trigger as an order to move away from it, though it is healthy."""
     world = with_master_called_dead()
     world.faults.append(
@@ -1110,7 +1112,7 @@ def test_a_plain_failover_yields_to_one_that_began_meanwhile() -> None:
     assert not world.sent(TRIGGER)
 
 
-def test_a_killed_run_that_left_writes_behind_is_undone_and_not_finished() -> None:
+def test_rerun_rolls_back_killed_switchover_if_target_lacks_writes() -> None:
     world = World(1)
     om = world.nodes[OM]
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -1129,7 +1131,7 @@ def test_a_killed_run_that_left_writes_behind_is_undone_and_not_finished() -> No
     assert world.lost() == 0
 
 
-def test_an_override_stands_as_long_as_the_demotion_may() -> None:
+def test_priority_override_is_kept_while_demotion_outcome_is_unknown() -> None:
     """Sentinel heals this by itself. Without the raised priority number it could choose another replica than the one that has everything."""
     world = World(1)
     world.faults += [
@@ -1150,7 +1152,7 @@ def test_an_override_stands_as_long_as_the_demotion_may() -> None:
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_a_master_that_nobody_names_yields_to_the_one_that_sentinel_chooses(seed: int) -> None:
+def test_master_unknown_to_sentinels_is_demoted_in_favor_of_sentinel_choice(seed: int) -> None:
     """If the run took that master for the new one, it would demote the one that every Sentinel reports."""
     world = World(seed, priorities={R: 100, S: 50}, proxy=False)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -1167,7 +1169,7 @@ def test_a_master_that_nobody_names_yields_to_the_one_that_sentinel_chooses(seed
     assert world.lost() == 0
 
 
-def test_the_old_master_is_not_given_back_once_a_sentinel_names_another() -> None:
+def test_no_rollback_once_sentinel_reports_another_master() -> None:
     """Every trigger is refused. Between the last poll and the end of the run, an operator's failover has begun and ended."""
     world = World(1, priorities={R: 100, S: 50})
 
@@ -1189,7 +1191,7 @@ def test_the_old_master_is_not_given_back_once_a_sentinel_names_another() -> Non
     assert world.lost() == 0
 
 
-def test_priorities_are_restored_where_a_run_ends_in_doubt_after_the_move() -> None:
+def test_priorities_are_restored_on_unknown_outcome_after_promotion() -> None:
     """Split Sentinels stop the next run, too, before it could restore the priorities."""
     world = World(1)
     clock = FakeClock(world)
@@ -1208,7 +1210,7 @@ def test_priorities_are_restored_where_a_run_ends_in_doubt_after_the_move() -> N
     assert world.nodes[S].settings["replica-priority"] == world.nodes[S].rewritten["replica-priority"] == "100"
 
 
-def test_clients_of_the_old_master_do_not_wait_for_a_replica_that_needs_a_copy_of_everything() -> None:
+def test_old_master_clients_are_disconnected_before_full_resync_of_replica() -> None:
     """Some clients stay at the old master, which refuses them, until their connection is closed. The full synchronization may take minutes."""
     world = World(1)
     straggler = world.nodes[S]
@@ -1221,7 +1223,7 @@ def test_clients_of_the_old_master_do_not_wait_for_a_replica_that_needs_a_copy_o
     assert sent == [OM, S]
 
 
-def test_all_replicas_together_are_waited_for_no_longer_than_timeout() -> None:
+def test_waits_for_all_replicas_share_one_timeout() -> None:
     """Replicas get their full synchronization one after the other. If each of the four had the whole timeout, it would take five times as long."""
     slow = (S, S2, Address("10.0.0.5", 6379), Address("10.0.0.6", 6379))
     world = World(1, replicas=(R, *slow))
@@ -1259,7 +1261,7 @@ def strangers_come(world: World, master: Address | None) -> None:
 
 
 @pytest.mark.parametrize("theirs", [None, Address("10.9.9.9", 6379)], ids=["a master", "a replica of theirs"])
-def test_a_server_of_another_deployment_that_comes_up_at_a_dead_replicas_address_is_told_nothing(
+def test_foreign_server_at_address_of_dead_replica_is_not_reconfigured(
     theirs: Address | None,
 ) -> None:
     """The address was given to somebody else. If that server was made a replica of this master, its data would be thrown away."""
@@ -1274,7 +1276,7 @@ def test_a_server_of_another_deployment_that_comes_up_at_a_dead_replicas_address
     assert any(str(S) in note for note in result["notes"])
 
 
-def test_a_master_that_a_sentinel_names_by_now_is_not_made_a_replica() -> None:
+def test_master_promoted_by_later_failover_is_not_demoted() -> None:
     """This host stalls after the hello and before the replicas are told. Meanwhile an operator fails over again."""
     world = World(1, priorities={R: 100, S: 50})
 
@@ -1290,7 +1292,7 @@ def test_a_master_that_a_sentinel_names_by_now_is_not_made_a_replica() -> None:
     assert (result["outcome"], result["error"]) == ("incomplete", "moved_on")
 
 
-def test_nobody_is_told_to_follow_a_master_that_was_moved_on_while_a_replica_got_its_copy() -> None:
+def test_repointing_replicas_stops_if_later_failover_replaces_new_master() -> None:
     """What the run knows of the next replica is minutes old by then."""
     world = World(1, replicas=(R, S, S2), priorities={R: 100, S: 200, S2: 50})
     for address in (S, S2):
@@ -1309,7 +1311,7 @@ def test_nobody_is_told_to_follow_a_master_that_was_moved_on_while_a_replica_got
     assert (result["outcome"], result["error"]) == ("incomplete", "moved_on")
 
 
-def test_no_copy_is_waited_for_from_a_new_master_that_another_failover_has_made_a_replica() -> None:
+def test_run_does_not_wait_for_resync_from_new_master_demoted_by_another_failover() -> None:
     """Two leaders have made each of two replicas follow the other. No copy can come, and no node takes writes."""
     world = World(1)
 
@@ -1324,7 +1326,7 @@ def test_no_copy_is_waited_for_from_a_new_master_that_another_failover_has_made_
     assert world.writes_refused_s < 1
 
 
-def test_no_copy_is_waited_for_on_a_replica_that_sentinel_has_promoted_meanwhile() -> None:
+def test_run_does_not_wait_for_resync_of_replica_promoted_meanwhile() -> None:
     world = World(1)
     world.nodes[S].data = [("history-of-its-own", 5.0)]
     world.nodes[S].linked, world.nodes[S].stuck = False, True
@@ -1353,13 +1355,13 @@ def moved_on_to_s(then: Callable[[World], object]) -> World:
     return world
 
 
-def test_a_replaced_master_that_is_silent_for_a_moment_is_still_demoted() -> None:
+def test_master_replaced_by_later_failover_is_demoted_despite_brief_timeout() -> None:
     world = moved_on_to_s(lambda it: it.faults.append(Fault("hang_before", "ROLE", R, times=2)))
     result = run(world, target=R)
     assert (result["error"], masters(world)) == ("moved_on", [S])
 
 
-def test_a_named_node_that_is_silent_for_a_moment_is_still_made_a_master_again() -> None:
+def test_demoted_winner_of_later_failover_is_promoted_again_despite_brief_timeout() -> None:
     def demote_both(world: World) -> None:
         world.follow(world.nodes[S], R)
         world.follow(world.nodes[R], S)
@@ -1380,21 +1382,23 @@ def test_a_named_node_that_is_silent_for_a_moment_is_still_made_a_master_again()
     ],
     ids=["the named node is a replica", "two masters", "the replaced one is silent", "the named one is silent"],
 )
-def test_what_a_later_failover_leaves_wrong_is_told(then: Callable[[World], object], told: str) -> None:
+def test_result_reports_wrong_or_unknown_roles_left_by_later_failover(
+    then: Callable[[World], object], told: str
+) -> None:
     result = run(moved_on_to_s(then), target=R)
     assert result["error"] == "moved_on"
     assert told in result["msg"]
     assert f"the master is {S} by now" not in result["notes"]
 
 
-def test_a_replaced_master_is_not_made_to_copy_a_successor_that_has_restarted() -> None:
+def test_replaced_master_is_not_demoted_if_its_successor_restarted_empty() -> None:
     world = moved_on_to_s(lambda it: it.restart(it.nodes[S], None, [("history-of-a-restart", 0.0)]))
     result = run(world, target=R)
     assert (result["error"], masters(world)) == ("moved_on", [R, S])
     assert any(f"{S} has restarted" in note for note in result["notes"])
 
 
-def test_a_third_failover_while_the_run_polls_again_is_the_one_that_is_told() -> None:
+def test_result_reports_latest_master_after_third_failover() -> None:
     def back_to_r(world: World) -> None:
         world.faults.append(Fault("hang_before", "ROLE", R, times=99))
         prefer(world, R)
@@ -1406,7 +1410,7 @@ def test_a_third_failover_while_the_run_polls_again_is_the_one_that_is_told() ->
     assert (result["error"], result["new_master"]) == ("moved_on", R.as_result())
 
 
-def test_the_old_master_is_told_again_to_follow_the_replica_that_sentinel_has_chosen() -> None:
+def test_repointing_old_master_to_sentinel_choice_is_retried_after_lost_commands() -> None:
     """The first two orders fail. No leader tells the old master, and Sentinel corrects it only after failover-timeout."""
     world = World(1)
     late(world)
@@ -1415,7 +1419,7 @@ def test_the_old_master_is_told_again_to_follow_the_replica_that_sentinel_has_ch
     assert (result["outcome"], masters(world), world.nodes[OM].master) == ("switched", [S], S)
 
 
-def test_no_replica_is_led_back_to_a_master_that_no_sentinel_confirms() -> None:
+def test_replicas_are_not_repointed_to_outdated_master_when_sentinels_time_out() -> None:
     silence = [Fault("hang_before", "SENTINEL MASTER", sentinel) for sentinel in (L0, L1, L2)]
     world = moved_on_to_s(lambda it: it.faults.extend(silence))
     result = run(world, target=R)
@@ -1423,7 +1427,7 @@ def test_no_replica_is_led_back_to_a_master_that_no_sentinel_confirms() -> None:
     assert (result["error"], masters(world), world.nodes[OM].master) == ("moved_on", [S], S)
 
 
-def test_the_old_master_is_given_back_though_it_has_closed_our_connection() -> None:
+def test_rollback_succeeds_after_old_master_closed_connection() -> None:
     """A server closes idle connections (``timeout``), and the connections of a node whose role Sentinel changes."""
     world = World(1, sentinels=(L0, L1))
 
@@ -1441,7 +1445,7 @@ def test_the_old_master_is_given_back_though_it_has_closed_our_connection() -> N
     assert len(world.sent("REPLICAOF NO ONE", OM)) == 2, "once to try whether it is permitted, once to do it"
 
 
-def test_a_failover_of_a_later_epoch_while_the_sentinels_agree_is_told_and_not_worked_against() -> None:
+def test_higher_epoch_failover_is_reported_and_not_undone() -> None:
     """An operator tells a Sentinel to fail over that has a higher epoch and has not heard of the run. In the end all report another replica."""
     world = World(1, priorities={R: 100, S: 50})
     rival = world.sentinels[L2]
@@ -1469,14 +1473,16 @@ def test_a_failover_of_a_later_epoch_while_the_sentinels_agree_is_told_and_not_w
     ],
     ids=["went on where it ended", "had more", "got a copy of everything"],
 )
-def test_an_old_master_that_follows_already_may_have_had_more(link: dict[str, Any], everything: bool) -> None:
+def test_already_demoted_master_proves_no_loss_only_by_matching_replid2_and_offset(
+    link: dict[str, Any], everything: bool
+) -> None:
     """Somebody who moved the master by hand may have lost writes. After a full synchronization of the old master, nobody can see that."""
     new = replication(role="master", master=None, replid="b" * 40, replid2="a" * 40, second_offset=1001, offset=2000)
     old = replication(master=R, replid="b" * 40, offset=2000, **link)
     assert _has_everything(new, old) is everything
 
 
-def test_a_repair_that_cannot_be_written_to_the_file_is_not_called_unchanged() -> None:
+def test_repair_is_incomplete_if_config_rewrite_fails() -> None:
     world = World(1)
     world.nodes[S].settings["replica-priority"] = "1000000100"
     world.faults.append(
@@ -1487,7 +1493,7 @@ def test_a_repair_that_cannot_be_written_to_the_file_is_not_called_unchanged() -
     assert "No space left" in result["msg"]
 
 
-def test_offsets_of_another_replid_are_not_compared() -> None:
+def test_catch_up_check_rejects_offsets_of_different_replid() -> None:
     """The master has restarted empty right before the fence. The offsets of the replicas are higher, but belong to another replid."""
     world = World(1)
     om = world.nodes[OM]
@@ -1504,7 +1510,7 @@ def test_offsets_of_another_replid_are_not_compared() -> None:
     assert om.is_master
 
 
-def test_a_pause_of_somebody_else_is_noted_before_the_move_ends_it() -> None:
+def test_switchover_notes_existing_write_pause_of_another_client() -> None:
     world = World(1)
     world.nodes[OM].held.append("publish")
     result = run(world)
@@ -1512,7 +1518,7 @@ def test_a_pause_of_somebody_else_is_noted_before_the_move_ends_it() -> None:
     assert any("another client has paused writes" in note for note in result["notes"])
 
 
-def test_only_clients_that_came_during_the_run_are_waited_for_before_connections_are_closed() -> None:
+def test_disconnect_grace_period_applies_only_to_newly_connected_applications() -> None:
     """A client that came during the run may be about to write. It must get its -READONLY first. Older clients know already. Sentinels reconnect."""
     took_ms = {}
     for who, newcomer in (("before", (1, "")), ("sentinel", (999, "sentinel-0a1b2c3d-cmd")), ("during", (999, ""))):
@@ -1543,7 +1549,7 @@ def killed_with_writes_behind_its_fence() -> World:
     return world
 
 
-def test_a_sentinel_that_was_replaced_does_not_make_the_next_run_throw_those_writes_away() -> None:
+def test_rerun_preserves_unreplicated_writes_despite_stale_sentinel_entry() -> None:
     world = killed_with_writes_behind_its_fence()
     gone = Address(L2.host, 0)
     world.sentinels[gone] = FakeSentinel(world, gone, OM, [])
@@ -1556,7 +1562,7 @@ def test_a_sentinel_that_was_replaced_does_not_make_the_next_run_throw_those_wri
 
 
 @pytest.mark.parametrize("times", [0, 1, 3])
-def test_one_slow_answer_does_not_make_the_next_run_throw_those_writes_away(times: int) -> None:
+def test_rerun_preserves_unreplicated_writes_despite_slow_sentinel_replies(times: int) -> None:
     world = killed_with_writes_behind_its_fence()
     world.faults.append(Fault("hang_before", "GET-MASTER-ADDR-BY-NAME", L2, skip=1, times=times))
     result = run(world, target=R)
@@ -1567,7 +1573,7 @@ def test_one_slow_answer_does_not_make_the_next_run_throw_those_writes_away(time
     assert world.lost() == 0
 
 
-def test_a_master_that_the_next_run_has_brought_back_is_told_as_a_change() -> None:
+def test_rollback_by_rerun_is_reported_as_change() -> None:
     """Before the run there was no master."""
     world = killed_with_writes_behind_its_fence()
     result = run(world, target=R)
@@ -1577,7 +1583,7 @@ def test_a_master_that_the_next_run_has_brought_back_is_told_as_a_change() -> No
 
 
 @pytest.mark.parametrize("request_of", [{}, {"min_sentinels": 2}], ids=["falls silent", "was silent before"])
-def test_while_a_sentinel_may_promote_unseen_nobody_is_told_and_the_writes_are_named(
+def test_rerun_reports_unreplicated_writes_and_promotes_nothing_if_sentinel_is_unreachable(
     request_of: dict[str, Any],
 ) -> None:
     world = killed_with_writes_behind_its_fence()
@@ -1598,7 +1604,7 @@ def test_while_a_sentinel_may_promote_unseen_nobody_is_told_and_the_writes_are_n
     assert world.lost() == 0
 
 
-def test_a_sentinel_that_has_begun_to_promote_the_replica_gets_no_second_order() -> None:
+def test_rerun_triggers_no_failover_once_sentinel_has_started_its_own() -> None:
     """That Sentinel's failover takes its own course. If the run triggered it again after it had given up, the run itself would lose the writes."""
     world = killed_with_writes_behind_its_fence()
 
@@ -1617,7 +1623,7 @@ def test_a_sentinel_that_has_begun_to_promote_the_replica_gets_no_second_order()
 
 
 @pytest.mark.parametrize("request_of", [{"target": OM}, {"avoid": (R.host,)}], ids=["target", "avoid"])
-def test_a_master_that_an_interrupted_run_demoted_is_not_called_the_master(request_of: dict[str, Any]) -> None:
+def test_master_demoted_by_killed_run_is_not_reported_as_current_master(request_of: dict[str, Any]) -> None:
     """The replica that the old master follows has died. The move cannot be finished, and the master is not where it was asked for."""
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -1656,7 +1662,7 @@ def disconnected(world: World) -> list[Address]:
     return [address for address, commands in kills if ("DISCARD",) not in commands]
 
 
-def test_a_move_away_from_a_master_that_one_sentinel_does_not_know_yet_is_made() -> None:
+def test_switchover_succeeds_when_returning_sentinel_still_reports_previous_master() -> None:
     """If the run took this for the rest of the earlier move, it would report success, with the master on the node that is to be taken down."""
     world = world_with_a_sentinel_that_is_back()
     result = run(world, expected_master=R)
@@ -1669,7 +1675,7 @@ def test_a_move_away_from_a_master_that_one_sentinel_does_not_know_yet_is_made()
 
 
 @pytest.mark.parametrize("request_of", [{}, {"avoid": (R.host,)}, {"target": OM}])
-def test_another_master_than_the_expected_one_is_refused_there_too(request_of: dict[str, Any]) -> None:
+def test_expected_master_mismatch_is_refused_while_one_sentinel_is_outdated(request_of: dict[str, Any]) -> None:
     world = world_with_a_sentinel_that_is_back()
     result = run(world, expected_master=S, **request_of)
     assert (result["outcome"], result["error"]) == ("refused", "expected_master_mismatch")
@@ -1679,7 +1685,7 @@ def test_another_master_than_the_expected_one_is_refused_there_too(request_of: d
     assert masters(world) == [R]
 
 
-def test_a_sentinel_that_does_not_hear_is_not_waited_for_without_end() -> None:
+def test_wait_for_outdated_sentinel_times_out_with_sentinels_disagree() -> None:
     world = world_with_a_sentinel_that_is_back()
     world.sentinels[L2].drops_hellos = True
     began_s = world.now_s
@@ -1688,7 +1694,7 @@ def test_a_sentinel_that_does_not_hear_is_not_waited_for_without_end() -> None:
     assert world.now_s - began_s < 10
 
 
-def test_the_same_command_finishes_what_is_half_told_whatever_it_was_to_begin_with() -> None:
+def test_rerun_completes_partly_announced_switchover_despite_outdated_expected_master() -> None:
     """A run finishes another one's move, moves the master on to its own target, and is killed there: the master is not the expected one any more."""
     world = World(1)
     world.faults.append(Fault("kill_after", "REPLICAOF 10.", OM))
@@ -1721,7 +1727,7 @@ def restart(world: World, leader: FakeSentinel) -> None:
     leader.state, leader.promoted, leader.tilt = "", None, False
 
 
-def test_a_joined_failover_that_comes_to_nothing_and_left_no_master_is_finished() -> None:
+def test_rerun_completes_switchover_if_joined_failover_ends_without_master() -> None:
     world = World(1)
     leader = killed_with_a_stuck_leader(world, "kill_after", TRIGGER)
     world.at(world.now_s + 3.0, lambda: restart(world, leader))
@@ -1733,7 +1739,7 @@ def test_a_joined_failover_that_comes_to_nothing_and_left_no_master_is_finished(
     assert world.lost() == 0
 
 
-def test_one_that_comes_to_nothing_and_cannot_be_finished_names_no_master() -> None:
+def test_result_names_no_master_if_joined_failover_fails_and_target_is_dead() -> None:
     world = World(1)
     leader = killed_with_a_stuck_leader(world, "kill_after", TRIGGER)
     world.nodes[R].alive = False
@@ -1743,7 +1749,7 @@ def test_one_that_comes_to_nothing_and_cannot_be_finished_names_no_master() -> N
     assert f"without moving {OM}, which is a replica; it cannot be finished" in result["msg"]
 
 
-def test_one_that_comes_to_nothing_and_left_the_master_is_given_up() -> None:
+def test_run_aborts_if_joined_failover_ends_with_master_unchanged() -> None:
     world = World(1)
     leader = world.sentinels[L1]
     world.start_failover(leader)
@@ -1758,7 +1764,7 @@ def test_one_that_comes_to_nothing_and_left_the_master_is_given_up() -> None:
     assert_truthful(world, result)
 
 
-def test_the_fence_of_6_0_does_not_outlast_a_joined_failover_that_came_to_nothing() -> None:
+def test_leftover_redis_6_0_fence_is_lifted_after_joined_failover_fails() -> None:
     """Neither the killed run nor the failover has moved anything. So nobody but this run would ever lift the fence."""
     world = World(1, modern=False)
     leader = killed_with_a_stuck_leader(world, "kill_after", FENCE, OM)
@@ -1770,7 +1776,7 @@ def test_the_fence_of_6_0_does_not_outlast_a_joined_failover_that_came_to_nothin
     assert result["repaired"] == [f"restore on {OM}: min-replicas-to-write 1, min-replicas-max-lag 7"]
 
 
-def test_a_fence_that_stands_while_a_joined_failover_goes_on_is_named() -> None:
+def test_leftover_fence_is_kept_and_reported_while_joined_failover_runs() -> None:
     """If the fence was lifted before the failover ends, clients could write what Sentinel throws away."""
     world = World(1, modern=False)
     killed_with_a_stuck_leader(world, "kill_after", FENCE, OM)
@@ -1822,7 +1828,7 @@ def go_on(leader: FakeSentinel) -> None:
     leader.tilt = False
 
 
-def test_no_second_trigger_goes_to_a_master_that_somebody_has_given_back() -> None:
+def test_failover_is_not_retried_after_operator_promotes_old_master_again() -> None:
     """A second failover promotes first. What the old master acknowledges until Sentinel demotes it would be thrown away."""
     world = World(1)
     result = run_with_a_stuck_leader(world, give_up)
@@ -1835,7 +1841,7 @@ def test_no_second_trigger_goes_to_a_master_that_somebody_has_given_back() -> No
     assert run(world, target=R)["lossless"]
 
 
-def test_a_move_whose_old_master_was_given_back_meanwhile_is_not_called_lossless() -> None:
+def test_switchover_is_not_lossless_if_operator_promoted_old_master_meanwhile() -> None:
     """The leader goes on after all. The run had proved nothing about the writes that the leader throws away then, because they came later."""
     world = World(1)
     result = run_with_a_stuck_leader(world, go_on)
@@ -1844,7 +1850,7 @@ def test_a_move_whose_old_master_was_given_back_meanwhile_is_not_called_lossless
     assert world.lost() > 0, "not by this run"
 
 
-def test_what_it_took_is_told_where_the_run_itself_makes_it_a_replica_again() -> None:
+def test_lost_writes_are_reported_when_run_demotes_manually_restored_master() -> None:
     """Sentinel promotes S. The old master followed R, so the run has to tell it to follow S."""
     world = World(1)
 
@@ -1859,7 +1865,7 @@ def test_what_it_took_is_told_where_the_run_itself_makes_it_a_replica_again() ->
     assert world.lost() > 0, "not by this run"
 
 
-def test_what_it_took_is_told_where_sentinel_has_made_it_a_replica_before_the_run_polls() -> None:
+def test_lost_writes_are_reported_when_sentinel_demotes_manually_restored_master() -> None:
     """A Sentinel that does not hear of the new master is waited for. Meanwhile another Sentinel finds two masters."""
     world = World(1)
     world.sentinels[L2].drops_hellos = True
@@ -1873,7 +1879,7 @@ def test_what_it_took_is_told_where_sentinel_has_made_it_a_replica_before_the_ru
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_no_first_trigger_goes_to_it_either_where_this_host_stalled(promotion: str) -> None:
+def test_stalled_run_triggers_no_failover_after_operator_restores_old_master(promotion: str) -> None:
     """This host stalls between the demotion and the trigger, until somebody loses patience and makes the old master a master again."""
     world = World(1)
 
@@ -1895,7 +1901,7 @@ def after_the_demotion(world: World, action: Callable[[], None]) -> None:
     world.faults.append(Fault("run", DEMOTE, OM, action=lambda: world.faults.append(looks)))
 
 
-def test_an_old_master_that_took_writes_and_is_a_replica_again_has_more_than_was_proved() -> None:
+def test_no_failover_is_triggered_if_demoted_master_briefly_took_writes_again() -> None:
     world = World(1)
 
     def stand_still() -> None:
@@ -1914,7 +1920,7 @@ def test_an_old_master_that_took_writes_and_is_a_replica_again_has_more_than_was
     assert world.lost() == 0
 
 
-def test_nobody_is_told_while_an_old_master_does_not_say_what_it_is() -> None:
+def test_no_failover_is_triggered_after_long_stall_if_old_master_is_unreachable() -> None:
     world = World(1)
 
     def stand_still() -> None:
@@ -1932,7 +1938,7 @@ def test_nobody_is_told_while_an_old_master_does_not_say_what_it_is() -> None:
     assert world.lost() == 0
 
 
-def test_an_old_master_that_does_not_answer_right_after_its_demotion_keeps_writes_stopped_no_longer() -> None:
+def test_promotion_proceeds_if_old_master_becomes_unreachable_right_after_demotion() -> None:
     world = World(1)
 
     def stand_still() -> None:
@@ -1965,7 +1971,7 @@ def fault(*_: object) -> None:
         ("strategies.completion.settle", "unknown"),
     ],
 )
-def test_a_fault_of_the_module_hides_nothing_and_the_next_run_puts_it_right(
+def test_internal_exception_is_reported_and_rerun_completes_switchover(
     where: str, outcome: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world = World(0)
@@ -1983,7 +1989,7 @@ def test_a_fault_of_the_module_hides_nothing_and_the_next_run_puts_it_right(
     assert world.lost() == 0
 
 
-def test_a_fault_after_a_plain_failover_was_begun_does_not_say_that_nothing_was_tried(
+def test_internal_exception_after_plain_failover_started_gives_unknown_outcome(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(f"{MODULES}.strategies.promotion.wait_for_promotion", fault)
@@ -1991,7 +1997,7 @@ def test_a_fault_after_a_plain_failover_was_begun_does_not_say_that_nothing_was_
     assert (result["outcome"], result["error"], result["changed"]) == ("unknown", "program_failed", True)
 
 
-def test_a_fault_while_a_killed_run_is_finished_does_not_say_that_nothing_was_tried(
+def test_internal_exception_while_resuming_killed_run_gives_unknown_outcome(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     world = World(0)
@@ -2010,7 +2016,7 @@ def far_away(round_trip_s: float) -> World:
 
 
 @pytest.mark.parametrize(("round_trip_s", "promotion"), [(0.085, "program"), (0.095, "sentinel")])
-def test_who_promotes_depends_on_how_far_away_the_sentinels_are(round_trip_s: float, promotion: str) -> None:
+def test_promotion_is_left_to_sentinel_when_latency_is_high(round_trip_s: float, promotion: str) -> None:
     world = far_away(round_trip_s)
     prefer(world, S)
     result = run(world, target=R)
@@ -2020,12 +2026,12 @@ def test_who_promotes_depends_on_how_far_away_the_sentinels_are(round_trip_s: fl
     assert ("this host's latency is too high" in result["promotion_reason"]) == (promotion == "sentinel")
 
 
-def test_a_caller_who_wants_the_module_to_promote_gets_that_from_far_away_too() -> None:
+def test_explicit_promotion_by_module_is_honored_despite_high_latency() -> None:
     assert run(far_away(0.095), check_mode=True, promotion="program")["promotion"] == "program"
 
 
 @pytest.mark.parametrize("lost_orders", [0, 1])
-def test_what_the_leader_may_not_promote_is_promoted_for_it(lost_orders: int) -> None:
+def test_module_promotes_replica_if_sentinel_lacks_permission(lost_orders: int) -> None:
     """The nodes refuse the orders of the Sentinels, who do not notice that. They would wait until failover-timeout is over."""
     world = World(1)
     world.faults.append(Fault("lose_before", "REPLICAOF NO ONE", R, alone=True, times=lost_orders))
@@ -2040,7 +2046,7 @@ def test_what_the_leader_may_not_promote_is_promoted_for_it(lost_orders: int) ->
     assert world.lost() == 0
 
 
-def test_no_replica_is_promoted_for_the_leader_while_the_old_master_may_be_a_master_again() -> None:
+def test_module_does_not_promote_in_place_of_sentinel_while_old_master_is_unreachable() -> None:
     world = World(1)
     for sentinel in world.sentinels.values():
         sentinel.powerless = True
@@ -2054,7 +2060,7 @@ def test_no_replica_is_promoted_for_the_leader_while_the_old_master_may_be_a_mas
     assert (result["error"], masters(world)) == ("promotion_timeout", [OM])
 
 
-def test_a_far_away_host_that_may_not_raise_priorities_promotes_all_the_same() -> None:
+def test_switchover_reaches_target_despite_high_latency_and_denied_priority_override() -> None:
     """Sentinel could not be made to choose the target. The module may come too late, and then it is moved again."""
     world = far_away(0.095)
     world.faults.append(Fault("refuse", "CONFIG SET replica-priority", error="NOPERM no permission", times=99))

@@ -47,7 +47,7 @@ def written(world: World, seconds: float) -> float:
 
 
 @MODERN
-def test_writes_stop_at_the_offset_that_is_told(modern: bool) -> None:
+def test_fence_stops_writes_at_reported_offset(modern: bool) -> None:
     world, fence = fenced(modern)
     assert written(world, 0.1) > 0
     fence.raise_up()
@@ -57,7 +57,7 @@ def test_writes_stop_at_the_offset_that_is_told(modern: bool) -> None:
 
 
 @MODERN
-def test_lifted_writes_resume_and_nothing_is_left(modern: bool) -> None:
+def test_lifting_fence_resumes_writes_and_restores_settings(modern: bool) -> None:
     world, fence = fenced(modern)
     fence.raise_up()
     fence.lift()
@@ -71,7 +71,7 @@ def test_lifted_writes_resume_and_nothing_is_left(modern: bool) -> None:
     assert len(world.exchanges) == sent, "it is not up any more"
 
 
-def test_the_old_values_can_be_read_off_the_fence() -> None:
+def test_min_replicas_fence_encodes_original_setting_values() -> None:
     world, fence = fenced(modern=False)
     fence.raise_up()
     settings = world.nodes[OM].settings
@@ -79,7 +79,7 @@ def test_the_old_values_can_be_read_off_the_fence() -> None:
 
 
 @MODERN
-def test_demoted_in_the_same_transaction_that_lifts_it(modern: bool) -> None:
+def test_demotion_also_lifts_fence_and_saves_role(modern: bool) -> None:
     world, fence = fenced(modern)
     fence.raise_up()
     world.advance(0.05)
@@ -95,14 +95,14 @@ def test_demoted_in_the_same_transaction_that_lifts_it(modern: bool) -> None:
     assert len(world.exchanges) == sent
 
 
-def test_a_lease_ends_by_itself() -> None:
+def test_write_pause_expires_without_renewal() -> None:
     world, fence = fenced(modern=True, lease_ms=300)
     fence.raise_up()
     assert written(world, 0.29) == 0
     assert written(world, 0.1) > 0
 
 
-def test_renewed_it_does_not_end() -> None:
+def test_renewed_write_pause_keeps_blocking_writes() -> None:
     world, fence = fenced(modern=True, lease_ms=300, budget_ms=2000)
     fence.raise_up()
     for _number in range(90):
@@ -112,7 +112,7 @@ def test_renewed_it_does_not_end() -> None:
     assert 7 <= renewals <= 9, "each third of a lease, not each time"
 
 
-def test_it_is_not_renewed_beyond_its_budget() -> None:
+def test_write_pause_is_not_renewed_beyond_time_budget() -> None:
     world, fence = fenced(modern=True, lease_ms=300, budget_ms=400)
     fence.raise_up()
     for _number in range(90):
@@ -122,7 +122,7 @@ def test_it_is_not_renewed_beyond_its_budget() -> None:
     assert len(world.sent("CLIENT PAUSE")) <= 4
 
 
-def test_the_settings_are_not_renewed() -> None:
+def test_min_replicas_fence_needs_no_renewal() -> None:
     world, fence = fenced(modern=False)
     fence.raise_up()
     sent = len(world.exchanges)
@@ -142,7 +142,7 @@ def test_a_node_that_is_a_replica_cannot_be_fenced(modern: bool) -> None:
 
 @pytest.mark.parametrize("kind", ["refuse", "lose_before", "lose_after", "hang_before", "hang_after", "die_before"])
 @MODERN
-def test_not_raised_it_leaves_nothing(modern: bool, kind: str) -> None:
+def test_writes_resume_after_failed_attempt_to_fence(modern: bool, kind: str) -> None:
     world, fence = fenced(modern)
     world.faults.append(Fault(kind, "CLIENT PAUSE" if modern else "CONFIG SET min-replicas-to-write", OM))
     with pytest.raises(ServerError):
@@ -155,7 +155,7 @@ def test_not_raised_it_leaves_nothing(modern: bool, kind: str) -> None:
 
 
 @pytest.mark.parametrize("kind", ["refuse", "lose_before", "hang_before"])
-def test_settings_are_restored_although_the_first_try_fails(kind: str) -> None:
+def test_restoring_min_replicas_settings_is_retried_after_failure(kind: str) -> None:
     world, fence = fenced(modern=False)
     fence.raise_up()
     fault = Fault(kind, "CONFIG SET min-replicas-to-write", OM)
@@ -165,7 +165,7 @@ def test_settings_are_restored_although_the_first_try_fails(kind: str) -> None:
     assert written(world, 0.5) > 0
 
 
-def test_settings_that_cannot_be_restored_are_told() -> None:
+def test_failure_to_restore_min_replicas_settings_raises_fence_left() -> None:
     world, fence = fenced(modern=False)
     fence.raise_up()
     world.nodes[OM].alive = False
@@ -178,7 +178,7 @@ def test_settings_that_cannot_be_restored_are_told() -> None:
     assert world.nodes[OM].fenced, "the error stays true"
 
 
-def test_a_pause_that_cannot_be_ended_ends_by_itself() -> None:
+def test_writes_resume_even_if_client_unpause_is_lost() -> None:
     world, fence = fenced(modern=True)
     fence.raise_up()
     world.faults.append(Fault("lose_before", "CLIENT UNPAUSE", OM))

@@ -47,7 +47,7 @@ def steps(result: dict[str, Any]) -> list[str]:
     return [entry["step"] for entry in result["timeline"] if entry["kind"] == "step_begins"]
 
 
-def test_it_moves_on_to_the_target() -> None:
+def test_second_switchover_reaches_target_if_sentinel_promoted_another_replica() -> None:
     world = World(1)
     late(world)
     result = run(world, target=R, expected_master=OM)
@@ -60,7 +60,7 @@ def test_it_moves_on_to_the_target() -> None:
     assert_never_split(world)
 
 
-def test_the_result_tells_of_both_moves() -> None:
+def test_result_reports_both_switchovers_and_longer_write_gap() -> None:
     world = World(1)
     late(world)
     result = run(world, target=R)
@@ -76,7 +76,7 @@ def test_the_result_tells_of_both_moves() -> None:
     assert all(str(address) in result["lossless_reason"] for address in (S, R))
 
 
-def test_where_this_host_was_too_slow_sentinel_moves_it_on() -> None:
+def test_second_switchover_lets_sentinel_promote_if_module_was_too_slow() -> None:
     """A host that is too slow each time would otherwise leave the master in the wrong place, and a rolling maintenance would stop there."""
     world = World(1)
     late(world)
@@ -97,7 +97,7 @@ def test_where_this_host_was_too_slow_sentinel_moves_it_on() -> None:
     assert_never_split(world)
 
 
-def test_without_a_target_it_stays_where_sentinel_put_it() -> None:
+def test_replica_chosen_by_sentinel_stays_master_when_no_target_is_given() -> None:
     world = World(1)
     late(world)
     result = run(world)
@@ -105,7 +105,7 @@ def test_without_a_target_it_stays_where_sentinel_put_it() -> None:
     assert len(world.sent(TRIGGER)) == 1
 
 
-def test_finished_on_a_host_to_leave_it_leaves_that_host() -> None:
+def test_resumed_switchover_ending_on_avoided_host_switches_again() -> None:
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=R)
@@ -115,7 +115,7 @@ def test_finished_on_a_host_to_leave_it_leaves_that_host() -> None:
     assert world.lost() == 0
 
 
-def test_it_stays_on_a_host_to_leave_where_no_other_is_eligible() -> None:
+def test_resumed_switchover_is_incomplete_if_all_hosts_are_avoided() -> None:
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=R)
@@ -125,7 +125,7 @@ def test_it_stays_on_a_host_to_leave_where_no_other_is_eligible() -> None:
     assert masters(world) == [R]
 
 
-def test_it_waits_for_a_sentinel_that_does_not_see_the_replica_yet() -> None:
+def test_second_switchover_waits_until_sentinel_lists_replicas() -> None:
     world = World(1)
     late(world)
     world.faults.append(
@@ -136,7 +136,7 @@ def test_it_waits_for_a_sentinel_that_does_not_see_the_replica_yet() -> None:
 
 
 @pytest.mark.parametrize("how", ["dead", "silent"])
-def test_it_stays_where_it_is_if_the_target_is_no_longer_eligible(how: str) -> None:
+def test_interim_master_is_kept_if_target_becomes_unreachable(how: str) -> None:
     world = World(1)
 
     def fall() -> None:
@@ -154,7 +154,7 @@ def test_it_stays_where_it_is_if_the_target_is_no_longer_eligible(how: str) -> N
     assert world.now_s - began_s < 45 + SECOND_MOVE_WAIT_S + 10
 
 
-def test_it_is_moved_on_behind_a_fence_or_not_at_all(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_second_switchover_uses_fenced_strategy_even_with_accept_loss(monkeypatch: pytest.MonkeyPatch) -> None:
     """If the master dies before it is moved on, Sentinel recovers from that. Nobody has asked for a failover that may lose writes."""
     asked: list[Request] = []
 
@@ -169,7 +169,7 @@ def test_it_is_moved_on_behind_a_fence_or_not_at_all(monkeypatch: pytest.MonkeyP
     assert [(it.strategy, it.target, it.avoid, it.expected_master) for it in asked] == [("fenced", R, (), S)]
 
 
-def test_a_move_on_that_is_refused_is_told() -> None:
+def test_refused_second_switchover_is_reported_with_reason() -> None:
     world = World(1)
     late(world)
     world.faults.append(Fault("refuse", "CLIENT LIST", S, times=999, error="NOPERM none"))
@@ -198,7 +198,7 @@ def run_told(
         pool.close()
 
 
-def test_it_plans_when_the_sentinels_have_reconnected_to_the_old_master(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_second_switchover_waits_for_sentinels_to_reconnect_to_old_master(monkeypatch: pytest.MonkeyPatch) -> None:
     """Until then it seems that Sentinel could not choose that node, so the move would neither wait for it nor raise its priority."""
     world, back_at_s = World(1), [0.0]
     late(world)
@@ -220,7 +220,7 @@ def test_it_plans_when_the_sentinels_have_reconnected_to_the_old_master(monkeypa
     assert [entry["subject"] for entry in result["timeline"] if entry["kind"] == "priority_raised"] == [str(OM)]
 
 
-def test_what_a_move_on_that_came_to_nothing_has_left_is_told() -> None:
+def test_cancelled_second_switchover_reports_leftover_priority_override() -> None:
     world = World(1)
     cut: list[bool] = []
 
@@ -239,7 +239,7 @@ def test_what_a_move_on_that_came_to_nothing_has_left_is_told() -> None:
     assert [note for note in result["notes"] if note.startswith(f"{OM}: set replica-priority back to 100")]
 
 
-def test_how_long_writes_were_paused_for_a_move_on_that_was_given_up_counts_too() -> None:
+def test_write_gap_includes_pause_of_aborted_second_switchover() -> None:
     world = World(1)
     late(world)
 
@@ -254,7 +254,7 @@ def test_how_long_writes_were_paused_for_a_move_on_that_was_given_up_counts_too(
 
 
 @pytest.mark.parametrize("kind", ["unknown", "aborted"])
-def test_where_it_is_not_known_how_long_writes_were_paused_no_time_is_told(kind: str) -> None:
+def test_write_gap_is_none_if_duration_of_second_pause_is_unknown(kind: str) -> None:
     world = World(1)
     late(world)
     lost = Fault("hang_before", DEMOTE, S) if kind == "unknown" else Fault("refuse", DEMOTE, S, error="ERR no")
@@ -272,7 +272,7 @@ def test_where_it_is_not_known_how_long_writes_were_paused_no_time_is_told(kind:
     assert [note for note in result["notes"] if note.endswith("ms and an unknown time")]
 
 
-def test_how_long_writes_were_paused_before_an_interrupted_run_was_finished_is_not_known() -> None:
+def test_write_gap_is_none_if_first_switchover_resumed_killed_run() -> None:
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=S)
@@ -283,7 +283,7 @@ def test_how_long_writes_were_paused_before_an_interrupted_run_was_finished_is_n
     assert [note for note in result["notes"] if "writes were paused twice: an unknown time and " in note]
 
 
-def test_a_master_that_somebody_moved_while_it_was_to_be_moved_on_is_named() -> None:
+def test_manual_failover_before_second_switchover_is_reported() -> None:
     world = World(1)
     late(world)
 
@@ -305,7 +305,7 @@ def test_a_master_that_somebody_moved_while_it_was_to_be_moved_on_is_named() -> 
     assert result["way_back"] is None
 
 
-def test_a_fault_of_the_module_in_the_move_on_is_to_be_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_internal_exception_in_second_switchover_asks_for_bug_report(monkeypatch: pytest.MonkeyPatch) -> None:
     def fault(*_: object) -> None:
         raise KeyError("a fault")
 
@@ -317,7 +317,7 @@ def test_a_fault_of_the_module_in_the_move_on_is_to_be_reported(monkeypatch: pyt
     assert [note for note in result["notes"] if "KeyError in fault" in note and "please report it" in note]
 
 
-def test_it_moves_on_once_only() -> None:
+def test_no_third_switchover_if_second_also_misses_target() -> None:
     world = World(1)
     late(world)
     world.faults.append(Fault("run", DEMOTE, S, action=lambda: prefer(world, OM)))
@@ -333,7 +333,7 @@ def test_it_moves_on_once_only() -> None:
     assert world.lost() == 0
 
 
-def test_what_may_have_lost_writes_is_moved_on_and_not_called_lossless() -> None:
+def test_possible_loss_in_first_switchover_is_still_reported_after_second() -> None:
     """R was a master, too, when Sentinel reported another replica. Nobody can show what a proxy has written to R."""
     world = World(2, priorities={R: 100, S: 50}, proxy=False)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -345,7 +345,7 @@ def test_what_may_have_lost_writes_is_moved_on_and_not_called_lossless() -> None
     assert_never_split(world)
 
 
-def test_what_was_not_fenced_is_not_moved_on() -> None:
+def test_plain_failover_that_misses_target_gets_no_second_switchover() -> None:
     """A failover without a fence may have lost writes. A second one might lose more."""
     world = World(1)
     world.faults.append(Fault("run", TRIGGER, L0, action=lambda: prefer(world, S)))
@@ -354,7 +354,7 @@ def test_what_was_not_fenced_is_not_moved_on() -> None:
     assert len(world.sent(TRIGGER)) == 1
 
 
-def test_it_does_not_move_on_to_a_target_on_a_host_to_leave() -> None:
+def test_no_second_switchover_to_target_on_avoided_host() -> None:
     """The run first finishes what an interrupted run began, whatever is asked for."""
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -369,7 +369,7 @@ def test_it_does_not_move_on_to_a_target_on_a_host_to_leave() -> None:
     assert masters(world) == [S]
 
 
-def test_it_does_not_wait_to_move_on_where_the_servers_have_another_name_too() -> None:
+def test_second_switchover_is_abandoned_promptly_if_master_has_two_names() -> None:
     """A master with two names is never moved, and the second name does not go away by itself."""
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -387,7 +387,7 @@ def test_it_does_not_wait_to_move_on_where_the_servers_have_another_name_too() -
     assert world.now_s - began_s < SECOND_MOVE_WAIT_S
 
 
-def test_a_failover_that_was_joined_is_not_worked_against() -> None:
+def test_no_second_switchover_after_joining_external_failover() -> None:
     world = World(1)
     for seen in world.sentinels[L1].seen.values():
         seen.at_s = world.now_s
@@ -398,7 +398,7 @@ def test_a_failover_that_was_joined_is_not_worked_against() -> None:
     assert not world.sent(TRIGGER)
 
 
-def test_a_coordinated_failover_of_somebody_else_is_not_moved_on() -> None:
+def test_no_second_switchover_after_external_coordinated_failover() -> None:
     """A coordinated failover makes the old master a replica first, as the module does. So it looks like an interrupted run."""
     world = World(1)
     prefer(world, S)
@@ -417,7 +417,7 @@ def test_a_coordinated_failover_of_somebody_else_is_not_moved_on() -> None:
     assert not world.sent(TRIGGER)
 
 
-def test_a_failover_of_somebody_else_is_not_moved_on_though_sentinel_has_demoted_the_old_master() -> None:
+def test_no_second_switchover_after_external_failover_that_already_demoted_master() -> None:
     """The leader waits for a slow full synchronization. Another Sentinel reports the new master already, and has made the old one a replica."""
     world = World(1, replicas=(R, S, S2))
     prefer(world, S)
@@ -436,7 +436,7 @@ def test_a_failover_of_somebody_else_is_not_moved_on_though_sentinel_has_demoted
     assert not world.sent(TRIGGER)
 
 
-def test_a_failover_that_an_interrupted_run_began_is_moved_on_though_sentinel_has_seen_the_promotion() -> None:
+def test_second_switchover_follows_joined_failover_started_by_killed_run() -> None:
     """The old master follows R, as the interrupted run wanted. Sentinel would have made it follow the replica that it promoted."""
     world = World(1)
     world.faults.append(Fault("run", DEMOTE, OM, action=lambda: prefer(world, S)))
@@ -449,7 +449,7 @@ def test_a_failover_that_an_interrupted_run_began_is_moved_on_though_sentinel_ha
     assert_never_split(world)
 
 
-def test_a_failover_of_a_run_that_is_alive_is_not_joined() -> None:
+def test_run_refuses_to_join_failover_of_another_live_run() -> None:
     """Two live runs would undo each other's work: each would move the master on from where the other has moved it."""
     world = World(1)
     second: list[dict[str, Any]] = []
@@ -473,7 +473,7 @@ def test_a_failover_of_a_run_that_is_alive_is_not_joined() -> None:
     assert (len(world.sent(TRIGGER)), masters(world), world.lost()) == (1, [S], 0)
 
 
-def test_a_run_that_is_alive_is_seen_at_the_new_master_until_it_has_ended() -> None:
+def test_second_run_is_refused_while_first_run_still_waits_for_full_resync() -> None:
     """The first run still waits for a full synchronization. The priority that it has raised was not left by an interrupted run."""
     world = World(1, replicas=(R, S, S2))
     slow = world.nodes[S2]
@@ -497,7 +497,7 @@ def test_a_run_that_is_alive_is_seen_at_the_new_master_until_it_has_ended() -> N
     assert masters(world) == [R]
 
 
-def test_a_joined_failover_is_not_undone_by_a_replica_that_an_interrupted_run_had_not_told() -> None:
+def test_pending_replica_repair_does_not_undo_joined_failover() -> None:
     """The interrupted run moved the master to R, and S still follows the old one. Then an operator moves it to S: nobody may tell S to follow R."""
     world = World(1)
     world.faults.append(Fault("kill_before", f"REPLICAOF {R.host}", S))
@@ -513,7 +513,7 @@ def test_a_joined_failover_is_not_undone_by_a_replica_that_an_interrupted_run_ha
     assert_truthful(world, result)
 
 
-def test_a_run_that_is_asked_to_end_does_not_go_on() -> None:
+def test_cancelled_run_skips_second_switchover() -> None:
     world = World(1)
     asked: list[bool] = []
     late(world, then=lambda: asked.append(True))
@@ -524,7 +524,7 @@ def test_a_run_that_is_asked_to_end_does_not_go_on() -> None:
     assert "the second move was not made: the run was cancelled" in result["notes"]
 
 
-def test_a_move_that_was_interrupted_is_finished_and_moved_on() -> None:
+def test_rerun_completes_interrupted_switchover_then_switches_to_new_target() -> None:
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
     killed(world, target=S)
@@ -539,7 +539,7 @@ def test_a_move_that_was_interrupted_is_finished_and_moved_on() -> None:
     assert_never_split(world)
 
 
-def test_finished_on_the_master_that_was_to_be_moved_it_is_moved_on() -> None:
+def test_resumed_switchover_ending_on_expected_master_switches_again() -> None:
     """Otherwise a playbook would take down the node that an interrupted run has made the master."""
     world = World(1)
     world.faults.append(Fault("kill_after", DEMOTE, OM))
@@ -567,7 +567,7 @@ def moments() -> list[int]:
 
 
 @pytest.mark.parametrize("number", moments())
-def test_killed_at_any_message_the_next_run_brings_it_to_the_target(number: int) -> None:
+def test_reruns_reach_target_after_kill_at_any_command(number: int) -> None:
     world = World(1)
     late(world)
     world.faults.append(Fault("kill_before", "", skip=number))
@@ -585,7 +585,7 @@ def test_killed_at_any_message_the_next_run_brings_it_to_the_target(number: int)
     assert_never_split(world)
 
 
-def test_what_a_second_move_loses_in_its_rollback_counts() -> None:
+def test_loss_in_rollback_of_second_switchover_is_reported() -> None:
     world = World(1)
     late(world)
     promote = world.promote

@@ -40,9 +40,7 @@ def first_with(messages: list[str], word: str) -> int:
 
 @MODERN
 @pytest.mark.parametrize("then_s", [0.0, 3.0], ids=["not copied yet", "copied"])
-def test_a_restart_between_the_probe_and_the_demotion_moves_nothing_and_is_reported(
-    modern: bool, then_s: float
-) -> None:
+def test_master_restart_before_demotion_stops_switchover_and_is_reported(modern: bool, then_s: float) -> None:
     messages = messages_to_the_old_master(modern)
     numbers = range(messages.index("INFO replication"), first_with(messages, DEMOTE) + 1)
     assert len(numbers) > 6
@@ -58,7 +56,7 @@ def test_a_restart_between_the_probe_and_the_demotion_moves_nothing_and_is_repor
 
 
 @MODERN
-def test_a_restart_right_after_the_demotion_does_not_make_the_replicas_copy_old_data(modern: bool) -> None:
+def test_master_restart_right_after_demotion_does_not_spread_stale_data(modern: bool) -> None:
     world = World(1, modern=modern)
     # The answer of the demotion is lost, or the last position is not read yet.
     word, address = ("INFO replication", R) if modern else ("INFO persistence", OM)
@@ -72,7 +70,7 @@ def test_a_restart_right_after_the_demotion_does_not_make_the_replicas_copy_old_
 
 
 @pytest.mark.parametrize("restarts", [False, True])
-def test_the_fence_after_a_rollback_tells_a_restart_from_the_new_history_of_the_rollback(restarts: bool) -> None:
+def test_retry_distinguishes_master_restart_from_replid_change_by_rollback(restarts: bool) -> None:
     world = world_with_quick_copies(0.05)
 
     def be_late() -> None:
@@ -88,7 +86,7 @@ def test_the_fence_after_a_rollback_tells_a_restart_from_the_new_history_of_the_
     assert ("has a new replication id" in result["lossless_reason"]) is restarts
 
 
-def test_a_second_attempt_does_not_take_back_the_loss_that_the_first_has_seen() -> None:
+def test_successful_retry_still_reports_loss_from_first_attempt() -> None:
     world = World(1)
     world.faults.append(Fault("run", "ROLE", OM, alone=True, action=lambda: restart(world, OM, 15.0)))
     first, second = run(world, target=R), run(world, target=R)
@@ -98,7 +96,7 @@ def test_a_second_attempt_does_not_take_back_the_loss_that_the_first_has_seen() 
     assert f"{OM} has restarted" in both["lossless_reason"]
 
 
-def test_a_restart_between_two_moves_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_master_restart_between_two_switchovers_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     world = World(1)
     late(world)
     decide = move_to_target._decided_anew

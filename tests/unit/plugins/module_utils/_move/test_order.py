@@ -57,7 +57,7 @@ def in_sequence(world: World, numbers: Iterable[int]) -> int:
 
 
 @pytest.mark.parametrize(("ahead", "round_trips"), [(0, 6), (3, 7)], ids=["usual", "shared epochs"])
-def test_messages_in_sequence_from_the_fence_to_the_last_sentinel(ahead: int, round_trips: int) -> None:
+def test_write_pause_spans_expected_number_of_round_trips(ahead: int, round_trips: int) -> None:
     world = contested()
     world.latency_s = ROUND_TRIP_S
     world.sentinels[L0].current_epoch += ahead
@@ -66,7 +66,7 @@ def test_messages_in_sequence_from_the_fence_to_the_last_sentinel(ahead: int, ro
     assert world.writes_refused_s == pytest.approx((round_trips - 1) * ROUND_TRIP_S)
 
 
-def test_no_thread_is_used_under_the_fence(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_threads_are_used_during_write_pause(monkeypatch: pytest.MonkeyPatch) -> None:
     world, in_threads = contested(), []
     gather = FakePool.gather
 
@@ -82,7 +82,7 @@ def test_no_thread_is_used_under_the_fence(monkeypatch: pytest.MonkeyPatch) -> N
     assert not set(section) & set(in_threads)
 
 
-def test_a_kill_leaves_no_master_in_two_round_trips_only() -> None:
+def test_kill_leaves_no_master_only_just_before_failover_command_or_promotion() -> None:
     pattern, stranded = contested(), []
     for number in critical_section(pattern):
         world = contested()
@@ -107,7 +107,7 @@ FAULTS_OF_THE_FENCE = [("hang_before", 0.0), ("lose_after", 0.0), ("late", 2.4)]
 @pytest.mark.parametrize(
     ("modern", "kind", "delay_s"), [*((True, *it) for it in FAULTS), *((False, *it) for it in FAULTS_OF_THE_FENCE)]
 )
-def test_one_fault_at_any_message_loses_nothing_and_makes_no_second_master(
+def test_single_fault_during_write_pause_causes_no_split_brain_or_avoidable_loss(
     modern: bool, kind: str, delay_s: float
 ) -> None:
     for number in critical_section(contested(modern=modern), PAUSE if modern else "min-replicas-to-write 2000"):
@@ -130,7 +130,7 @@ def test_one_fault_at_any_message_loses_nothing_and_makes_no_second_master(
 @pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
 @pytest.mark.parametrize("after_s", [0.0, 3.0, 15.0], ids=["the leader knows", "all know", "all see a replica"])
 @pytest.mark.parametrize("modern", [True, False], ids=["7.0", "6.0"])
-def test_the_next_run_promotes_the_replica_that_the_sentinels_name_at_once(
+def test_rerun_immediately_promotes_replica_already_announced_to_sentinels(
     modern: bool, after_s: float, replicas: tuple[Address, ...], request_of: dict[str, Any]
 ) -> None:
     world = World(1, replicas=replicas, modern=modern)
@@ -166,7 +166,7 @@ def test_the_next_run_keeps_a_replica_that_has_become_a_master_meanwhile() -> No
 
 @pytest.mark.parametrize("delay_s", [0.11, 0.2, 0.3, 1.0, 1.9])
 @pytest.mark.parametrize("kind", ["stall", "late"])
-def test_after_a_late_hello_the_replica_that_the_leader_has_promoted_is_kept(kind: str, delay_s: float) -> None:
+def test_delayed_hello_to_leader_still_ends_on_target_without_loss(kind: str, delay_s: float) -> None:
     for seed in range(2):
         world = contested(seed)
         world.faults.append(Fault(kind, HELLO, L0, delay_s=delay_s))
@@ -178,7 +178,7 @@ def test_after_a_late_hello_the_replica_that_the_leader_has_promoted_is_kept(kin
 
 
 @pytest.mark.parametrize(("modern", "word"), [(True, DEMOTE), (False, DEMOTE), (False, "min-replicas-to-write 2000")])
-def test_a_transaction_that_is_held_up_does_not_run_after_the_run_has_given_it_up(modern: bool, word: str) -> None:
+def test_delayed_transaction_does_not_execute_after_run_aborts(modern: bool, word: str) -> None:
     world = World(1, modern=modern)
     world.faults.append(Fault("late", word, OM, delay_s=8.0, times=3))
     result = run(world)
@@ -187,7 +187,7 @@ def test_a_transaction_that_is_held_up_does_not_run_after_the_run_has_given_it_u
     assert (masters(world), world.demotions, world.nodes[OM].fenced) == ([OM], [], False)
 
 
-def test_a_demotion_that_is_held_up_is_revoked_within_the_lease_and_tried_again() -> None:
+def test_delayed_demotion_is_cancelled_and_retried_before_pause_expires() -> None:
     world = World(1)
     world.faults.append(Fault("late", DEMOTE, OM, delay_s=1.5))
     result = run(world)
@@ -196,7 +196,7 @@ def test_a_demotion_that_is_held_up_is_revoked_within_the_lease_and_tried_again(
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_a_trigger_that_is_held_up_is_revoked_before_another_sentinel_gets_one(promotion: str) -> None:
+def test_delayed_failover_command_is_cancelled_before_trying_another_sentinel(promotion: str) -> None:
     world = contested()
     world.faults.append(Fault("late", TRIGGER, delay_s=9.0))
     result = run(world, promotion=promotion)
@@ -207,7 +207,7 @@ def test_a_trigger_that_is_held_up_is_revoked_before_another_sentinel_gets_one(p
 
 
 @pytest.mark.parametrize("step", ["discover", "recheck"])
-def test_a_failover_that_begins_before_the_second_move_leaves_one_master(step: str) -> None:
+def test_external_failover_before_second_switchover_leaves_one_master(step: str) -> None:
     world = World(1)
     late(world)
 
@@ -229,7 +229,7 @@ def test_a_failover_that_begins_before_the_second_move_leaves_one_master(step: s
     assert (result["error"], result["lossless"], masters(world)) == ("moved_on", False, [R])
 
 
-def test_a_demotion_that_cannot_be_revoked_is_in_doubt() -> None:
+def test_outcome_is_unknown_if_delayed_demotion_cannot_be_cancelled() -> None:
     world = World(1)
     world.faults += [Fault("late", DEMOTE, OM, delay_s=8.0), Fault("refuse", "CLIENT KILL ID", OM, times=999)]
     result = run(world)
@@ -238,7 +238,7 @@ def test_a_demotion_that_cannot_be_revoked_is_in_doubt() -> None:
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
 @pytest.mark.parametrize("after_s", [0.0, 0.0001, 0.0003, 0.1, 0.2, 0.4])
-def test_a_leader_that_stalls_and_goes_into_tilt_costs_a_few_seconds(after_s: float, promotion: str) -> None:
+def test_leader_stalling_into_tilt_keeps_write_gap_below_five_seconds(after_s: float, promotion: str) -> None:
     world = contested()
 
     def stand_still() -> None:
@@ -254,7 +254,7 @@ def test_a_leader_that_stalls_and_goes_into_tilt_costs_a_few_seconds(after_s: fl
     assert world.lost() == 0
 
 
-def test_a_late_acceptance_counts_although_the_leader_is_silent_afterwards() -> None:
+def test_module_promotes_if_leader_accepts_hello_late_and_then_freezes() -> None:
     # With this seed, no Sentinel's own hello tells the leader of the reserved epoch before the trigger.
     world = contested(seed=2)
 
@@ -272,7 +272,7 @@ def test_a_late_acceptance_counts_although_the_leader_is_silent_afterwards() -> 
 
 
 @pytest.mark.parametrize("kind", ["refuse", "die_before"])
-def test_if_the_replica_cannot_be_promoted_the_old_master_is_the_master_again(kind: str) -> None:
+def test_failed_promotion_rolls_back_to_old_master(kind: str) -> None:
     world = contested()
     world.faults.append(Fault(kind, PROMOTE, R, alone=True, times=9))
     result = run(world, target=R)
@@ -283,7 +283,7 @@ def test_if_the_replica_cannot_be_promoted_the_old_master_is_the_master_again(ki
     assert world.lost() == 0
 
 
-def test_no_other_node_is_promoted_beside_a_replica_that_does_not_answer() -> None:
+def test_no_other_node_is_promoted_if_target_becomes_unreachable_during_promotion() -> None:
     world = contested()
     world.faults.append(Fault("run", PROMOTE, R, alone=True, action=lambda: world.cut_off.add(R)))
     result = run(world, target=R)
@@ -295,7 +295,9 @@ def test_no_other_node_is_promoted_beside_a_replica_that_does_not_answer() -> No
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
 @pytest.mark.parametrize("restarted", [R, S])
-def test_a_replica_that_has_restarted_and_caught_up_since_is_as_good_as_any(restarted: Address, promotion: str) -> None:
+def test_switchover_is_lossless_if_replica_restarts_and_resyncs_during_pause(
+    restarted: Address, promotion: str
+) -> None:
     world = World(1)
     node = world.nodes[restarted]
     world.faults.append(Fault("run", PAUSE, OM, action=lambda: world.restart(node, OM, [("history-x", 0.0)])))
@@ -305,7 +307,7 @@ def test_a_replica_that_has_restarted_and_caught_up_since_is_as_good_as_any(rest
     assert world.lost() == 0
 
 
-def test_a_replica_that_sentinel_promotes_after_a_restart_with_all_its_data_stays_the_master() -> None:
+def test_replica_promoted_after_restart_with_full_data_stays_master() -> None:
     world = World(1, replicas=(R,))
     node = world.nodes[R]
     world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(node, OM, list(node.data))))
@@ -315,7 +317,7 @@ def test_a_replica_that_sentinel_promotes_after_a_restart_with_all_its_data_stay
     assert world.lost() == 0
 
 
-def test_what_a_replica_took_that_came_back_as_an_empty_master_is_told_as_lost() -> None:
+def test_loss_is_reported_if_target_restarts_as_empty_master() -> None:
     world = World(1, replicas=(R,))
 
     def restart() -> None:
@@ -328,7 +330,7 @@ def test_what_a_replica_took_that_came_back_as_an_empty_master_is_told_as_lost()
     assert result["lossless"] is False
 
 
-def test_an_old_master_that_restarts_under_the_fence_is_not_called_unharmed() -> None:
+def test_possible_loss_is_reported_if_master_restarts_during_write_pause() -> None:
     world = World(1)
     saved = [("history-0", 300_000.0)]
     world.faults.append(Fault("run", DEMOTE, OM, action=lambda: world.restart(world.nodes[OM], None, saved)))
@@ -336,7 +338,7 @@ def test_an_old_master_that_restarts_under_the_fence_is_not_called_unharmed() ->
     assert (result["outcome"], result["error"], result["lossless"]) == ("aborted", "demotion_lost", False)
 
 
-def test_a_promotion_that_a_leader_has_ordered_and_never_reported_is_not_called_lossless() -> None:
+def test_promotion_event_for_another_replica_is_reported_as_possible_loss() -> None:
     """Another failover has made that replica follow the new master, so no look of the run shows it as a master."""
     world = World(1)
 
@@ -360,7 +362,7 @@ def test_the_role_of_the_old_master_is_saved_with_its_demotion() -> None:
 
 
 @pytest.mark.parametrize("refusals", [0, 9], ids=["moved", "rolled back"])
-def test_no_file_is_rewritten_if_the_caller_says_so(refusals: int) -> None:
+def test_no_config_rewrite_is_sent_with_rewrite_config_false(refusals: int) -> None:
     world = World(1)
     world.faults.append(Fault("refuse", TRIGGER, times=refusals))
     result = run(world, rewrite_config=False)

@@ -39,7 +39,7 @@ def left_open(world: World, node: object = R) -> list[int]:
     return [number - 901 for number in world.nodes[node].applications]
 
 
-def test_only_one_function_promotes() -> None:
+def test_replicaof_no_one_appears_only_in_promotion_and_permission_probe_code() -> None:
     plugins = Path(promotion.__file__).parents[2]
     naming = {
         path.name
@@ -51,7 +51,7 @@ def test_only_one_function_promotes() -> None:
     assert naming == {"promotion.py", "commands.py", "probes.py"}
 
 
-def test_applications_are_closed_but_not_sentinels_replication_or_newcomers() -> None:
+def test_promotion_disconnects_applications_but_not_sentinels_replication_or_new_clients() -> None:
     world = replica_with(READER, client(flags="P"), client(flags="b", command="xread"), SENTINEL, client(flags="M"))
     world.faults.append(
         Fault("run", "CLIENT PAUSE 1250", action=lambda: world.nodes[R].applications.update({906: READER}))
@@ -60,20 +60,20 @@ def test_applications_are_closed_but_not_sentinels_replication_or_newcomers() ->
     assert (closed_with_promotion(world), left_open(world)) == ([0, 1, 2], [3, 4, 5])
 
 
-def test_of_too_many_the_pause_closes_only_the_urgent_ones() -> None:
+def test_with_many_clients_only_active_and_stackexchange_ones_are_closed_during_pause() -> None:
     world = replica_with(*[IDLE] * 300, READER, DOTNET)
     switched(world, target=R)
     assert (closed_with_promotion(world), left_open(world)) == ([300, 301], [])
 
 
-def test_late_closes_none_in_the_pause_and_then_spares_who_may_have_written() -> None:
+def test_disconnect_clients_late_closes_after_pause_and_spares_possible_writers() -> None:
     world = replica_with(DOTNET, client(command="set"), client(command="evalsha"), client(flags="x", command="get"))
     switched(world, target=R, disconnect_clients="late")
     assert (closed_with_promotion(world), left_open(world)) == ([], [1, 2, 3])
 
 
 @pytest.mark.parametrize("kind", ["lose_before", "lose_after", "hang_before", "hang_after"])
-def test_they_are_closed_whatever_becomes_of_the_first_order(kind: str) -> None:
+def test_clients_are_disconnected_even_if_first_client_kill_is_lost_or_hangs(kind: str) -> None:
     world = replica_with(*[IDLE] * 300, DOTNET)
     world.faults.append(fault := Fault(kind, "CLIENT KILL ID", R))
     switched(world, target=R)
@@ -81,7 +81,7 @@ def test_they_are_closed_whatever_becomes_of_the_first_order(kind: str) -> None:
 
 
 @pytest.mark.parametrize("refused", ["CLIENT KILL ID", "CLIENT LIST"])
-def test_a_permission_that_is_withdrawn_during_the_run_costs_a_warning_and_not_the_master(refused: str) -> None:
+def test_client_kill_or_list_permission_revoked_mid_run_only_causes_warning(refused: str) -> None:
     world = replica_with(READER)
     refusal = Fault("refuse", refused, R, error="NOPERM no permission", times=99)
     world.faults.append(Fault("run", "CLIENT SETNAME redis_ha", OM, action=lambda: world.faults.append(refusal)))
@@ -90,7 +90,7 @@ def test_a_permission_that_is_withdrawn_during_the_run_costs_a_warning_and_not_t
     assert [note for note in result["notes"] if note.startswith("warning: ") and "stay open" in note]
 
 
-def test_a_rollback_spares_writes_that_wait_or_whose_reply_is_unsent() -> None:
+def test_rollback_keeps_connections_with_blocked_write_or_unsent_reply() -> None:
     world = World()
     world.nodes[OM].applications = dict(enumerate((DOTNET, client(flags="b"), client(more="obl=5")), 901))
     world.faults.append(Fault("refuse", "SENTINEL FAILOVER mymaster", times=99))
@@ -98,7 +98,7 @@ def test_a_rollback_spares_writes_that_wait_or_whose_reply_is_unsent() -> None:
     assert (closed_with_promotion(world, OM), left_open(world, OM)) == ([0], [1, 2])
 
 
-def test_on_another_replica_only_blocking_reads_are_closed() -> None:
+def test_only_blocking_readers_are_disconnected_on_non_promoted_replica() -> None:
     world = World()
     world.nodes[S].applications = dict(
         enumerate((client(flags="b", command="xread"), client(command="xread"), READER), 901)

@@ -54,7 +54,9 @@ LOSSLESS = {
 
 
 @pytest.mark.parametrize(("by", "reply", "restarted", "expected"), LOSSLESS.values(), ids=LOSSLESS)
-def test_whether_a_promotion_is_lossless(run, monkeypatch, by, reply, restarted, expected):
+def test_promotion_is_lossless_unless_new_master_may_have_synced_from_restarted_node(
+    run, monkeypatch, by, reply, restarted, expected
+):
     monkeypatch.setattr(lossless, "replications", Mock(return_value={S: reply}))
     monkeypatch.setattr(lossless, "has_restarted", lambda _run, address: address == restarted)
     lossless.record_promotion(run, Mock(master=S, by=by), Demotion(FENCED, (R, S), "a proof", Mock()))
@@ -102,7 +104,7 @@ DEMOTIONS = {
 
 
 @pytest.mark.parametrize(("changes", "expected"), DEMOTIONS.values(), ids=DEMOTIONS)
-def test_whether_a_demotion_stands(run, monkeypatch, changes, expected):
+def test_demotion_is_rolled_back_if_replicas_may_lack_final_writes(run, monkeypatch, changes, expected):
     given = ORDINARY | changes
     fence = Mock(position=FENCED, held=given["held"], raised_at_s=999.0)
     fence.has_expired_early.return_value = given["expired_early"]
@@ -121,7 +123,7 @@ def test_whether_a_demotion_stands(run, monkeypatch, changes, expected):
     assert demotion is None or demotion.caught_up == (R, S)
 
 
-def test_a_fence_that_lets_pings_through_waits_for_every_candidate_before_the_demotion(run, monkeypatch):
+def test_min_replicas_fence_waits_for_all_candidates_to_catch_up_before_demotion(run, monkeypatch):
     plan = Mock(old_master=OM, replica_to_promote=R, other_candidates=(S,), fence=FenceKind.MIN_REPLICAS)
     monkeypatch.setattr(demote, "replication", Mock(return_value=Mock(position=LATER)))
     monkeypatch.setattr(demote, "wait_applied", wait := Mock())
@@ -131,7 +133,7 @@ def test_a_fence_that_lets_pings_through_waits_for_every_candidate_before_the_de
 
 
 @pytest.mark.parametrize(("budget_ms", "timeout_s"), [(200, 0.1), (5000, 0.25)])
-def test_a_silent_candidate_cannot_use_up_the_write_pause_with_one_question(run, monkeypatch, budget_ms, timeout_s):
+def test_replica_query_timeout_is_shorter_than_write_pause_budget(run, monkeypatch, budget_ms, timeout_s):
     plan = Mock(old_master=OM, replica_to_promote=R, other_candidates=(S,), fence_budget_ms=budget_ms)
     monkeypatch.setattr(catch_up, "poll_and_query", ask := Mock(return_value=(Mock(), {})))
     catch_up._poll_and_ask_candidates(run, plan, Mock(), None)
@@ -142,7 +144,7 @@ def test_a_silent_candidate_cannot_use_up_the_write_pause_with_one_question(run,
     ("sent", "demoted", "said"),
     [(False, False, "the link broke"), (True, False, "in doubt"), (False, True, "in doubt")],
 )
-def test_a_broken_link_leaves_the_demotion_in_doubt_unless_nothing_was_sent(run, monkeypatch, sent, demoted, said):
+def test_connection_error_makes_demotion_outcome_unknown_unless_nothing_was_sent(run, monkeypatch, sent, demoted, said):
     fence = Mock(demoted=demoted)
     fence.demote.side_effect = LinkError(OM, "the link broke", sent=sent)
     monkeypatch.setattr(demote, "position_after_doubt", Mock(side_effect=RuntimeError("in doubt")))
@@ -160,7 +162,9 @@ DISTURBED = {
 
 
 @pytest.mark.parametrize(("silent", "not_after_s", "error"), DISTURBED.values(), ids=DISTURBED)
-def test_whether_the_last_poll_refuses(run, monkeypatch, silent, not_after_s, error):
+def test_final_check_refuses_on_missing_leader_too_few_sentinels_or_passed_deadline(
+    run, monkeypatch, silent, not_after_s, error
+):
     reply = Mock(tilt=False, entry=Mock(failover_in_progress=False, address=OM))
     poll = SentinelPoll(
         1000.0, {it: reply for it in (L0, L1, L2) if it not in silent}, dict.fromkeys(silent, "no reply")

@@ -71,7 +71,7 @@ def test_the_demotion_closes_only_blocked_workers_without_unsent_output(modern: 
 
 
 @pytest.mark.parametrize("idle", [[], MANY_IDLE])
-def test_a_worker_that_blocks_after_the_last_listing_is_found(idle: list[str]) -> None:
+def test_demotion_disconnects_worker_that_blocks_just_before_write_pause(idle: list[str]) -> None:
     world = world_with(client(command="brpop"), *idle)
     blocks = Fault("run", "CLIENT PAUSE 1250", OM, action=lambda: world.nodes[OM].applications.update({902: WORKER}))
     world.faults.append(blocks)
@@ -79,7 +79,7 @@ def test_a_worker_that_blocks_after_the_last_listing_is_found(idle: list[str]) -
     assert closed_by_demotion(world) == [1]
 
 
-def test_idle_connections_are_not_listed_while_writes_wait() -> None:
+def test_client_list_during_write_pause_omits_idle_connections() -> None:
     world = world_with(WORKER, *MANY_IDLE)
     switched(world)
     paused_s, demoted_s = last_sent_s(world, "CLIENT PAUSE 1250"), world.demotions[0][0]
@@ -88,14 +88,14 @@ def test_idle_connections_are_not_listed_while_writes_wait() -> None:
 
 
 @pytest.mark.parametrize("kind", ["refuse", "lose_before"])
-def test_a_listing_that_fails_does_not_stop_the_move(kind: str) -> None:
+def test_failed_client_list_warns_but_does_not_stop_switchover(kind: str) -> None:
     world = world_with(WORKER, *MANY_IDLE)
     world.faults.append(Fault(kind, "CLIENT LIST ID", OM, times=9))
     assert len(unblocked_warnings(switched(world))) == 1
     assert closed_by_demotion(world) == []
 
 
-def test_libraries_that_resend_are_closed_once_they_had_time_to_read() -> None:
+def test_demotion_disconnects_ioredis_and_lettuce_after_grace_period() -> None:
     closed = (client("ioredis"), client("ioredis", "b"), client("Lettuce(spring-data-redis_v4.1.1)", "b"))
     left = (client("ioredis", "xb"), client("ioredis", "P"), client("ioredis", more="oll=1"), client("Lettuce"))
     world = world_with(*closed, *left, client("Lettuce", "xb"), client("redis-py", "b"), client("", "b"))
@@ -120,7 +120,7 @@ LETTUCE_WAITS = client("Lettuce", "b")
     ],
     ids=["alone", "beside others", "one does not wait", "one sends on", "a stream listener", "ioredis"],
 )
-def test_the_wait_for_lettuce_ends_when_each_connection_in_use_has_a_write_waiting(
+def test_lettuce_grace_period_ends_once_every_active_connection_has_blocked_write(
     others: tuple[str, ...], ends_early: bool
 ) -> None:
     world = world_with(LETTUCE_WAITS, *others)
@@ -131,7 +131,9 @@ def test_the_wait_for_lettuce_ends_when_each_connection_in_use_has_a_write_waiti
 
 
 @pytest.mark.parametrize(("modern", "request_"), [(False, {}), (True, {"catch_up_timeout_s": 0.1})])
-def test_they_are_closed_last_if_the_fence_cannot_give_them_that_time(modern: bool, request_: dict[str, Any]) -> None:
+def test_demotion_keeps_ioredis_connected_if_fence_allows_no_grace_period(
+    modern: bool, request_: dict[str, Any]
+) -> None:
     world = world_with(client("ioredis"), modern=modern)
     switched(world, **request_)
     assert closed_by_demotion(world) == []
@@ -148,7 +150,7 @@ def test_they_are_closed_last_if_the_fence_cannot_give_them_that_time(modern: bo
         (["jedis"], {"disconnect_clients": "late"}, False),
     ],
 )
-def test_the_pause_is_held_only_if_everybody_may_wait(
+def test_pause_lasts_through_promotion_only_if_all_client_libraries_tolerate_waiting(
     libraries: list[str], request_: dict[str, Any], is_held: bool
 ) -> None:
     world = world_with(*map(client, libraries))
@@ -158,7 +160,9 @@ def test_the_pause_is_held_only_if_everybody_may_wait(
 
 
 @pytest.mark.parametrize(("library", "is_spared"), [("Lettuce", True), ("", True), ("jedis", False)])
-def test_the_last_close_waits_for_a_transaction_that_it_could_split(library: str, is_spared: bool) -> None:
+def test_final_disconnect_waits_for_open_transaction_of_lettuce_or_unknown_client(
+    library: str, is_spared: bool
+) -> None:
     world = world_with(client(library, "x"))
     ended_s: list[float] = []
 
@@ -172,7 +176,7 @@ def test_the_last_close_waits_for_a_transaction_that_it_could_split(library: str
 
 
 @pytest.mark.parametrize(("delay_s", "is_held"), [(0, False), (0.01, True)])
-def test_for_redis_py_the_pause_is_held_only_in_a_slow_move(delay_s: float, is_held: bool) -> None:
+def test_pause_lasts_through_promotion_for_redis_py_only_in_slow_switchover(delay_s: float, is_held: bool) -> None:
     world = world_with(client("redis-py"))
     slow = Fault("stall", "INFO server", R, delay_s=delay_s)
     world.faults.append(Fault("run", "CLIENT PAUSE 1250", OM, action=lambda: world.faults.append(slow)))
@@ -180,13 +184,13 @@ def test_for_redis_py_the_pause_is_held_only_in_a_slow_move(delay_s: float, is_h
     assert ("CLIENT UNPAUSE" not in demotions(world)[0]) is is_held
 
 
-def test_the_reported_pause_lasts_until_held_writes_are_answered() -> None:
+def test_write_gap_includes_delay_of_client_unpause() -> None:
     world = world_with(client("jedis"))
     world.faults.append(Fault("stall", "CLIENT UNPAUSE", OM, alone=True, delay_s=0.2))
     assert switched(world)["write_gap_ms"] >= 200
 
 
-def test_too_many_workers_are_closed_in_part_and_the_plan_says_so() -> None:
+def test_demotion_caps_number_of_disconnected_workers_and_plan_warns() -> None:
     world = world_with(*[WORKER] * 5000)
     planned = run(world, check_mode=True)
     assert len(unblocked_warnings(planned)) == 1
@@ -197,14 +201,14 @@ def test_too_many_workers_are_closed_in_part_and_the_plan_says_so() -> None:
 
 
 @pytest.mark.parametrize(("workers", "all_closed"), [(50, True), (1500, False)])
-def test_after_an_expired_lease_fewer_workers_are_closed_with_a_warning(workers: int, all_closed: bool) -> None:
+def test_retry_after_expired_pause_warns_if_not_all_workers_are_disconnected(workers: int, all_closed: bool) -> None:
     world = world_with(*[WORKER] * workers)
     world.faults.append(Fault("stall", "CLIENT PAUSE 1250", OM, delay_s=1.2))
     result = switched(world)
     assert (len(closed_by_demotion(world)) == workers, not unblocked_warnings(result)) == (all_closed, all_closed)
 
 
-def test_a_named_library_is_treated_like_one_that_the_server_shows() -> None:
+def test_client_libraries_option_identifies_connections_without_lib_name() -> None:
     world = world_with(client(), client("jedis"), client(host="10.7.0.2"))
     result = switched(world, client_libraries=("ioredis", "host:10.7.0.2=other"))
     assert closed_by_demotion(world) == [0]
@@ -213,7 +217,7 @@ def test_a_named_library_is_treated_like_one_that_the_server_shows() -> None:
 
 @pytest.mark.parametrize("modern", [True, False])
 @pytest.mark.parametrize("library", ["", "redis-py", "jedis", "go-redis", "ioredis", "lettuce"])
-def test_the_forecast_follows_the_kind_of_fence(library: str, modern: bool) -> None:
+def test_predicted_client_impact_depends_on_fence_type(library: str, modern: bool) -> None:
     effect = run(world_with(client(library), modern=modern), check_mode=True)["clients"][0]["effect"]
     assert ("NOREPLICAS" in effect) == (not modern)
     assert ("reconnect delay" in effect) == (modern and library in ("ioredis", "lettuce"))
@@ -229,7 +233,7 @@ def test_the_plan_warns_of_an_entry_that_matches_no_connection(selector: str, wa
     assert [note.startswith("warning: entry 2 ") for note in notes] == [True] * warns
 
 
-def test_late_closes_nothing_with_the_demotion() -> None:
+def test_disconnect_clients_late_closes_no_connection_at_demotion() -> None:
     world = world_with(WORKER, client("ioredis"))
     result = switched(world, disconnect_clients="late")
     assert closed_by_demotion(world) == []
@@ -246,7 +250,7 @@ def test_late_closes_nothing_with_the_demotion() -> None:
     ],
     ids=["Sentinel promotes", "rollback", "demotion in doubt", "the replica dies"],
 )
-def test_a_held_pause_ends_when_the_move_is_late(fault: Fault) -> None:
+def test_extended_write_pause_ends_promptly_when_promotion_is_delayed_or_fails(fault: Fault) -> None:
     world = world_with(client("jedis"))
     world.faults.append(fault)
     result = run(world)
@@ -256,7 +260,7 @@ def test_a_held_pause_ends_when_the_move_is_late(fault: Fault) -> None:
     assert_never_split(world)
 
 
-def test_the_pause_stands_while_a_demotion_may_still_arrive() -> None:
+def test_writes_stay_paused_while_lost_demotion_could_still_execute() -> None:
     world = world_with(client("jedis"))
     world.faults += [Fault("lose_before", "REPLICAOF 10.", OM), Fault("refuse", "CLIENT KILL ID", OM, times=3)]
     assert run(world)["error"] == "demotion_lost"
@@ -265,7 +269,7 @@ def test_the_pause_stands_while_a_demotion_may_still_arrive() -> None:
 
 
 @pytest.mark.parametrize("word", ["REPLICAOF 10.", f"SENTINEL FAILOVER {NAME}"])
-def test_a_run_that_is_killed_while_it_holds_the_pause_loses_nothing(word: str) -> None:
+def test_run_killed_during_extended_write_pause_loses_no_writes(word: str) -> None:
     world = world_with(client("jedis"))
     world.faults.append(Fault("kill_after", word))
     killed(world)
@@ -274,7 +278,7 @@ def test_a_run_that_is_killed_while_it_holds_the_pause_loses_nothing(word: str) 
     assert world.lost() == 0
 
 
-def test_the_result_says_who_was_connected_and_who_has_arrived() -> None:
+def test_result_lists_client_groups_and_whether_they_reached_new_master() -> None:
     world = world_with(client("jedis", more="lib-ver=7.5"), client("jedis", "b", "blpop", "lib-ver=7.5"))
     world.nodes[OM].applications[903] = client(host="10.7.0.2", flags="P", command="subscribe")
     arrival = {950: client("jedis", more="lib-ver=7.5")}
@@ -301,7 +305,9 @@ def test_the_result_says_who_was_connected_and_who_has_arrived() -> None:
     [{0: client("jedis", command="get")}, {950: client("ioredis")}, {950: client("jedis", command="ping")}],
     ids=["a reader from before", "another library", "a health check"],
 )
-def test_another_connection_of_the_host_is_no_arrival(at_new_master: dict[int, str]) -> None:
+def test_unrelated_connection_from_same_host_does_not_count_as_reconnected_client(
+    at_new_master: dict[int, str],
+) -> None:
     world = world_with(client("jedis"))
     world.nodes[R].applications = at_new_master
     assert switched(world, target=R)["clients"][0]["reached_new_master"] is None
@@ -310,13 +316,13 @@ def test_another_connection_of_the_host_is_no_arrival(at_new_master: dict[int, s
 @pytest.mark.parametrize(
     ("library", "warns", "waits"), [("Lettuce", True, True), ("", True, False), ("redis-py", False, False)]
 )
-def test_what_may_be_a_spring_stream_listener_gets_a_warning(library: str, warns: bool, waits: bool) -> None:
+def test_plan_warns_of_possible_spring_stream_listener(library: str, warns: bool, waits: bool) -> None:
     plan = run(world_with(client(library, "b", "xreadgroup")), check_mode=True)["plan"]
     assert any(note.startswith("warning: ") and "cancelOnError" in note for note in plan["notes"]) == warns
     assert (plan["expected_write_stop_ms"] > 50) == waits
 
 
-def test_the_forecast_for_lettuce_names_reads_from_replicas_and_the_run_waits_for_it() -> None:
+def test_lettuce_clients_get_read_from_hint_and_longer_final_wait() -> None:
     worlds = [world_with(client(library)) for library in ("Lettuce", "ioredis")]
     assert ["read-from" in switched(world)["clients"][0]["effect"] for world in worlds] == [True, False]
     assert last_sent_s(worlds[0], "errorstats") > last_sent_s(worlds[1], "errorstats") + 0.3
@@ -330,7 +336,7 @@ def test_a_new_master_that_does_not_list_its_clients_costs_only_a_note() -> None
     assert any(note.startswith(f"it is not known which clients have reached {R}") for note in result["notes"])
 
 
-def test_the_table_of_many_hosts_is_cut_and_still_counts_everybody() -> None:
+def test_truncated_client_table_still_counts_all_connections() -> None:
     world = world_with(*(client(host=f"10.7.0.{number}") for number in range(70)))
     clients = run(world, check_mode=True)["clients"]
     assert (len(clients), sum(it["connections"] for it in clients)) == (51, 70)
@@ -343,7 +349,7 @@ def test_a_celery_worker_gets_a_note(subscribes: str, is_noted: bool) -> None:
 
 
 @pytest.mark.parametrize(("saving_s", "pause_ms", "is_warning"), [(0.08, 260, False), (0.3, 2320, True)])
-def test_a_slow_disk_corrects_the_forecast(saving_s: float, pause_ms: int, is_warning: bool) -> None:
+def test_slow_sentinel_disk_increases_predicted_write_pause(saving_s: float, pause_ms: int, is_warning: bool) -> None:
     world = World()
     world.faults.append(Fault("stall", f",{NAME},", L1, delay_s=saving_s))
     result = switched(world)
@@ -352,5 +358,5 @@ def test_a_slow_disk_corrects_the_forecast(saving_s: float, pause_ms: int, is_wa
     assert kinds(result).index("slow_disk") < kinds(result).index("fence_raised")
 
 
-def test_a_quick_disk_is_not_named() -> None:
+def test_switchover_with_fast_disks_adds_no_notes() -> None:
     assert switched(World())["notes"] == []

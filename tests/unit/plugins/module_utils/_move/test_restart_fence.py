@@ -28,7 +28,7 @@ def fence_of(settings):
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
 @pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two"])
 @pytest.mark.parametrize("modern", [True, False], ids=["7.0", "6.0"])
-def test_a_rollback_loses_nothing_and_the_fence_is_gone_from_the_file_too(promotion, replicas, modern):
+def test_rollback_after_target_restart_loses_no_writes_and_leaves_no_fence(promotion, replicas, modern):
     rollbacks = 0
     for seed in range(12):
         world = restarting(seed, replicas=replicas, modern=modern)
@@ -43,7 +43,7 @@ def test_a_rollback_loses_nothing_and_the_fence_is_gone_from_the_file_too(promot
 
 
 @pytest.mark.parametrize("command", ["CONFIG GET", "CONFIG SET"])
-def test_without_the_permission_there_is_no_fence_and_the_lost_writes_are_reported(command):
+def test_lost_writes_are_reported_if_acl_prevents_fencing_restarted_target(command):
     world = restarting(replicas=(R,))
     denied = Fault("refuse", f"{command} min-replicas", R, error="NOPERM no permission", times=9)
     world.faults.append(denied)
@@ -56,7 +56,7 @@ def test_without_the_permission_there_is_no_fence_and_the_lost_writes_are_report
     assert "min-replicas-to-write" not in result["msg"], "nothing is left to restore"
 
 
-def test_a_fence_that_cannot_be_lifted_is_named():
+def test_result_names_settings_to_restore_if_fence_cannot_be_lifted():
     world = restarting(replicas=(R,))
     world.faults.append(Fault("refuse", LIFT, R, error="ERR no", times=9))
     result = run(world)
@@ -64,7 +64,7 @@ def test_a_fence_that_cannot_be_lifted_is_named():
     assert result["changed"]
 
 
-def test_the_next_run_lifts_the_fence_of_a_killed_one():
+def test_rerun_lifts_fence_left_on_restarted_target_by_killed_run():
     world = restarting(replicas=(R,))
     world.faults.append(Fault("kill_after", FENCE, R))
     killed(world)

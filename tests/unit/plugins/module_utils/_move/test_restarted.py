@@ -37,7 +37,7 @@ def held_by_the_master(world: World) -> dict[str, float]:
 )
 @pytest.mark.parametrize("saved", [OLD, NOTHING], ids=["old", "nothing"])
 @pytest.mark.parametrize("modern", [True, False])
-def test_a_run_leaves_it_to_sentinel_to_choose_a_replica_that_has_the_data(
+def test_master_restarted_as_stale_replica_is_left_to_sentinel_failover(
     modern: bool, saved: list[tuple[str, float]], request_of: dict[str, Any]
 ) -> None:
     world = World(modern=modern)
@@ -56,7 +56,7 @@ def test_a_run_leaves_it_to_sentinel_to_choose_a_replica_that_has_the_data(
     assert all(held.get(history, 0.0) >= upto - LAST_MOMENTS_BYTES for history, upto in acknowledged.items())
 
 
-def test_a_restart_that_comes_after_the_poll_is_noticed_too() -> None:
+def test_master_restart_is_detected_by_replid_when_uptime_looks_normal() -> None:
     world = World()
     assert run(world)["outcome"] == "switched"
     world.advance(60)
@@ -102,7 +102,7 @@ def test_a_run_fails_if_the_new_master_came_back_with_old_data() -> None:
     assert "backup" in result["remedy"]
 
 
-def test_a_plain_move_fails_too_if_the_new_master_restarts() -> None:
+def test_plain_failover_is_incomplete_if_new_master_restarts() -> None:
     world = World()
     world.faults.append(
         Fault(
@@ -114,7 +114,7 @@ def test_a_plain_move_fails_too_if_the_new_master_restarts() -> None:
 
 
 @pytest.mark.parametrize("promotion", ["sentinel", "auto"])
-def test_a_replica_that_came_back_after_the_interruption_and_lacks_writes_is_not_promoted(promotion: str) -> None:
+def test_rerun_loses_no_writes_when_stale_preferred_replica_has_returned(promotion: str) -> None:
     world = World(modern=False, priorities={R: 100, S: 50})
     world.nodes[S].alive = False
     world.advance(20)
@@ -129,7 +129,7 @@ def test_a_replica_that_came_back_after_the_interruption_and_lacks_writes_is_not
 
 
 @pytest.mark.parametrize("modern", [True, False])
-def test_where_the_only_replica_dies_before_its_promotion_the_old_master_is_the_master_again(modern: bool) -> None:
+def test_demotion_is_rolled_back_if_only_replica_dies_before_promotion(modern: bool) -> None:
     world = World(replicas=(R,), modern=modern)
     world.nodes[OM].settings["min-replicas-to-write"] = "0"
 
@@ -147,9 +147,7 @@ def test_where_the_only_replica_dies_before_its_promotion_the_old_master_is_the_
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
 @pytest.mark.parametrize("modern", [True, False])
-def test_where_the_only_replica_dies_while_it_is_promoted_the_old_master_is_the_master_again(
-    modern: bool, promotion: str
-) -> None:
+def test_demotion_is_rolled_back_if_only_replica_dies_during_promotion(modern: bool, promotion: str) -> None:
     """It comes back empty. Sentinel would promote it, because there is no other replica."""
     world = World(replicas=(R,), modern=modern)
 
@@ -206,7 +204,7 @@ def world_whose_replica_dies(
 @pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
 @pytest.mark.parametrize("back", [None, (0.1, OM), (0.1, None), (2.0, OM), (2.0, None)])
 @pytest.mark.parametrize("state", ["send_slaveof_noone", "wait_promotion"])
-def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_is_lost(
+def test_target_dying_during_promotion_by_sentinel_causes_lossless_rollback(
     state: str, back: tuple[float, Address | None] | None, replicas: tuple[Address, ...]
 ) -> None:
     """It may come back empty, as a replica or as a master. By itself the leader would wait for failover-timeout, and take what comes back."""
@@ -237,7 +235,7 @@ def test_where_a_replica_dies_while_the_leader_waits_for_its_promotion_nothing_i
         "the replica comes back as a master meanwhile",
     ],
 )
-def test_a_failed_message_after_the_death_of_the_replica_loses_nothing(
+def test_rollback_after_target_death_is_lossless_despite_one_failed_command(
     state: str, fault: Fault, back: tuple[float, Address | None] | None
 ) -> None:
     world = world_whose_replica_dies(state, back, (R,), fault)
@@ -249,7 +247,7 @@ def test_a_failed_message_after_the_death_of_the_replica_loses_nothing(
     assert world.lost() == 0
 
 
-def test_the_old_master_is_not_told_to_copy_an_empty_replica_that_sentinel_has_promoted() -> None:
+def test_old_master_keeps_its_data_if_sentinel_promotes_empty_replica() -> None:
     slow_leader = Fault("hang_before", "SENTINEL SET")
     world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), slow_leader)
     result = run(world, promotion="sentinel")
@@ -266,7 +264,7 @@ def test_the_old_master_is_not_told_to_copy_an_empty_replica_that_sentinel_has_p
     assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
 
 
-def test_a_run_that_joins_does_not_tell_the_old_master_to_copy_an_empty_replica() -> None:
+def test_joined_failover_to_empty_replica_keeps_data_on_old_master() -> None:
     world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), Fault("kill_before", "SENTINEL SET"))
     killed(world, promotion="sentinel")
     world.faults.clear()
@@ -278,7 +276,7 @@ def test_a_run_that_joins_does_not_tell_the_old_master_to_copy_an_empty_replica(
 
 
 @pytest.mark.parametrize("saved", [OLD, NOTHING], ids=["old", "nothing"])
-def test_the_old_master_is_not_told_to_copy_a_replica_that_was_away_and_has_lost_data(
+def test_old_master_keeps_its_data_if_sentinel_promotes_returning_stale_replica(
     saved: list[tuple[str, float]],
 ) -> None:
     """The Sentinels have not missed it yet, and the run cannot raise its priority. It is promoted before it has caught up."""
@@ -293,7 +291,7 @@ def test_the_old_master_is_not_told_to_copy_a_replica_that_was_away_and_has_lost
     assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
 
 
-def test_a_run_fails_if_the_replica_has_copied_an_old_master_that_came_back_empty() -> None:
+def test_run_fails_if_target_resynced_from_old_master_that_restarted_empty() -> None:
     world = World()
     world.faults.append(Fault("run", TRIGGER, action=lambda: world.restart(world.nodes[OM], None, NOTHING)))
     result = run(world)
@@ -303,9 +301,7 @@ def test_a_run_fails_if_the_replica_has_copied_an_old_master_that_came_back_empt
 
 
 @pytest.mark.parametrize(("kill", "action"), [("kill_before", "finish"), ("kill_after", "join")])
-def test_a_run_fails_if_the_old_master_has_copied_an_empty_replica_after_an_interruption(
-    kill: str, action: str
-) -> None:
+def test_rerun_fails_if_old_master_resynced_from_empty_target(kill: str, action: str) -> None:
     """The run has never seen the data. It sees only that the new master has taken nothing over."""
     world = World(replicas=(R,))
     world.faults.append(Fault(kill, TRIGGER))
@@ -317,7 +313,7 @@ def test_a_run_fails_if_the_old_master_has_copied_an_empty_replica_after_an_inte
     assert (result["plan"]["action"], result["error"], result["lossless"]) == (action, "new_master_restarted", False)
 
 
-def test_a_run_that_joins_checks_a_new_master_that_was_away_when_it_began() -> None:
+def test_joined_failover_detects_restart_of_initially_unreachable_new_master() -> None:
     world = world_whose_replica_dies("wait_promotion", (0.7, None), (R, S), Fault("kill_before", "", skip=1))
     killed(world, promotion="sentinel", target=R)
     world.faults.clear()
@@ -326,7 +322,7 @@ def test_a_run_that_joins_checks_a_new_master_that_was_away_when_it_began() -> N
     assert (result["plan"]["action"], result["error"]) == ("join", "new_master_restarted")
 
 
-def test_a_late_sentinel_is_told_of_a_master_that_has_restarted_since() -> None:
+def test_rerun_finishes_announcing_new_master_that_has_since_restarted() -> None:
     """The move may be long over. A master that has loaded its append-only file shows no earlier replid either, so that is no sign of a loss."""
     world = World(replicas=(R,))
     world.faults.append(Fault("kill_after", f",{NAME},{R.host},{R.port},"))
@@ -337,7 +333,7 @@ def test_a_late_sentinel_is_told_of_a_master_that_has_restarted_since() -> None:
     assert (result["plan"]["action"], result["outcome"], result["lossless"]) == ("finish", "switched", False)
 
 
-def test_an_old_master_that_does_not_say_what_it_has_is_not_called_safe() -> None:
+def test_result_warns_that_unreachable_old_master_may_resync_from_empty_master() -> None:
     faults = (Fault("hang_before", "SENTINEL SET"), Fault("hang_before", "INFO replication", OM, times=99))
     world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), *faults)
     result = run(world, promotion="sentinel")
@@ -345,7 +341,7 @@ def test_an_old_master_that_does_not_say_what_it_has_is_not_called_safe() -> Non
     assert f"{OM} may copy it at any moment" in result["msg"]
 
 
-def test_an_old_master_that_somebody_has_made_a_master_again_is_not_made_to_follow_itself() -> None:
+def test_manually_restored_old_master_stays_master_after_target_dies() -> None:
     world = world_whose_replica_dies("wait_promotion", None)
     world.faults.append(Fault("refuse", "SENTINEL SET", error="NOPERM no permission", times=999))
     world.at(world.now_s + 2.0, lambda: world.promote(world.nodes[OM]))
@@ -353,7 +349,7 @@ def test_an_old_master_that_somebody_has_made_a_master_again_is_not_made_to_foll
     assert masters(world) == [OM]
 
 
-def test_a_master_that_has_copied_an_empty_replica_at_its_demotion_is_not_called_unharmed() -> None:
+def test_loss_is_reported_if_demoted_master_resyncs_from_empty_target() -> None:
     world = World()
     world.faults.append(Fault("run", "REPLICAOF 10.", OM, action=lambda: world.restart(world.nodes[R], None, NOTHING)))
     result = run(world, target=R)
@@ -369,7 +365,7 @@ def test_a_replica_that_came_back_as_an_empty_master_is_not_taken_for_promoted()
     assert world.lost() == 0
 
 
-def test_a_replica_that_has_copied_the_empty_one_through_the_old_master_is_not_called_lossless() -> None:
+def test_loss_through_chained_resync_from_empty_target_is_never_reported_as_lossless() -> None:
     def restarted(promotion: str, after_s: float) -> tuple[int, bool]:
         world = World()
         world.copy_of_replica_s = 0.0
@@ -407,7 +403,7 @@ def test_where_the_leader_dies_before_the_hello_the_replica_is_promoted_at_once(
     assert world.lost() == 0
 
 
-def test_where_the_leader_dies_before_it_promotes_another_sentinel_leads() -> None:
+def test_another_sentinel_takes_over_if_leader_dies_before_promotion() -> None:
     world = World()
     die_soon = Fault("run", TRIGGER, action=lambda: world.at(world.now_s + 0.05, lambda: kill_leader(world)))
     world.faults.append(die_soon)
@@ -419,7 +415,7 @@ def test_where_the_leader_dies_before_it_promotes_another_sentinel_leads() -> No
 
 
 @pytest.mark.parametrize("state", ["wait_promotion", "reconf_slaves"])
-def test_where_the_leader_dies_before_it_has_told_the_others_they_are_told_in_its_place(state: str) -> None:
+def test_run_announces_new_master_if_leader_dies_after_promotion(state: str) -> None:
     """By themselves they would fail over after half a minute, perhaps to another replica."""
     world = World()
 
@@ -442,9 +438,7 @@ def test_where_the_leader_dies_before_it_has_told_the_others_they_are_told_in_it
 
 @pytest.mark.parametrize("down_s", [0.0, 0.1])
 @pytest.mark.parametrize("chosen", [R, S], ids=["the planned replica", "another replica"])
-def test_where_the_leader_restarts_and_forgets_its_promotion_the_others_are_told(
-    chosen: Address, down_s: float
-) -> None:
+def test_run_announces_new_master_if_leader_restarts_and_forgets_promotion(chosen: Address, down_s: float) -> None:
     """It answers again too soon to count as dead."""
     world = World()
 
@@ -471,7 +465,7 @@ def test_where_the_leader_restarts_and_forgets_its_promotion_the_others_are_told
 
 
 @pytest.mark.parametrize("replicas", [(R,), (R, S)], ids=["one replica", "two replicas"])
-def test_where_the_old_master_has_copied_an_empty_replica_the_other_replica_becomes_the_master(
+def test_intact_replica_is_promoted_if_old_master_resynced_from_empty_target(
     replicas: tuple[Address, ...],
 ) -> None:
     """The replica came back as a master too quickly for the run to notice."""
@@ -498,7 +492,7 @@ def test_where_the_old_master_has_copied_an_empty_replica_the_other_replica_beco
     assert world.lost() == 0
 
 
-def test_where_the_leader_may_not_be_made_to_give_up_the_result_says_so_and_an_empty_replica_is_not_promoted() -> None:
+def test_old_master_keeps_data_if_acl_prevents_aborting_failover_to_empty_replica() -> None:
     world = World(replicas=(R,), proxy=False)
     world.nodes[OM].settings["min-replicas-to-write"] = "0"
     world.faults.append(Fault("refuse", "SENTINEL SET", error="NOPERM no permission", times=999))
@@ -517,7 +511,7 @@ def test_where_the_leader_may_not_be_made_to_give_up_the_result_says_so_and_an_e
 
 
 @pytest.mark.parametrize("promoted", [R, S], ids=["the one that it follows", "another one"])
-def test_a_move_by_hand_after_a_crash_is_not_called_lossless(promoted: Address) -> None:
+def test_manual_promotion_after_master_crash_is_not_reported_as_lossless(promoted: Address) -> None:
     """The master has lost its last writes, so the offset with which it came back is not where it had ended."""
     world = World(3, down_after_ms=30_000)
     world.nodes[R].delay_s = world.nodes[S].delay_s = 0.2
@@ -534,7 +528,7 @@ def test_a_move_by_hand_after_a_crash_is_not_called_lossless(promoted: Address) 
     assert result["lossless"] is not True, result
 
 
-def test_a_replica_that_came_back_empty_after_an_interrupted_demotion_does_not_overwrite_the_old_master() -> None:
+def test_rerun_restores_demoted_master_if_target_restarted_empty() -> None:
     world = World(replicas=(R,))
     world.faults.append(Fault("kill_before", TRIGGER))
     killed(world)
@@ -546,7 +540,7 @@ def test_a_replica_that_came_back_empty_after_an_interrupted_demotion_does_not_o
     assert world.lost() == 0
 
 
-def test_a_move_to_an_older_version_is_not_called_lossless_and_has_no_way_back_from_a_newer_one() -> None:
+def test_downgrade_switchover_needs_accept_loss_and_upgrade_offers_no_failback() -> None:
     """Redis 7.0 sends `SET ... PXAT` to its replicas. Redis 6.0 does not know it, skips it, and counts it all the same."""
     world = World()
     world.nodes[R].modern = False
@@ -570,7 +564,7 @@ def test_a_move_to_an_older_version_is_not_called_lossless_and_has_no_way_back_f
     ],
     ids=["heard", "heard before", "its ping has no answer", "just taken up", "still about the old master"],
 )
-def test_a_new_master_that_does_not_answer_counts_only_if_a_sentinel_has_heard_it_since(
+def test_unreachable_new_master_counts_as_alive_only_after_fresh_sentinel_ping(
     row: dict[str, Any], heard: bool
 ) -> None:
     """It may have died right after the last thing that could be seen. Its replicas and the Sentinels notice that only some seconds later."""
@@ -582,7 +576,7 @@ def test_a_new_master_that_does_not_answer_counts_only_if_a_sentinel_has_heard_i
     assert (R in waiting.unsettled(R)) is not heard
 
 
-def test_a_master_that_came_back_empty_stays_a_replica_though_the_other_one_has_restarted_too() -> None:
+def test_master_restarted_empty_is_not_promoted_even_if_its_replica_also_restarted() -> None:
     world = World(replicas=(R,))
     assert run(world)["outcome"] == "switched"
     world.advance(60)
@@ -624,7 +618,7 @@ def run_with_restart(world: World, address: Address, message: int, saved: list[t
 
 @pytest.mark.parametrize(("modern", "saved"), [(True, OLD), (False, None)], ids=["old data", "all data, 6.0"])
 @pytest.mark.parametrize("address", [OM, R, S], ids=["master", "target", "sibling"])
-def test_whenever_a_node_restarts_one_master_with_the_data_is_left(
+def test_node_restart_at_any_point_leaves_one_master_with_data(
     address: Address, modern: bool, saved: list[tuple[str, float]] | None
 ) -> None:
     for message in itertools.count(0, EVERY_NTH_MESSAGE):
@@ -637,7 +631,7 @@ def test_whenever_a_node_restarts_one_master_with_the_data_is_left(
         assert world.lost() <= LAST_MOMENTS_BYTES, message
 
 
-def test_a_replica_that_only_stalls_counts_as_a_master_that_it_may_yet_become() -> None:
+def test_no_rollback_while_stalled_target_may_still_execute_promotion() -> None:
     """The order to promote it waits in its socket. If the old master became a master again, two masters would take writes."""
     world = World(replicas=(R,))
     for sentinel in world.sentinels.values():
@@ -658,7 +652,7 @@ def test_a_replica_that_only_stalls_counts_as_a_master_that_it_may_yet_become() 
 @pytest.mark.parametrize(
     ("after_s", "was_master"), [(0.2, False), (0.267, True), (0.3, True)], ids=["before", "unseen", "seen"]
 )
-def test_a_crash_after_sentinels_order_to_promote_is_reported_as_a_possible_loss(
+def test_target_crash_after_promotion_by_sentinel_is_reported_as_possible_loss(
     after_s: float, was_master: bool, modern: bool
 ) -> None:
     world = World(modern=modern)

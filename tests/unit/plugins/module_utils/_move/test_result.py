@@ -15,7 +15,7 @@ from unit.world import World
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_the_keys_of_the_first_release_are_there(promotion: str) -> None:
+def test_result_keeps_timing_keys_of_first_release(promotion: str) -> None:
     result = run(World(1), promotion=promotion)
     phases_ms, at_ms = result["phases_ms"], {entry["what"]: entry["at_ms"] for entry in result["timeline"]}
     assert (phases_ms["align"], phases_ms["await_tick"]) == (0, 0)
@@ -26,19 +26,19 @@ def test_the_keys_of_the_first_release_are_there(promotion: str) -> None:
     assert result["agree_ms"] < result["write_gap_ms"]
 
 
-def test_the_former_keys_can_be_told_from_the_steps_that_were_taken() -> None:
+def test_legacy_phase_keys_are_distinguishable_from_executed_steps() -> None:
     result = run(World(1), promotion="sentinel")
     taken = {entry["step"] for entry in result["timeline"] if entry["kind"] == "step_begins"}
     shown = {key for key in result["phases_ms"] if not is_only_former(key, result["phases_ms"])}
     assert shown == {step for step in taken if step != "steer" or result["phases_ms"][step]}
 
 
-def test_a_run_that_moves_nothing_has_no_time_of_agreement() -> None:
+def test_agree_ms_is_none_without_switchover() -> None:
     assert run(World(1), target=OM)["agree_ms"] is None
 
 
 @pytest.mark.parametrize(("word", "outcome"), [("REPLICAOF 10.", "aborted"), ("CLIENT SETNAME", "refused")])
-def test_the_new_master_of_a_move_that_came_to_nothing_is_the_master(word: str, outcome: str) -> None:
+def test_aborted_or_refused_switchover_reports_current_master_as_new_master(word: str, outcome: str) -> None:
     world = World(1)
     world.faults.append(Fault("refuse", word, OM, alone=outcome == "refused", times=9))
     result = run(world, target=R)
@@ -46,7 +46,7 @@ def test_the_new_master_of_a_move_that_came_to_nothing_is_the_master(word: str, 
     assert (result["new_master"], result["plan"]["new_master"]) == (OM.as_result(), R.as_result())
 
 
-def test_a_file_that_could_not_be_written_at_first_is_not_left_to_do_once_it_is() -> None:
+def test_switchover_succeeds_if_config_rewrite_works_on_retry() -> None:
     world = World(1)
     lost = Fault("lose_before", "CONFIG REWRITE", R, alone=True, times=2)
     world.faults.append(lost)
@@ -54,7 +54,7 @@ def test_a_file_that_could_not_be_written_at_first_is_not_left_to_do_once_it_is(
     assert (result["outcome"], lost.struck, world.nodes[R].rewritten_master) == ("switched", 2, None)
 
 
-def test_a_node_that_refuses_to_write_its_file_gets_a_remedy_of_its_own() -> None:
+def test_refused_config_rewrite_suggests_rewrite_config_false() -> None:
     world = World(1)
     world.faults.append(Fault("refuse", "CONFIG REWRITE", R, alone=True, times=9))
     result = run(world, target=R)
@@ -79,7 +79,7 @@ def test_an_old_master_that_comes_back_as_a_master_is_demoted_at_once() -> None:
         ("ERR The server is running without a config file", f"{OM} has no configuration file"),
     ],
 )
-def test_a_run_that_moves_nothing_does_not_fail_on_a_file(error: str, note: str) -> None:
+def test_no_op_run_notes_config_rewrite_error_without_failing(error: str, note: str) -> None:
     world = World(1)
     run(world, target=R)
     world.faults.append(Fault("refuse", "CONFIG REWRITE", OM, alone=True, times=9, error=error))
@@ -94,7 +94,7 @@ def rewrites(world: World) -> list[int]:
 
 
 @pytest.mark.parametrize("modern", [True, False])
-def test_a_run_that_moves_nothing_rewrites_no_file_unless_it_is_told_to(modern: bool) -> None:
+def test_no_op_run_rewrites_saved_configs_only_with_save_roles(modern: bool) -> None:
     world = World(1, modern=modern)
     run(world, target=R)
     before = rewrites(world)
@@ -108,14 +108,14 @@ def test_a_run_that_moves_nothing_rewrites_no_file_unless_it_is_told_to(modern: 
     assert rewrites(world) == [count + 1 for count in before]
 
 
-def test_a_role_that_was_never_saved_is_saved_once() -> None:
+def test_rerun_saves_unsaved_roles_only_once() -> None:
     world = World(1)
     run(world, target=R, rewrite_config=False)
     assert [run(world, check_mode, target=R)["changed"] for check_mode in (True, False, False)] == [True, True, False]
     assert [node.rewritten_master for node in world.nodes.values()] == [R, None, R]
 
 
-def test_the_remedy_names_a_node_that_did_not_answer_its_rewrite() -> None:
+def test_remedy_names_node_whose_config_rewrite_got_no_reply() -> None:
     world = World(1)
     world.faults.append(Fault("lose_before", "CONFIG REWRITE", R, alone=True, times=99))
     result = run(world, target=R)

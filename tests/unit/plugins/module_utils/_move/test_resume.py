@@ -53,7 +53,7 @@ def assert_told(world: World, result: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_every_sentinel_is_told_and_none_leads_a_failover(seed: int) -> None:
+def test_already_promoted_replica_is_announced_to_sentinels_without_failover(seed: int) -> None:
     """A Sentinel that led a failover might promote the other replica, and the writes since then would be lost."""
     world = promoted_already(seed)
     result = run(world)
@@ -64,7 +64,7 @@ def test_every_sentinel_is_told_and_none_leads_a_failover(seed: int) -> None:
 
 
 @pytest.mark.parametrize("word", [HELLO, NEW_MASTER_HELLO], ids=["before all know of the epoch", "before it is told"])
-def test_a_host_that_stalls_meanwhile_does_no_harm(word: str) -> None:
+def test_stall_while_announcing_promoted_replica_loses_no_writes(word: str) -> None:
     world = promoted_already()
     world.faults.append(Fault("stall", word, delay_s=2.0))
     result = run(world)
@@ -72,7 +72,7 @@ def test_a_host_that_stalls_meanwhile_does_no_harm(word: str) -> None:
     assert_told(world, result)
 
 
-def test_one_that_is_not_told_hears_it_from_the_others() -> None:
+def test_sentinel_that_rejects_hello_learns_new_master_from_peers() -> None:
     world = promoted_already()
     world.faults.append(Fault("refuse", NEW_MASTER_HELLO, L2))
     result = run(world)
@@ -89,7 +89,7 @@ def refuse_the_hello(world: World) -> None:
 
 
 @pytest.mark.parametrize("hurt", [refuse_to_hear, refuse_the_hello])
-def test_a_failover_is_led_where_that_is_not_certain(hurt: Callable[[World], None]) -> None:
+def test_resume_falls_back_to_sentinel_failover_if_hellos_are_rejected(hurt: Callable[[World], None]) -> None:
     world = promoted_already()
     hurt(world)
     result = run(world)
@@ -98,7 +98,7 @@ def test_a_failover_is_led_where_that_is_not_certain(hurt: Callable[[World], Non
     assert_told(world, result)
 
 
-def test_a_failover_is_led_where_a_sentinel_does_not_answer() -> None:
+def test_resume_falls_back_to_sentinel_failover_if_one_sentinel_is_down() -> None:
     """The silent Sentinel may be in the middle of a failover of the next epoch."""
     world = promoted_already()
     world.sentinels[L2].alive = False
@@ -118,7 +118,7 @@ def failover_after_the_reservation(world: World) -> Fault:
 
 @pytest.mark.parametrize("concurrent", [failover_before_the_reservation, failover_after_the_reservation])
 @pytest.mark.parametrize("seed", range(4))
-def test_nobody_is_triggered_beside_a_failover_that_somebody_else_begins_meanwhile(
+def test_resume_triggers_no_failover_when_external_failover_starts(
     concurrent: Callable[[World], Fault], seed: int
 ) -> None:
     """Sentinel decides which replica that failover promotes. The result says how it ended."""
@@ -131,7 +131,7 @@ def test_nobody_is_triggered_beside_a_failover_that_somebody_else_begins_meanwhi
     assert_truthful(world, result)
 
 
-def test_where_all_have_heard_and_no_reply_comes_it_is_seen_that_they_have() -> None:
+def test_resume_triggers_no_failover_if_only_hello_replies_are_lost() -> None:
     world = promoted_already()
     world.faults += [Fault("lose_after", NEW_MASTER_HELLO, sentinel) for sentinel in (L0, L1, L2)]
     result = run(world)
@@ -141,7 +141,7 @@ def test_where_all_have_heard_and_no_reply_comes_it_is_seen_that_they_have() -> 
     assert world.lost() == 0
 
 
-def test_nobody_is_told_once_somebody_has_made_the_old_master_a_master_again() -> None:
+def test_resume_announces_nothing_if_operator_restored_old_master() -> None:
     world = promoted_already()
     world.faults.append(Fault("run", HELLO, L0, action=lambda: world.promote(world.nodes[OM])))
     result = run(world)
@@ -151,7 +151,7 @@ def test_nobody_is_told_once_somebody_has_made_the_old_master_a_master_again() -
     assert not world.sent(TRIGGER)
 
 
-def test_one_that_becomes_a_master_after_the_plan_is_told_of_as_well() -> None:
+def test_replica_promoted_after_planning_is_announced_without_failover() -> None:
     world = promoted_already()
     world.nodes[R].has_writers = False
     world.follow(world.nodes[R], OM)
@@ -170,7 +170,7 @@ def test_one_that_becomes_a_master_after_the_plan_is_told_of_as_well() -> None:
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_polls_that_take_long_change_nothing(seed: int) -> None:
+def test_resume_needs_no_failover_despite_slow_sentinel_polls(seed: int) -> None:
     world = promoted_already(seed)
     slow = Fault("stall", "GET-MASTER-ADDR", L0, delay_s=0.07, times=25)
     world.faults.append(Fault("run", HELLO, L0, action=lambda: world.faults.append(slow)))
@@ -179,7 +179,7 @@ def test_polls_that_take_long_change_nothing(seed: int) -> None:
     assert_told(world, result)
 
 
-def test_what_the_old_master_alone_had_is_told_of() -> None:
+def test_resume_reports_possible_loss_if_old_master_had_extra_writes() -> None:
     world = promoted_already()
     ((history, upto), *_since) = world.nodes[OM].data
     world.nodes[OM].data = [(history, upto + 5000)]
@@ -189,7 +189,7 @@ def test_what_the_old_master_alone_had_is_told_of() -> None:
     assert (result["lossless"], result["lossless_reason"]) == (False, why)
 
 
-def test_the_report_says_that_the_master_was_moved_though_something_is_left() -> None:
+def test_report_shows_new_master_even_if_resumed_switchover_is_incomplete() -> None:
     world = promoted_already()
     world.faults.append(Fault("refuse", "CONFIG REWRITE", R, times=9))
     result = run(world, timeout_s=10)
@@ -205,7 +205,7 @@ def test_the_report_says_that_the_master_was_moved_though_something_is_left() ->
     ]
 
 
-def test_a_run_that_finishes_or_joins_a_move_repoints_no_replica_as_a_repair() -> None:
+def test_resume_and_join_plans_list_no_replica_repointing_among_repairs() -> None:
     """That repair is refused if the roles have changed. These runs repair last, when a refusal would hide that the master has moved."""
     repoints: dict[str, bool] = {}
     for message in itertools.count():

@@ -41,7 +41,7 @@ def somebody_fails_over(world: World) -> None:
         (somebody_fails_over, False, "promotion_in_doubt"),
     ],
 )
-def test_the_old_master_is_given_back_only_where_nobody_else_can_be_the_master(
+def test_rollback_restores_old_master_only_if_no_other_node_can_be_master(
     meanwhile: Callable[[World], None], candidate_was_master: bool, error: str
 ) -> None:
     world = World(1)

@@ -13,7 +13,7 @@ from unit.world import World
 
 @pytest.mark.parametrize("priority", [0, 200])
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_a_replica_that_only_the_module_cannot_reach(promotion: str, priority: int) -> None:
+def test_switchover_succeeds_with_replica_unreachable_only_from_module(promotion: str, priority: int) -> None:
     world = World(1, priorities={S: priority})
     world.cut_off.add(S)
     result = run(world, promotion=promotion)

@@ -27,7 +27,7 @@ def world_that_refuses_the_trigger() -> World:
     return world
 
 
-def test_a_host_that_stalled_until_sentinel_has_promoted_rolls_nothing_back() -> None:
+def test_no_rollback_if_sentinel_promoted_while_run_was_stalled() -> None:
     world = World(1)
     # A plain stall would let the time pass only after the answers, because the nodes are asked in parallel.
     after_the_demotion(
@@ -39,7 +39,7 @@ def test_a_host_that_stalled_until_sentinel_has_promoted_rolls_nothing_back() ->
     assert (len(masters(world)), world.lost()) == (1, 0)
 
 
-def test_if_sentinel_has_promoted_a_replica_without_the_late_writes_the_loss_is_told() -> None:
+def test_loss_is_reported_if_sentinel_promoted_replica_lacking_late_writes() -> None:
     world = world_with_quick_copies()
 
     def be_late_twice() -> None:
@@ -54,7 +54,7 @@ def test_if_sentinel_has_promoted_a_replica_without_the_late_writes_the_loss_is_
 
 
 @pytest.mark.parametrize("kind", ["lose_before", "lose_after", "hang_before", "hang_after"])
-def test_a_roll_back_survives_one_failure_of_its_connection(kind: str) -> None:
+def test_rollback_survives_single_connection_failure(kind: str) -> None:
     world = world_that_refuses_the_trigger()
     fault = Fault(kind, ROLL_BACK, OM)
     after_the_demotion(world, fault)
@@ -73,7 +73,7 @@ def test_a_roll_back_is_not_repeated_if_the_old_master_has_restarted_without_its
     assert masters(world) == []
 
 
-def test_a_master_that_was_replaced_while_its_demotion_was_in_doubt_is_demoted() -> None:
+def test_master_frozen_during_demotion_and_replaced_by_sentinel_is_demoted() -> None:
     """Its machine is frozen for longer than the run asks what became of the demotion. It goes on while the run tries to lift the fence."""
     world = World(1, modern=False, down_after_ms=2000)
     old_master = world.nodes[OM]
@@ -88,7 +88,7 @@ def test_a_master_that_was_replaced_while_its_demotion_was_in_doubt_is_demoted()
     assert masters(world) in ([R], [S])
 
 
-def test_a_fence_that_sentinel_has_written_to_the_file_is_taken_out() -> None:
+def test_fence_settings_persisted_by_sentinel_are_removed_from_config_file() -> None:
     """An operator fails over while this host stalls under the fence of Redis 6.0. Sentinel demotes the old master, and writes its file."""
     world = World(1, modern=False)
     in_file = []
@@ -116,7 +116,7 @@ def test_a_roll_back_that_arrives_after_a_failover_is_taken_back() -> None:
     assert world.sent("CLIENT KILL TYPE normal")[-1] == OM
 
 
-def test_clients_of_a_replaced_master_that_cannot_be_sent_away_are_told() -> None:
+def test_failure_to_disconnect_clients_of_replaced_master_is_reported() -> None:
     world = world_that_refuses_the_trigger()
     after_the_demotion(
         world,
@@ -127,7 +127,7 @@ def test_clients_of_a_replaced_master_that_cannot_be_sent_away_are_told() -> Non
     assert any(note.startswith(f"{OM}: send CONFIG REWRITE, CLIENT KILL") for note in result["notes"])
 
 
-def test_clients_of_a_replaced_master_stay_while_a_sentinel_would_lead_them_back() -> None:
+def test_replaced_master_keeps_clients_until_all_sentinels_report_new_master() -> None:
     world = World(1)
     still_named = []
 
@@ -143,7 +143,7 @@ def test_clients_of_a_replaced_master_stay_while_a_sentinel_would_lead_them_back
     assert still_named == [True, False]
 
 
-def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:
+def test_failure_to_undo_late_rollback_is_reported() -> None:
     world = world_that_refuses_the_trigger()
     after_the_demotion(
         world, Fault("stall", ROLL_BACK, OM, delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S), Fault("refuse", DEMOTE, OM)
@@ -153,7 +153,7 @@ def test_a_roll_back_that_cannot_be_taken_back_is_told() -> None:
     assert any("did not confirm that it follows" in note for note in result["notes"])
 
 
-def test_a_link_from_before_the_promotion_does_not_count_as_following() -> None:
+def test_replication_link_predating_promotion_does_not_count_as_connected() -> None:
     """The old master connects to its replica. Then the network between them is cut, so it still calls the link up."""
     world = World(1)
 
@@ -166,7 +166,7 @@ def test_a_link_from_before_the_promotion_does_not_count_as_following() -> None:
     assert f"{OM}: it reports its link to {R} as up, but it has not connected" in result["msg"]
 
 
-def test_a_master_that_has_restarted_before_the_roll_back_does_not_pass_for_unharmed() -> None:
+def test_loss_is_reported_if_old_master_restarted_before_rollback() -> None:
     world = world_that_refuses_the_trigger()
     after_the_demotion(
         world, Fault("run", "ROLE", OM, action=lambda: world.restart(world.nodes[OM], None, [("history-x", 0.0)]))
@@ -176,7 +176,7 @@ def test_a_master_that_has_restarted_before_the_roll_back_does_not_pass_for_unha
     assert "it has restarted" in result["msg"]
 
 
-def test_a_silent_sentinel_does_not_hold_up_a_roll_back_that_saves_writes() -> None:
+def test_unresponsive_sentinel_does_not_delay_urgent_rollback() -> None:
     world = world_with_quick_copies(0.05)
 
     def be_late() -> None:
@@ -189,7 +189,7 @@ def test_a_silent_sentinel_does_not_hold_up_a_roll_back_that_saves_writes() -> N
     assert (result["outcome"], world.lost()) == ("switched", 0)
 
 
-def test_an_election_that_nobody_wins_does_not_prevent_the_roll_back() -> None:
+def test_failed_sentinel_election_does_not_prevent_rollback() -> None:
     world = World(1, quorum=1)
     world.faults.append(Fault("refuse", f"SENTINEL FAILOVER {NAME}", times=99))
 
@@ -224,7 +224,7 @@ def test_a_master_that_was_replaced_under_its_fence_is_demoted(modern: bool, mes
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_a_trigger_that_arrives_after_a_failover_leaves_one_master(promotion: str) -> None:
+def test_failover_command_arriving_after_automatic_failover_leaves_one_master(promotion: str) -> None:
     world = World(1)
     world.faults.append(Fault("stall", f"SENTINEL FAILOVER {NAME}", delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S))
     result = run(world, promotion=promotion)

@@ -68,7 +68,7 @@ class OldMaster(Clock):
         return stranded.wait(self, lambda: stop, lambda: None)
 
 
-def test_only_the_writer_is_closed_until_it_stays_away() -> None:
+def test_only_writers_are_disconnected_from_old_master_until_they_stop_returning() -> None:
     node = OldMaster(leaves_at_s=2)
     assert node.send_away().startswith(f"clients came back to {OM} and could not write for 2.0 s (1 connection from")
     assert set(node.closed) == {WRITER}
@@ -99,30 +99,30 @@ def test_anonymous_publisher_beside_a_subscriber_counts_only_if_sentinels_have_n
     assert senders([publisher, subscriber], PUBLISHING) == []
 
 
-def test_a_writer_that_never_leaves_is_given_up() -> None:
+def test_disconnecting_persistent_writer_stops_at_time_limit() -> None:
     node = OldMaster(leaves_at_s=999)
     assert "1 connection from 10.0.0.7 (shop): closing their connections did not help" in node.send_away()
     assert LONGEST_S <= node.at_s <= LONGEST_S + 0.5
 
 
-def test_a_writer_whose_last_command_is_a_read_is_closed_with_the_readers() -> None:
+def test_readers_are_also_disconnected_if_writer_cannot_be_identified() -> None:
     node = OldMaster(leaves_at_s=1, last_command="get")
     node.send_away()
     assert set(node.closed) == {READER, WRITER}
 
 
 @pytest.mark.parametrize("node", [OldMaster(0), OldMaster(9, last_command=None)], ids=["nobody", "for each write"])
-def test_nobody_is_closed_if_no_writer_stays(node: OldMaster) -> None:
+def test_no_client_is_disconnected_without_persistent_writer_connection(node: OldMaster) -> None:
     assert (node.send_away(), node.closed) == ("", [])
     assert node.at_s == pytest.approx(COMES_BACK_S, abs=0.11)
 
 
-def test_the_writers_of_a_master_are_never_closed() -> None:
+def test_no_client_is_disconnected_if_old_master_is_master_again() -> None:
     node = OldMaster(9, is_master=True)
     assert (node.send_away(), node.closed) == (f"{OM} was a master again while its clients were being disconnected", [])
 
 
-def test_a_run_that_is_asked_to_end_does_not_wait() -> None:
+def test_cancelled_run_does_not_wait_for_returning_writers() -> None:
     node = OldMaster(9)
     node.send_away(stop=True)
     assert node.at_s == 0
@@ -151,6 +151,8 @@ def test_a_run_that_is_asked_to_end_does_not_wait() -> None:
         "a writer behind a proxy",
     ],
 )
-def test_the_run_waits_only_if_a_writer_may_come_back(command: str, idle_s: int, now: Refusals, wait_s: float) -> None:
+def test_run_waits_only_if_writers_may_reconnect_to_old_master(
+    command: str, idle_s: int, now: Refusals, wait_s: float
+) -> None:
     rows = [ClientRow(7, "", "10.0.0.7:1", flags="N", command=command, idle_s=idle_s)]
     assert time_to_wait_s(rows, now, Refusals(0)) == wait_s

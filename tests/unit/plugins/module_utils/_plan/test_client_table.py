@@ -28,7 +28,7 @@ WRITER = ClientRow(7, "", "10.7.0.1:5000", "app", "N", "set")
         ("Lettuce", "xadd", ""),
     ],
 )
-def test_a_framework_is_recognised_by_the_commands_that_have_run(library: str, has_run: str, named: str) -> None:
+def test_client_framework_is_detected_from_command_stats(library: str, has_run: str, named: str) -> None:
     rows = (WRITER._replace(library=library),)
     profile = Profile(clients=Clients({}, frozenset(), 0, rows=rows), commands=frozenset(has_run.split()))
     notes = list(framework_notes(master_node(profile=profile), rows))
@@ -45,7 +45,9 @@ def test_a_framework_is_recognised_by_the_commands_that_have_run(library: str, h
         ("redis-py", "blpop", 23, False),
     ],
 )
-def test_a_consumer_of_redisson_is_recognised_by_its_pool(library: str, command: str, others: int, warns: bool) -> None:
+def test_redisson_consumer_is_detected_by_blpop_and_pool_size_or_lib_name(
+    library: str, command: str, others: int, warns: bool
+) -> None:
     rows = [WRITER._replace(library=library, command=command, flags="b"), *[WRITER._replace(library=library)] * others]
     assert ["take()" in note for note in framework_notes(master_node(), rows)] == [True] * warns
 
@@ -53,7 +55,7 @@ def test_a_consumer_of_redisson_is_recognised_by_its_pool(library: str, command:
 @pytest.mark.parametrize(
     ("stayed", "refused", "reached"), [([], [], True), ([WRITER], [], None), ([], [WRITER], False)]
 )
-def test_a_group_has_arrived_only_if_it_has_left_the_old_master(
+def test_client_group_counts_as_reconnected_only_after_leaving_old_master(
     stayed: list[ClientRow], refused: list[ClientRow], reached: bool | None
 ) -> None:
     both = [WRITER, WRITER._replace(user="other")]

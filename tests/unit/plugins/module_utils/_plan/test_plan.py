@@ -204,7 +204,7 @@ REFUSALS: dict[str, tuple[str, Callable[[], Snapshot], dict[str, Any]]] = {
 
 
 @pytest.mark.parametrize("row", REFUSALS)
-def test_refused(row: str) -> None:
+def test_unsafe_state_or_invalid_request_is_refused_with_code_and_remedy(row: str) -> None:
     code, seen, request = REFUSALS[row]
     error = refusal(seen(), **request)
     assert error.code == code
@@ -218,7 +218,7 @@ def test_refused(row: str) -> None:
 @pytest.mark.parametrize(
     "row", ["replica-read-only no", "no masterauth", "FAILOVER under way on the node", "two masters"]
 )
-def test_what_no_demotion_survives_is_not_left_to_coordinated(row: str, strategy: str) -> None:
+def test_unsafe_demotion_is_refused_even_if_coordinated_failover_is_available(row: str, strategy: str) -> None:
     code, broken, _request = REFUSALS[row]
     seen = broken()
     seen = replace(seen, sentinels=tuple(replace(view, coordinated=True) for view in seen.sentinels))
@@ -240,7 +240,9 @@ def failed_handshake(address: Address, kind: ErrorKind) -> Snapshot:
 @pytest.mark.parametrize(
     ("kind", "remedy"), [(ErrorKind.CERTIFICATE_EXPIRED, "Renew"), (ErrorKind.CERTIFICATE_NOT_YET_VALID, "clock")]
 )
-def test_no_fallback_with_a_certificate_that_the_servers_reject(address: Address, kind: ErrorKind, remedy: str) -> None:
+def test_expired_or_not_yet_valid_certificate_prevents_coordinated_fallback(
+    address: Address, kind: ErrorKind, remedy: str
+) -> None:
     error = refusal(failed_handshake(address, kind))
     assert error.code == "node_tls"
     assert str(address) in error.message
@@ -248,25 +250,25 @@ def test_no_fallback_with_a_certificate_that_the_servers_reject(address: Address
 
 
 @pytest.mark.parametrize("kind", [ErrorKind.OTHER, ErrorKind.CERTIFICATE_NONCONFORMING])
-def test_a_handshake_that_fails_only_for_the_module_is_left_to_coordinated(kind: ErrorKind) -> None:
+def test_tls_failure_affecting_only_module_falls_back_to_coordinated(kind: ErrorKind) -> None:
     assert plan(failed_handshake(OM, kind)).strategy == "coordinated"
 
 
-def test_who_one_sentinel_sees_down_may_be_chosen_by_another_and_is_overridden() -> None:
+def test_replica_seen_down_by_only_one_sentinel_gets_priority_override() -> None:
     seen = one_view(replicas=(replica_entry(R), replica_entry(S, flags=frozenset({"slave", "s_down"}))))
     it = plan(seen, target=R)
     assert [steer.address for steer in it.priority_overrides] == [S]
     assert (it.other_candidates, it.lagging) == ((), (S,))
 
 
-def test_every_reason_is_named_at_once() -> None:
+def test_refusal_lists_all_reasons() -> None:
     error = refusal(one_view(tilt=True, quorum_ok=False, quorum_detail="NOQUORUM 1 usable"))
     assert [reason["name"] for reason in error.seen["reasons"]] == ["tilt", "no_quorum"]
     assert "TILT" in error.message
     assert "NOQUORUM" in error.message
 
 
-def test_without_a_lossless_way_it_says_so_besides() -> None:
+def test_refusal_for_unreachable_master_adds_that_no_lossless_strategy_exists() -> None:
     error = refusal(nodes(gone(OM)))
     assert "no_lossless_way" in {reason["name"] for reason in error.seen["reasons"]}
 
@@ -274,7 +276,7 @@ def test_without_a_lossless_way_it_says_so_besides() -> None:
 # ---- move ----------------------------------------------------------------------------------------------------------
 
 
-def test_a_healthy_deployment_is_moved_fenced() -> None:
+def test_healthy_deployment_gets_fenced_switchover_plan() -> None:
     it = plan()
     assert (it.action, it.strategy, it.old_master, it.new_master) == ("move", "fenced", OM, R)
     assert (it.other_candidates, it.others, it.lagging) == ((S,), (S,), ())
@@ -314,14 +316,16 @@ def test_a_healthy_deployment_is_moved_fenced() -> None:
         ),
     ],
 )
-def test_the_strategy(strategy: str, seen: Callable[[], Snapshot], expected: str) -> None:
+def test_strategy_depends_on_request_master_state_and_sentinel_support(
+    strategy: str, seen: Callable[[], Snapshot], expected: str
+) -> None:
     it = plan(seen(), strategy=strategy, accept_loss=strategy == "plain")
     assert (it.action, it.strategy) == ("move", expected)
     if expected != "fenced":
         assert it.as_result()["fence"] == ""
 
 
-def test_a_master_that_only_some_call_down_is_not_moved_plainly() -> None:
+def test_plan_is_refused_if_only_some_sentinels_see_master_down() -> None:
     seen = snapshot(
         [sentinel_view(L0), sentinel_view(L1), sentinel_view(L2, master=master_entry(flags=DOWN))],
         nodes=[gone(OM), replica_node(R)],
@@ -350,7 +354,7 @@ def test_a_dead_master_is_replaced_by_the_replica_with_the_most_writes(ahead: Ad
     assert (it.new_master, [override.address for override in it.priority_overrides]) == (ahead, [behind])
 
 
-def test_a_master_that_is_up_is_moved_plainly_only_where_loss_is_accepted() -> None:
+def test_plain_failover_of_live_master_requires_accept_loss() -> None:
     error = refusal(snapshot(), strategy="plain", expected_master=OM)
     assert error.code == "loss_not_accepted"
     assert "accept_loss" in error.remedy
@@ -361,7 +365,7 @@ def test_a_master_that_is_up_is_moved_plainly_only_where_loss_is_accepted() -> N
 @pytest.mark.parametrize(
     ("ms", "expected", "allowed"), [(3000, OM, True), (2999, OM, False), (9000, None, False), (0, OM, False)]
 )
-def test_a_master_that_is_dead_beyond_doubt_is_moved_plainly_where_it_is_expected(
+def test_plain_failover_before_sdown_needs_expected_master_and_3s_without_ping_reply(
     ms: int, expected: Address | None, allowed: bool
 ) -> None:
     if allowed:
@@ -373,13 +377,13 @@ def test_a_master_that_is_dead_beyond_doubt_is_moved_plainly_where_it_is_expecte
 
 
 @pytest.mark.parametrize("avoid", [("10.9.9.9",), ("nobody", "10.0.0.99")])
-def test_hosts_that_carry_no_server_of_ours_are_refused_with_those_that_do(avoid: tuple[str, ...]) -> None:
+def test_avoid_with_only_unknown_hosts_is_refused_listing_known_hosts(avoid: tuple[str, ...]) -> None:
     error = refusal(snapshot(), avoid=avoid)
     assert error.code == "avoid_unknown"
     assert "10.0.0.1, 10.0.0.2, 10.0.0.3" in error.message
 
 
-def test_a_sentinel_that_was_asked_on_the_loopback_interface_does_not_tell_which_host_it_is_on() -> None:
+def test_avoid_does_not_match_loopback_address_of_sentinel() -> None:
     here = Address("localhost", 26379)
     seen = snapshot(
         [sentinel_view(here), sentinel_view(L1)],
@@ -401,21 +405,21 @@ def asked_at(*hosts: str, **changes: Any) -> Snapshot:
     return snapshot(views)
 
 
-def test_a_host_is_known_by_the_address_of_its_sentinel_too() -> None:
+def test_avoid_matches_host_by_alternate_address_of_its_sentinel() -> None:
     seen = asked_at("192.168.0.1", "192.168.0.2", "192.168.0.3")
     assert plan(seen, avoid=("192.168.0.1",)).action == "move"
     assert plan(seen, avoid=("192.168.0.2",)).action == "nothing"
     assert refusal(seen, avoid=("192.168.0.1", "192.168.0.2", "192.168.0.3")).code == "avoid_leaves_nobody"
 
 
-def test_a_sentinel_that_cannot_be_found_among_those_that_the_others_know_does_not_tell_its_host() -> None:
+def test_avoid_does_not_match_alternate_sentinel_address_without_run_id() -> None:
     """Redis 6.0 does not tell its run id."""
     assert refusal(asked_at("192.168.0.1", "192.168.0.2", "192.168.0.3", run_id=""), avoid=("192.168.0.1",)).code == (
         "avoid_unknown"
     )
 
 
-def test_a_replica_that_skipped_commands_of_its_master_is_promoted_only_if_there_is_no_other() -> None:
+def test_replica_that_skipped_replicated_commands_is_chosen_last() -> None:
     skips = {"info": {"unexpected_error_replies": "2"}}
     one = plan(snapshot(nodes=(master_node(), replica_node(R, **skips), replica_node(S))))
     assert one.new_master == S
@@ -439,7 +443,7 @@ LED = {"flags": frozenset({"master", "failover_in_progress"}), "failover_state":
         (S, {"target": OM}, False),
     ],
 )
-def test_a_failover_is_joined_only_if_it_begins_or_leads_where_the_caller_expects(
+def test_running_failover_is_joined_only_if_matching_expected_master_or_target(
     expected: Address | None, request_of: dict[str, Any], joins: bool
 ) -> None:
     """It leads from OM to R."""
@@ -453,7 +457,7 @@ def test_a_failover_is_joined_only_if_it_begins_or_leads_where_the_caller_expect
         assert f"leads a failover that began at {OM}, not {expected} as expected" in error.message
 
 
-def test_of_all_addresses_of_a_host_one_must_fit() -> None:
+def test_avoid_needs_only_one_known_address() -> None:
     assert plan(avoid=("192.0.2.7", OM.host, "fe80::1")).action == "move"
     assert plan(avoid=("192.0.2.7", S.host)).action == "nothing"
 
@@ -463,17 +467,17 @@ def test_a_target_that_keeps_the_master_on_a_host_to_avoid_is_warned_of() -> Non
     assert plan(target=OM, avoid=(R.host,)).notes[-1] == f"{OM} is already the master"
 
 
-def test_plain_is_said_to_lose_writes() -> None:
+def test_plain_strategy_plan_notes_possible_data_loss() -> None:
     assert any("lost" in note for note in plan(strategy="plain", accept_loss=True).notes)
 
 
 @pytest.mark.parametrize(("write_pause", "fence"), [(True, "pause"), (False, "min_replicas")])
-def test_the_kind_of_fence(write_pause: bool, fence: str) -> None:
+def test_fence_uses_client_pause_if_supported_else_min_replicas(write_pause: bool, fence: str) -> None:
     assert plan(nodes(master_node(write_pause=write_pause))).fence == fence
 
 
 @pytest.mark.parametrize("write_pause", [True, False])
-def test_only_what_its_fence_needs_must_be_permitted(write_pause: bool) -> None:
+def test_only_commands_of_chosen_fence_type_need_permission(write_pause: bool) -> None:
     refused = {"CONFIG SET": "NOPERM"} if write_pause else {"CLIENT PAUSE": "NOPERM", "CLIENT UNPAUSE": "NOPERM"}
     assert plan(nodes(master_node(write_pause=write_pause, refused=refused))).strategy == "fenced"
     other = {"CLIENT UNPAUSE": "NOPERM"} if write_pause else {"CONFIG SET": "NOPERM"}
@@ -493,13 +497,15 @@ def test_only_what_its_fence_needs_must_be_permitted(write_pause: bool) -> None:
         (60000, 60.0, 2000, 30000),
     ],
 )
-def test_lease_and_budget(down_after_ms: int, catch_up_s: float, lease_ms: int, budget_ms: int) -> None:
+def test_write_pause_limits_derive_from_down_after_and_catch_up_timeout(
+    down_after_ms: int, catch_up_s: float, lease_ms: int, budget_ms: int
+) -> None:
     seen = views(lambda view: replace(view, master=master_entry(down_after_ms=down_after_ms)))
     it = plan(seen, catch_up_timeout_s=catch_up_s)
     assert (it.lease_ms, it.fence_budget_ms) == (lease_ms, budget_ms)
 
 
-def test_the_smallest_down_after_of_all_counts() -> None:
+def test_write_pause_length_uses_smallest_down_after_of_all_sentinels() -> None:
     assert plan(one_view(master=master_entry(down_after_ms=1000))).lease_ms == 250
 
 
@@ -523,7 +529,7 @@ def test_the_smallest_down_after_of_all_counts() -> None:
         ({R: 100, S: 100 + OVERRIDE_PRIORITY}, {"target": R}, R, (PriorityOverride(S, 100),)),
     ],
 )
-def test_choice_and_overrides_where_sentinel_promotes(
+def test_competing_replicas_get_priority_override_only_when_sentinel_promotes(
     priorities: dict[Address, int],
     request_of: dict[str, Any],
     chosen: Address,
@@ -542,13 +548,13 @@ def test_choice_and_overrides_where_sentinel_promotes(
     assert (it.new_master, it.priority_overrides, it.any_candidate) == (chosen, (), True)
 
 
-def test_a_lagging_candidate_is_overridden_and_not_waited_for() -> None:
+def test_lagging_non_target_replica_is_deprioritized_instead_of_awaited() -> None:
     it = plan(nodes(replica_node(S, link={"applied_offset": 0})), target=R, max_lag_bytes=100)
     assert (it.other_candidates, it.lagging, it.priority_overrides) == ((), (S,), (PriorityOverride(S, 100),))
     assert any(str(S) in note for note in it.notes)
 
 
-def test_a_candidate_that_sentinel_would_not_choose_is_left_alone() -> None:
+def test_replica_seen_down_by_all_sentinels_gets_no_priority_override() -> None:
     seen = views(
         lambda view: replace(view, replicas=(replica_entry(R), replica_entry(S, flags=frozenset({"slave", "s_down"}))))
     )
@@ -556,7 +562,7 @@ def test_a_candidate_that_sentinel_would_not_choose_is_left_alone() -> None:
     assert (it.other_candidates, it.lagging, it.priority_overrides, it.others) == ((), (), (), (S,))
 
 
-def test_of_several_the_one_that_sentinel_prefers() -> None:
+def test_tie_between_replicas_is_broken_by_run_id_like_sentinel() -> None:
     replicas = (
         replica_entry(R, run_id="b" * 40),
         replica_entry(S, run_id="A" * 40),
@@ -585,7 +591,7 @@ def mixed(**versions: tuple[int, int, int]) -> Snapshot:
     ],
     ids=["own before newer", "newer before older", "older after newer", "own stays", "both newer"],
 )
-def test_of_equal_priorities_the_version_that_suits_the_others(
+def test_equal_priority_replicas_rank_same_version_then_newer_then_older(
     r: tuple[int, int, int], s: tuple[int, int, int], chosen: Address
 ) -> None:
     it = plan(mixed(r=r, s=s))
@@ -600,12 +606,12 @@ def test_of_equal_priorities_the_version_that_suits_the_others(
         assert told[0].startswith(f"{S} is preferred to {R} for its version: redis {'.'.join(map(str, s))}, not redis")
 
 
-def test_an_explicit_priority_goes_before_the_version() -> None:
+def test_replica_priority_takes_precedence_over_version() -> None:
     nodes = (master_node(), replica_node(R, version=(8, 2, 3), link={"priority": 10}), replica_node(S))
     assert plan(snapshot(nodes=nodes)).new_master == R
 
 
-def test_the_target_that_was_named_goes_before_the_version() -> None:
+def test_explicit_target_takes_precedence_over_version() -> None:
     it = plan(mixed(r=(8, 2, 3), s=(7, 0, 15)), target=R)
     assert it.new_master == R
     assert not any("for its version" in note for note in it.notes)
@@ -614,7 +620,7 @@ def test_the_target_that_was_named_goes_before_the_version() -> None:
 # ---- who leads -----------------------------------------------------------------------------------------------------
 
 
-def test_the_first_sentinel_given_leads_where_the_module_promotes_and_last_where_sentinel_does() -> None:
+def test_first_listed_sentinel_is_preferred_leader_only_when_module_promotes() -> None:
     """If the module promotes, the leader hears of it first. If Sentinel promotes, the leader reports the old master for longer than the others."""
     assert plan().leaders == (L0, L1, L2)
     assert plan(promotion="sentinel").leaders == (L1, L2, L0)
@@ -629,7 +635,7 @@ def test_the_first_sentinel_given_leads_where_the_module_promotes_and_last_where
         {"peers": (peer_entry(L0, flags=frozenset({"sentinel", "s_down"})), peer_entry(L1))},
     ],
 )
-def test_an_unfit_sentinel_does_not_lead(unfit: dict[str, Any]) -> None:
+def test_ineligible_sentinel_is_not_chosen_as_leader(unfit: dict[str, Any]) -> None:
     # Sentinels that do not reach each other are accepted only if losing writes is accepted, too.
     it = plan(one_view(**unfit), strategy="plain", accept_loss=True)
     assert (it.new_master, it.leaders) == (R, (L1, L0))
@@ -640,7 +646,7 @@ def test_the_first_leads_where_no_other_is_eligible() -> None:
     assert plan(seen).leaders == plan(seen, promotion="sentinel").leaders == (L0,)
 
 
-def test_with_one_sentinel_down_the_others_lead_on_request() -> None:
+def test_min_sentinels_allows_plan_with_one_sentinel_down() -> None:
     down = peer_entry(L2, flags=frozenset({"sentinel", "s_down"}))
     seen = snapshot(
         [
@@ -670,7 +676,9 @@ def test_with_one_sentinel_down_the_others_lead_on_request() -> None:
         ({"target": R, "avoid": (S.host,)}, "nothing"),
     ],
 )
-def test_combinations(request_of: dict[str, Any], action: str) -> None:
+def test_target_avoid_and_expected_master_decide_between_switchover_and_no_op(
+    request_of: dict[str, Any], action: str
+) -> None:
     it = plan(**request_of)
     assert it.action == action
     if action == "nothing":
@@ -678,14 +686,14 @@ def test_combinations(request_of: dict[str, Any], action: str) -> None:
         assert it.as_result()["steps"] == []
 
 
-def test_hosts_by_name() -> None:
+def test_avoid_accepts_hostnames() -> None:
     seen = snapshot(hosts={"db1": (OM.host,), "db2": (R.host,)})
     assert plan(seen, avoid=("db2",)).action == "nothing"
     it = plan(seen, avoid=("db1", "db2"))
     assert (it.action, it.new_master) == ("move", S)
 
 
-def test_addresses_by_name() -> None:
+def test_target_and_expected_master_accept_hostnames() -> None:
     name = Address("db2", 6379)
     seen = snapshot(identities={name: R})
     assert plan(seen, target=name).new_master == R
@@ -698,21 +706,21 @@ OVERRIDDEN = replica_node(
 FENCED = master_node(config={"min-replicas-to-write": "2000000001", "min-replicas-max-lag": "1000000010"})
 
 
-def test_a_leftover_override_is_restored_and_nothing_moved() -> None:
+def test_leftover_priority_override_gives_repair_only_plan() -> None:
     it = plan(nodes(OVERRIDDEN))
     assert it.action == "repair"
     assert [str(repair) for repair in it.repairs] == [f"restore on {S}: replica-priority 100"]
 
 
 @pytest.mark.parametrize("request_of", [{"target": R}, {"avoid": (OM.host,)}, {"expected_master": OM}])
-def test_a_leftover_override_is_restored_on_the_way(request_of: dict[str, Any]) -> None:
+def test_leftover_priority_override_is_repaired_before_requested_switchover(request_of: dict[str, Any]) -> None:
     it = plan(nodes(OVERRIDDEN), **request_of)
     assert it.action == "move"
     assert it.repairs
     assert it.as_result()["steps"][0] == f"restore on {S}: replica-priority 100"
 
 
-def test_leftover_fence_shows_that_nothing_was_moved() -> None:
+def test_leftover_fence_gives_plan_with_repair_and_switchover() -> None:
     it = plan(nodes(FENCED))
     assert it.action == "move"
     assert [str(repair) for repair in it.repairs] == [
@@ -730,13 +738,13 @@ def test_a_failover_in_progress_is_joined() -> None:
 DEMOTED = replica_node(OM, role=Role("replica", 1000, R, "connect"), link={"master": R, "link_up": False})
 
 
-def test_what_a_killed_run_had_demoted_is_finished() -> None:
+def test_plan_resumes_switchover_if_killed_run_demoted_master() -> None:
     it = plan(nodes(DEMOTED))
     assert (it.action, it.strategy, it.old_master, it.new_master) == ("finish", "fenced", OM, R)
     assert (it.others, it.leaders) == ((S,), (L0, L1, L2))
 
 
-def test_a_name_that_was_left_behind_is_only_told_although_it_has_a_script() -> None:
+def test_module_announces_master_promoted_under_other_name_despite_reconfig_script() -> None:
     own, other = master_entry(client_reconfig_script="/bin/true"), master_entry(name="other", address=R)
     told = [sentinel_view(address, master=own, masters=(own, other)) for address in (L0, L1, L2)]
     it = plan(snapshot(told, nodes=(DEMOTED, master_node(R), replica_node(S))))
@@ -747,7 +755,9 @@ def test_a_name_that_was_left_behind_is_only_told_although_it_has_a_script() -> 
     ("is_master", "wish", "by"),
     [(True, "auto", "program"), (True, "sentinel", "sentinel"), (False, "auto", "sentinel")],
 )
-def test_no_failover_is_risked_for_a_script_if_the_replica_is_the_master(is_master: bool, wish: str, by: str) -> None:
+def test_reconfig_script_does_not_force_failover_if_replica_is_already_promoted(
+    is_master: bool, wish: str, by: str
+) -> None:
     told = [sentinel_view(it, master=master_entry(client_reconfig_script=True)) for it in (L0, L1, L2)]
     candidate = master_node(R) if is_master else replica_node(R)
     it = plan(snapshot(told, nodes=(DEMOTED, candidate, replica_node(S))), promotion=wish)
@@ -755,12 +765,12 @@ def test_no_failover_is_risked_for_a_script_if_the_replica_is_the_master(is_mast
     assert ("no client-reconfig-script as leader" in it.notes[-1]) == (by == "program")
 
 
-def test_it_is_finished_whatever_else_is_asked_for() -> None:
+def test_interrupted_switchover_is_resumed_even_if_another_target_is_requested() -> None:
     assert plan(nodes(DEMOTED), target=S).new_master == R
     assert plan(nodes(DEMOTED), expected_master=OM).action == "finish"
 
 
-def test_another_master_than_the_expected_one_is_not_finished() -> None:
+def test_interrupted_switchover_is_not_resumed_on_expected_master_mismatch() -> None:
     refused = refusal(nodes(DEMOTED), expected_master=S)
     assert (refused.code, f"expected_master={OM}" in refused.remedy) == ("expected_master_mismatch", True)
     assert refusal(nodes(DEMOTED), expected_master=S, target=S).code == "expected_master_mismatch"
@@ -768,37 +778,37 @@ def test_another_master_than_the_expected_one_is_not_finished() -> None:
 
 
 @pytest.mark.parametrize("request_of", [{"target": R}, {"avoid": (OM.host,)}], ids=["target", "avoid"])
-def test_what_leads_where_it_is_asked_for_is_finished_wherever_it_began(request_of: dict[str, Any]) -> None:
+def test_resume_ignores_expected_master_if_result_satisfies_target_or_avoid(request_of: dict[str, Any]) -> None:
     assert plan(nodes(DEMOTED), expected_master=S, **request_of).action == "finish"
 
 
-def test_it_is_finished_also_where_the_replica_is_a_master_already() -> None:
+def test_interrupted_switchover_is_resumed_if_target_is_already_promoted() -> None:
     assert plan(nodes(DEMOTED, master_node(R))).action == "finish"
 
 
-def test_it_is_not_finished_where_the_replica_follows_another() -> None:
+def test_resume_is_refused_if_target_is_unreachable_or_follows_another_master() -> None:
     heir = replica_node(R, role=Role("replica", 1, ELSEWHERE, "connected"))
     assert refusal(nodes(DEMOTED, heir)).code == "master_is_replica"
     assert refusal(nodes(DEMOTED, gone(R))).code == "master_is_replica"
 
 
 @pytest.mark.parametrize("request_of", [{"target": OM}, {"avoid": (R.host,)}, {}], ids=["target", "avoid", "repair"])
-def test_a_named_master_that_is_a_replica_is_not_left_as_it_is(request_of: dict[str, Any]) -> None:
+def test_no_op_or_repair_is_refused_if_reported_master_is_replica(request_of: dict[str, Any]) -> None:
     seen = nodes(DEMOTED, gone(R), OVERRIDDEN)
     assert refusal(seen, **request_of).code == "master_is_replica"
 
 
-def test_a_named_master_that_cannot_be_asked_stays_where_it_was_to_be() -> None:
+def test_plan_is_no_op_if_target_is_current_but_unreachable_master() -> None:
     assert plan(nodes(gone(OM)), target=OM).action == "nothing"
 
 
-def test_each_probe_is_the_command_that_a_refusal_names() -> None:
+def test_permission_probe_labels_match_probed_commands() -> None:
     for name, command in PROBED_COMMANDS.items():
         assert " ".join(map(str, command)).startswith(name)
 
 
 @pytest.mark.parametrize("strategy", ["plain", "coordinated"])
-def test_a_replica_on_a_host_to_leave_gets_a_priority_override_also_without_a_fence(strategy: str) -> None:
+def test_unfenced_strategies_deprioritize_replica_on_avoided_host(strategy: str) -> None:
     """Sentinel chooses by itself, and R is first in its order, although R is to be avoided."""
     replicas = (replica_entry(R, priority=50), replica_entry(S))
     seen = views(lambda view: replace(view, replicas=replicas, coordinated=True))
@@ -828,7 +838,7 @@ def demanding(of_r: int, of_s: int, **changes_of_r: Any) -> Snapshot:
 
 
 @pytest.mark.parametrize("strategy", ["fenced", "coordinated", "plain"])
-def test_sentinel_is_steered_away_from_a_replica_that_would_refuse_writes(strategy: str) -> None:
+def test_replica_that_would_refuse_writes_gets_priority_override(strategy: str) -> None:
     it = plan(demanding(3, 1), strategy=strategy, promotion="sentinel", accept_loss=strategy == "plain")
     assert (it.new_master, it.priority_overrides) == (S, (PriorityOverride(R, 10),))
     assert R not in it.other_candidates
@@ -856,7 +866,7 @@ def test_a_fallback_to_coordinated_steers_sentinel_away_from_an_unfit_replica(un
 
 
 @pytest.mark.parametrize("unfit", ["too small", "nearly full"])
-def test_a_fallback_that_cannot_steer_risks_a_harmful_master_only_if_asked(unfit: str) -> None:
+def test_coordinated_fallback_needs_accept_loss_if_small_replica_cannot_be_deprioritized(unfit: str) -> None:
     seen = without_a_pause(unfit, refused={"CONFIG SET": "NOPERM"})
     refused = refusal(seen)
     assert refused.code == "target_not_steerable"
@@ -864,13 +874,13 @@ def test_a_fallback_that_cannot_steer_risks_a_harmful_master_only_if_asked(unfit
     assert plan(seen, accept_loss=True).strategy == "coordinated"
 
 
-def test_a_lagging_replica_that_cannot_be_steered_does_not_prevent_a_handover() -> None:
+def test_coordinated_fallback_proceeds_if_lagging_replica_cannot_be_deprioritized() -> None:
     """The master waits for the replica to catch up, so no data are at risk."""
     it = plan(without_a_pause("lagging", refused={"CONFIG SET": "NOPERM"}), max_lag_bytes=10)
     assert (it.strategy, it.priority_overrides) == ("coordinated", ())
 
 
-def test_a_replica_that_would_refuse_writes_and_cannot_be_steered_does_not_prevent_the_move() -> None:
+def test_switchover_proceeds_if_replica_with_unmet_min_replicas_cannot_be_deprioritized() -> None:
     it = plan(demanding(3, 1, refused={"CONFIG SET": "NOPERM"}))
     assert (it.new_master, it.priority_overrides) == (S, ())
 
@@ -878,7 +888,7 @@ def test_a_replica_that_would_refuse_writes_and_cannot_be_steered_does_not_preve
 @pytest.mark.parametrize(
     ("used", "expected"), [("58", None), ("59", "node_clients"), ("60", "node_clients"), ("", None)]
 )
-def test_a_run_needs_connections(used: str, expected: str | None) -> None:
+def test_plan_is_refused_when_master_is_near_maxclients(used: str, expected: str | None) -> None:
     full = master_node(info={"loading": "0", "maxclients": "60", "connected_clients": used})
     if expected is None:
         assert plan(nodes(full)).strategy == "fenced"
@@ -897,7 +907,7 @@ def test_a_run_needs_connections(used: str, expected: str | None) -> None:
         ((6, 0, 16), 5000, None, "Sentinel promotes a replica by itself within 35 s"),
     ],
 )
-def test_a_plan_promises_no_end_of_a_write_pause_that_only_the_next_run_ends(
+def test_plan_bounds_write_outage_after_kill_only_if_sentinel_can_end_it(
     version: tuple[int, int, int], down_after_ms: int, if_killed_ms: int | None, if_left_alone: str
 ) -> None:
     """Before 6.2.6 Sentinel replaces a demoted master, too. But a run that is killed before the demotion leaves its fence."""
@@ -911,7 +921,7 @@ def test_a_plan_promises_no_end_of_a_write_pause_that_only_the_next_run_ends(
 REPLACED = SentinelView(Address(L2.host, 0), error="Connection refused", error_code="unreachable")
 
 
-def test_nobody_is_told_to_start_a_sentinel_that_came_back_with_another_run_id() -> None:
+def test_refusal_advises_forgetting_stale_entry_of_sentinel_with_new_run_id() -> None:
     seen = snapshot([*snapshot().sentinels, REPLACED])
     refused = refusal(seen)
     assert refused.code == "sentinels_missing"
@@ -920,11 +930,11 @@ def test_nobody_is_told_to_start_a_sentinel_that_came_back_with_another_run_id()
     assert plan(seen, min_sentinels=3).action == "move"
 
 
-def test_a_copied_run_id_is_named_before_the_quorum_that_it_costs() -> None:
+def test_duplicate_sentinel_run_id_is_reported_before_missing_quorum() -> None:
     assert refusal(one_view(quorum_ok=False)).code == "no_quorum"
     assert refusal(one_view(quorum_ok=False, run_id=sentinel_view(L0).run_id)).code == "sentinel_ids"
 
 
-def test_a_copied_run_id_is_named_before_the_old_one_that_is_missed() -> None:
+def test_duplicate_sentinel_run_id_is_reported_before_missing_sentinel() -> None:
     copied = one_view(run_id=sentinel_view(L0).run_id)
     assert refusal(snapshot([*copied.sentinels, REPLACED])).code == "sentinel_ids"

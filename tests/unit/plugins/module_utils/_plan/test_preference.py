@@ -33,7 +33,7 @@ def test_a_preferred_host_wins_over_the_priority() -> None:
     assert (planned.new_master, said(planned)) == (S, [])
 
 
-def test_sentinel_is_made_to_choose_it() -> None:
+def test_prefer_deprioritizes_other_replicas_when_sentinel_promotes() -> None:
     steering = plan(prefer=(S.host,), promotion="sentinel").as_result()["steering"]
     assert list(steering) == [str(R)]
 
@@ -43,7 +43,7 @@ def test_a_preferred_host_wins_over_the_version_and_a_note_names_both_versions()
     assert (planned.new_master, said(planned)) == (S, [f"{S} runs redis 7.2.4, the master redis 7.0.15"])
 
 
-def test_among_preferred_hosts_the_priority_decides_and_not_their_order() -> None:
+def test_replica_priority_not_list_order_decides_among_preferred_hosts() -> None:
     planned = plan(replica_node(S, link={"priority": 10}), prefer=(R.host, S.host))
     assert (planned.new_master, said(planned)) == (S, [])
 
@@ -64,7 +64,7 @@ PASSED_OVER: dict[str, tuple[NodeView, dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize(("node", "options", "why"), PASSED_OVER.values(), ids=PASSED_OVER)
-def test_a_preferred_replica_is_passed_over_with_the_reason(node: NodeView, options: dict[str, Any], why: str) -> None:
+def test_note_explains_why_preferred_replica_was_skipped(node: NodeView, options: dict[str, Any], why: str) -> None:
     planned = plan(replica_node(R, link={"priority": 10}), node, prefer=(S.host,), **options)
     (note,) = said(planned)
     assert planned.new_master == R
@@ -79,18 +79,18 @@ def test_a_preferred_replica_that_lacks_a_module_is_passed_over() -> None:
     assert said(planned)[0].startswith(f"{S} is passed over: it differs from the master in module search")
 
 
-def test_hosts_without_a_replica_are_named() -> None:
+def test_note_lists_preferred_hosts_without_replica() -> None:
     planned = plan(prefer=("typo", OM.host, S.host))
     assert (planned.new_master, said(planned)) == (S, [f"no replica of {NAME} is on typo, {OM.host}"])
 
 
-def test_no_move_begins_if_no_preferred_host_has_a_server() -> None:
+def test_switchover_is_refused_if_no_preferred_host_has_server() -> None:
     with pytest.raises(RefusedError, match=r"prefer: no server is on typo; the servers are on 10\.0\.0\.1") as caught:
         plan(prefer=("typo",))
     assert caught.value.code == "hosts_unknown"
 
 
-def test_it_moves_no_master_that_may_stay() -> None:
+def test_prefer_does_not_force_switchover_of_master_outside_avoided_hosts() -> None:
     assert plan(avoid=(R.host,), prefer=(S.host,)).action == Action.NOTHING
 
 
@@ -102,7 +102,7 @@ def zones(master: str, first: str, second: str, **of_second: Any) -> tuple[NodeV
     )
 
 
-def test_among_equals_the_zone_of_the_master_comes_first() -> None:
+def test_tie_between_replicas_goes_to_availability_zone_of_master() -> None:
     planned = plan(*zones("a", "b", "a"), promotion="sentinel")
     assert planned.new_master == S
     assert f"{S} is preferred for its availability zone a, which is the master's" in planned.notes
@@ -120,7 +120,9 @@ def test_among_equals_the_zone_of_the_master_comes_first() -> None:
     ],
     ids=["priority", "version", "prefer", "one zone", "the master has none"],
 )
-def test_the_zone_decides_nothing_else(nodes: tuple[NodeView, ...], options: dict[str, Any]) -> None:
+def test_availability_zone_does_not_outrank_priority_version_or_prefer(
+    nodes: tuple[NodeView, ...], options: dict[str, Any]
+) -> None:
     planned = plan(*nodes, **options)
     assert planned.new_master == R
     assert not [note for note in planned.notes if "zone" in note]
@@ -163,18 +165,18 @@ def test_master_leaves_its_zone_for_a_first_rewrite_but_not_for_a_routine_one() 
     assert "although that replica is in the master's availability zone a" in " ".join(first.notes)
 
 
-def test_a_rewriting_replica_whose_priority_cannot_be_raised_causes_no_refusal() -> None:
+def test_plan_only_warns_if_replica_rewriting_aof_cannot_be_deprioritized() -> None:
     planned = plan(rewriting(R, refused={"CONFIG SET": "NOPERM"}), promotion="sentinel")
     assert about_aof(planned) == [f"warning: {R} is still writing"]
 
 
-def test_a_rewrite_does_not_count_without_appendonly_or_on_a_replica_that_is_not_the_target() -> None:
+def test_aof_rewrite_is_ignored_without_appendonly_or_on_non_target_replica() -> None:
     planned = plan(replica_node(R, info={"aof_enabled": "0", "aof_rewrite_in_progress": "1"}))
     assert (planned.new_master, about_aof(planned), about_aof(plan(rewriting(R), target=S))) == (R, [], [])
 
 
 @pytest.mark.parametrize(("version", "is_unknown"), [((8, 10, 1), False), ((9, 0, 0), True)])
-def test_promoting_a_version_of_unknown_format_gets_a_warning(version: tuple[int, int, int], is_unknown: bool) -> None:
+def test_plan_warns_of_target_version_with_unknown_rdb_format(version: tuple[int, int, int], is_unknown: bool) -> None:
     nodes = master_node(version=(8, 10, 0)), replica_node(R, version=version), replica_node(S, version=version)
     text = f"warning: Redis 9.0.0 is newer than this collection knows, so {OM} may be unable to load its data"
     assert [note[: len(text)] for note in plan(*nodes).notes if "newer than" in note] == [text] * is_unknown

@@ -33,7 +33,7 @@ def seen(**of_r):
     ],
     ids=["connected", "disconnected", "no INFO yet", "down", "long silent", "first link not seen yet"],
 )
-def test_it_waits_only_for_what_passes_in_a_moment(of_r, waits):
+def test_switchover_waits_only_for_transient_sentinel_disconnect_from_replica(of_r, waits):
     assert awaits_reconnection(seen(**of_r), Request(NAME)) is waits
 
 
@@ -49,18 +49,18 @@ def test_it_waits_only_for_what_passes_in_a_moment(of_r, waits):
         ({"avoid": (S.host,)}, False),
     ],
 )
-def test_it_waits_only_if_the_master_is_to_move(options, waits):
+def test_sentinel_reconnection_is_awaited_only_if_switchover_is_needed(options, waits):
     assert awaits_reconnection(seen(flags=DISCONNECTED), Request(NAME, **options)) is waits
 
 
 @pytest.mark.parametrize(
     "node", [unreachable(R), unreachable(OM), replica_node(OM)], ids=["replica", "master", "demoted"]
 )
-def test_it_does_not_wait_if_a_node_is_in_trouble(node):
+def test_sentinel_reconnection_is_not_awaited_if_node_is_unreachable_or_demoted(node):
     assert not awaits_reconnection(replace(seen(flags=DISCONNECTED), nodes=tuple(nodes(node))), Request(NAME))
 
 
-def test_it_does_not_wait_during_a_failover():
+def test_sentinel_reconnection_is_not_awaited_during_failover():
     leading = master_entry(flags=frozenset({"master", "failover_in_progress"}))
     views = with_view(1, master=leading, replicas=(replica_entry(R, flags=DISCONNECTED),))
     assert not awaits_reconnection(snapshot(views), Request(NAME))

@@ -44,7 +44,7 @@ class DoubtingSentinel(Clock):
         return row(port=OM.port, flags="master,s_down") if command[1] == "MASTER" else [OM.host, OM.port]
 
 
-def test_the_epoch_beats_the_clock_and_every_epoch_that_is_seen() -> None:
+def test_recovery_epoch_is_current_time_in_ms_or_above_highest_seen_epoch() -> None:
     assert next_epoch(snapshot(), 1_800_000_000) == 1_800_000_000_000
     assert (
         next_epoch(snapshot([sentinel_view(L0, master=master_entry(config_epoch=10**13))]), 1_800_000_000) > 10**13 + 1
@@ -54,7 +54,9 @@ def test_the_epoch_beats_the_clock_and_every_epoch_that_is_seen() -> None:
 @pytest.mark.parametrize(
     ("role", "since_ms", "expected"), [("master", 10**6, False), ("slave", 11_000, False), ("slave", 15_000, True)]
 )
-def test_a_doubt_that_ends_by_itself_needs_no_detour(role: str, since_ms: int, expected: bool) -> None:
+def test_temporary_master_is_announced_if_sentinel_is_about_to_mark_real_one_down(
+    role: str, since_ms: int, expected: bool
+) -> None:
     assert needs_detour(master_entry(role_reported=role, role_reported_ms=since_ms)) == expected
 
 
@@ -70,7 +72,7 @@ def test_a_doubt_that_ends_by_itself_needs_no_detour(role: str, since_ms: int, e
         ({"master": None, "error": "timed out"}, [L0, L1], f"Before Sentinel {L2} returns, put {R.host}", "rerun"),
     ],
 )
-def test_the_steps_for_ignored_hellos_keep_each_sentinels_settings(
+def test_manual_steps_for_sentinels_ignoring_hellos_preserve_their_settings(
     third: dict[str, Any], ignoring: list[Any], said: str, unsaid: str
 ) -> None:
     seen = snapshot([sentinel_view(L0), sentinel_view(L1), sentinel_view(L2, **third)])
@@ -80,7 +82,9 @@ def test_the_steps_for_ignored_hellos_keep_each_sentinels_settings(
 
 
 @pytest.mark.parametrize(("script_s", "back_s", "warnings"), [(0, 0, 1), (3, 3, 2), (60, SCRIPTS_WAIT_S, 3)])
-def test_the_way_back_waits_for_scripts(script_s: float, back_s: float, warnings: int) -> None:
+def test_announcing_real_master_after_temporary_one_waits_for_sentinel_scripts(
+    script_s: float, back_s: float, warnings: int
+) -> None:
     sentinel = DoubtingSentinel(script_s)
     job = Job(ScriptedFleet([L0], {L0: sentinel}), sentinel, False, 60)
     seen = snapshot([sentinel_view(L0, master=master_entry(client_reconfig_script=script_s > 0))])

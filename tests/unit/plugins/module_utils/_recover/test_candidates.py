@@ -47,7 +47,7 @@ ALLOWED = {
 
 
 @pytest.mark.parametrize(("options", "has_consent", "may_overwrite"), ALLOWED.values(), ids=ALLOWED)
-def test_what_the_options_allow(options, has_consent, may_overwrite):
+def test_overwriting_node_needs_target_and_accept_loss_without_keep_diverged(options, has_consent, may_overwrite):
     request = RecoverRequest("mymaster", **options)
     assert (request.has_consent, request.may_overwrite(B)) == (has_consent, may_overwrite)
 
@@ -55,7 +55,7 @@ def test_what_the_options_allow(options, has_consent, may_overwrite):
 @pytest.mark.parametrize(
     ("entry", "expected"), [(f"{B}=4", True), (f"{B}=5", False), (f"{C}=4", False), (f"{B}", False)]
 )
-def test_a_node_with_five_writes_has_outgrown_the_plan(entry, expected):
+def test_node_with_more_writes_than_in_approved_plan_is_detected(entry, expected):
     written = replace(node(B), profile=Profile(write_count=5))
     assert RecoverRequest("mymaster", approved=(str(A), entry)).has_outgrown_plan(written) is expected
 
@@ -63,13 +63,13 @@ def test_a_node_with_five_writes_has_outgrown_the_plan(entry, expected):
 @pytest.mark.parametrize(
     ("lacking", "unproved", "expected"), [({}, (), "proved"), ({}, (C,), "unknown"), ({B: "differs"}, (C,), "likely")]
 )
-def test_reported_certainty(lacking, unproved, expected):
+def test_certainty_of_chosen_master_is_reported_as_proved_likely_or_unknown(lacking, unproved, expected):
     nodes = (node(A), node(B), node(C))
     assert Choice(nodes[0], nodes, lacking, frozenset(), "it has more keys", unproved).reported_certainty == expected
 
 
 @pytest.mark.parametrize(("config", "expected"), [({}, [B]), (KEPT, [])])
-def test_a_node_that_was_set_aside_contests_nothing(config, expected):
+def test_node_kept_as_diverged_does_not_block_candidate(config, expected):
     known = scene(node(A), node(B, config=config, **UNRELATED))
     assert addresses(choice.evaluate_candidate(known, known.nodes[0], ()).contested) == expected
 
@@ -78,7 +78,7 @@ def test_a_node_that_was_set_aside_contests_nothing(config, expected):
     ("master", "link_down_s", "expected"),
     [(LOADING, 60, {A}), (LOADING, 61, set()), (without_uptime(LOADING), 11, set())],
 )
-def test_a_loading_master_is_given_up_only_for_a_replica_that_was_linked(master, link_down_s, expected):
+def test_loading_master_is_abandoned_only_if_replica_was_connected_until_restart(master, link_down_s, expected):
     replica = node(B, A, master_link_down_since_seconds=link_down_s)
     assert choice.given_up(scene(master, replica, node(C, A, keys=0))) == expected
 
@@ -93,7 +93,7 @@ UNFIT = {
 
 
 @pytest.mark.parametrize(("first", "replica", "expected"), UNFIT.values(), ids=UNFIT)
-def test_why_unfit(first, replica, expected):
+def test_replica_connected_to_running_master_is_ineligible(first, replica, expected):
     assert bool(choice.why_unfit(scene(first, replica), replica)) is expected
 
 
@@ -122,7 +122,7 @@ CHOSEN = {
 
 
 @pytest.mark.parametrize(("known", "options", "expected"), CHOSEN.values(), ids=CHOSEN)
-def test_choose(known, options, expected):
+def test_new_master_is_chosen_by_target_data_approved_plan_and_priority(known, options, expected):
     chosen = choice.choose(known, RecoverRequest("mymaster", **options), ())
     assert (chosen and chosen.master.address) == expected
 
@@ -148,7 +148,7 @@ GIVEN_UP = {
 
 
 @pytest.mark.parametrize(("known", "lacking", "unproved"), GIVEN_UP.values(), ids=GIVEN_UP)
-def test_what_is_said_of_a_node_that_was_given_up(known, lacking, unproved):
+def test_abandoned_node_is_reported_if_its_history_is_longer_or_unrelated(known, lacking, unproved):
     found = choice.evaluate_candidate(known, known.nodes[0], [A])
     assert (list(found.lacking), list(found.unproved)) == (lacking, unproved)
 
@@ -164,7 +164,7 @@ BARRED = {
 
 
 @pytest.mark.parametrize(("view", "expected"), BARRED.values(), ids=BARRED)
-def test_is_barred_from_promotion(view, expected):
+def test_priority_0_or_kept_node_is_not_promotable_unless_current_master(view, expected):
     assert choice.is_barred_from_promotion(scene(view).snapshot, view) is expected
 
 
@@ -180,7 +180,7 @@ ENDANGERED = {
 
 
 @pytest.mark.parametrize(("known", "expected"), ENDANGERED.values(), ids=ENDANGERED)
-def test_endangered(known, expected):
+def test_nodes_at_risk_of_being_overwritten_are_identified(known, expected):
     assert addresses(choice.endangered(known)) == expected
 
 
@@ -197,7 +197,7 @@ PRECEDENCE = {
 
 
 @pytest.mark.parametrize(("better", "worse", "given"), PRECEDENCE.values(), ids=PRECEDENCE)
-def test_which_of_two_candidates_comes_first(better, worse, given):
+def test_candidates_rank_by_certainty_data_priority_role_version_and_address(better, worse, given):
     known = scene(worse, better, node(A, GONE), reports=given.get("reports", GONE))
 
     def key(candidate):
@@ -220,7 +220,7 @@ EQUAL = {
 
 
 @pytest.mark.parametrize(("kept", "other"), EQUAL.values(), ids=EQUAL)
-def test_which_of_two_nodes_with_the_same_writes_is_kept(kept, other):
+def test_tie_between_nodes_with_same_writes_is_broken_by_hold_role_offset_and_run_id(kept, other):
     known = scene(other, kept)
     assert known.covers(other, kept)
     assert choice.fewest_nodes_with_all_writes(known, known.nodes) == [kept]

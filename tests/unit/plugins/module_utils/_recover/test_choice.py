@@ -78,7 +78,7 @@ GIVEN_UP = {
 
 
 @pytest.mark.parametrize(("first", "second", "expected"), GIVEN_UP.values(), ids=GIVEN_UP)
-def test_who_is_given_up(first, second, expected):
+def test_node_is_abandoned_only_if_loading_stale_snapshot_or_marked_by_earlier_run(first, second, expected):
     spare = node(C, A, keys=0)
     assert given_up(evidence(first, second, spare)) == ({A} if expected else set())
 
@@ -101,11 +101,11 @@ COUNTS_AGAIN = {
 
 
 @pytest.mark.parametrize(("first", "master", "lost", "expected"), COUNTS_AGAIN.values(), ids=COUNTS_AGAIN)
-def test_when_a_node_that_was_given_up_counts_again(first, master, lost, expected):
+def test_abandoned_node_is_reconsidered_if_it_may_have_more_data_than_new_master(first, master, lost, expected):
     assert (A in evaluate_candidate(evidence(first, master), master, lost).lacking) is expected
 
 
-def test_one_kept_node_has_no_precedence_over_another():
+def test_two_kept_nodes_with_unrelated_data_conflict_with_each_other():
     one, other = node(B, A, config=KEPT), node(C, A, config=KEPT, **UNRELATED)
     assert evaluate_candidate(evidence(one, other), one, ()).contested == [other]
 
@@ -143,17 +143,17 @@ COVERS = {
 
 
 @pytest.mark.parametrize(("holder", "other", "expected"), COVERS.values(), ids=COVERS)
-def test_whether_one_node_has_all_writes_of_another(holder, other, expected):
+def test_replication_state_decides_whether_node_has_all_writes_of_another(holder, other, expected):
     assert evidence(holder, other).covers(holder, other) is expected
 
 
-def test_only_its_own_master_covers_a_replica_that_resynchronizes():
+def test_third_node_is_not_assumed_to_have_writes_of_resyncing_replica():
     replica, third = node(B, A, **UNRELATED), node(C)
     assert not evidence(HAS_SERVED, replica, third).covers(third, replica)
 
 
 @pytest.mark.parametrize(("config", "expected"), [({}, True), (HELD, False), (KEPT, True)])
-def test_a_link_that_a_hold_has_broken_excuses_no_other_replica(config, expected):
+def test_disconnected_replica_is_not_assumed_resyncing_if_sibling_is_held(config, expected):
     replica = node(B, A, **UNRELATED)
     assert evidence(HAS_SERVED, replica, node(C, A, config=config)).is_resyncing(replica) is expected
 
@@ -170,7 +170,7 @@ def test_a_link_that_a_hold_has_broken_excuses_no_other_replica(config, expected
         (node(A), node(B, rdb_saves=1), False),
     ],
 )
-def test_how_long_equal_data_are_a_proof(holder, other, expected):
+def test_proof_of_equal_data_expires_when_compared_node_restarts_or_changes(holder, other, expected):
     assert compared(node(A), node(B), same=5).proves_covered(holder, other) is expected
 
 
@@ -186,14 +186,14 @@ def test_how_long_equal_data_are_a_proof(holder, other, expected):
         (["set"], {"only_here": 3, "only_there": 500}, False),
     ],
 )
-def test_what_counts_as_evidence(commands, counts, expected):
+def test_master_is_likely_newest_only_with_far_more_keys_or_own_writes(commands, counts, expected):
     master, other = node(A, commands=commands), node(B, C, **UNRELATED)
     known = replace(evidence(master, other), compared=compared(master, other, **counts))
     assert bool(known.why_likely(master, [other])) is expected
 
 
 @pytest.mark.parametrize(("saved_at_s", "expected"), [(950, True), (990, False)])
-def test_a_diskless_synchronization_is_no_save_but_one_before_resetstat_is(saved_at_s, expected):
+def test_no_writes_check_ignores_diskless_sync_but_detects_save_before_resetstat(saved_at_s, expected):
     counts = {"rdb_changes_since_last_save": 0, "rdb_saves": 0, "rdb_last_bgsave_time_sec": 0}
     assert is_unwritten(node(A, server_time_usec=1000 * 10**6, rdb_last_save_time=saved_at_s, **counts)) is expected
 
@@ -215,7 +215,7 @@ ENDANGERED = {
 
 
 @pytest.mark.parametrize(("nodes", "expected"), ENDANGERED.values(), ids=ENDANGERED)
-def test_who_is_held(nodes, expected):
+def test_nodes_whose_data_could_be_overwritten_are_selected_for_protection(nodes, expected):
     assert [view.address for view in endangered(evidence(*nodes))] == expected
 
 

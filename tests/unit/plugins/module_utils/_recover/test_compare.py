@@ -65,14 +65,14 @@ def compared(*nodes: Node | None, budget_s: float = 10) -> Comparison:
     return compare(ScriptedFleet((), servers), Ticking(), list(servers), budget_s)
 
 
-def test_a_superset_is_evidence_and_only_equal_data_are_proof() -> None:
+def test_comparison_counts_extra_keys_and_does_not_treat_superset_as_equal() -> None:
     found = compared(Node(keys(0, 12)), Node(keys(0, 20)), Node(keys(0, 12)))
     assert (found.between(A, B), found.between(B, A)) == (Difference(0, 8, 0, 12), Difference(8, 0, 0, 12))
     assert [pair["equal"] for pair in found.as_result()["pairs"]] == [False, True, False]
     assert len(comparison_lines(found.as_result())) == 3
 
 
-def test_beyond_the_budget_nothing_is_proved() -> None:
+def test_comparison_that_runs_out_of_time_does_not_prove_equality() -> None:
     found = compared(Node(keys(0, 500)), Node(keys(0, 500)), budget_s=1)
     assert 0 < found.covered_percent < 50
     assert not found.proves_equal(A, B)
@@ -87,19 +87,19 @@ def test_a_comparison_that_ends_early_has_seen_keys_of_each_node() -> None:
 
 
 @pytest.mark.parametrize("later", [{"run_id": "new"}, {"rdb_changes_since_last_save": 1}, {"master_link_status": "up"}])
-def test_a_node_that_changed_proves_nothing(later: dict[str, object]) -> None:
+def test_node_changing_during_comparison_is_not_proved_equal(later: dict[str, object]) -> None:
     found = compared(Node(keys(0, 3)), Node(keys(0, 3), later), Node(keys(0, 3)))
     assert (found.changed, found.proves_equal(A, B), found.proves_equal(A, C)) == ({B}, False, True)
 
 
-def test_after_a_save_the_nodes_are_read_again() -> None:
+def test_rdb_save_during_comparison_does_not_prevent_proof_of_equality() -> None:
     assert compared(Node(keys(0, 3)), Node(keys(0, 3), {"rdb_saves": 1})).proves_equal(A, B)
 
 
 @pytest.mark.parametrize(
     "node", [None, Node(keys(0, 9), {"loading": 1}), Node({}, refusal=ReplyError("", "NOPERM", "the key 'private'"))]
 )
-def test_the_others_are_compared_without_a_node_that_cannot_be_read(node: Node | None) -> None:
+def test_comparison_skips_unreadable_node_and_compares_remaining_nodes(node: Node | None) -> None:
     found = compared(node, Node(keys(0, 9)), Node(keys(1, 9)))
     assert (list(found.unread), found.between(A, B), found.between(B, C)) == ([A], None, Difference(1, 0, 0, 8))
     assert "private" not in str(found.as_result())
@@ -119,5 +119,7 @@ def test_the_others_are_compared_without_a_node_that_cannot_be_read(node: Node |
         ("?", "-", "only_here"),
     ],
 )
-def test_verdict(here: str, there: str, expected: str) -> None:
+def test_key_fingerprints_are_classified_as_same_different_missing_or_unknown(
+    here: str, there: str, expected: str
+) -> None:
     assert verdict(here, there, tolerance_ms=1000) == expected

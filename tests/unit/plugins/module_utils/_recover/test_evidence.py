@@ -25,23 +25,23 @@ AGREED = {
 
 
 @pytest.mark.parametrize(("known", "expected"), AGREED.values(), ids=AGREED)
-def test_agreed_master(known, expected):
+def test_agreed_master_must_be_reported_by_sentinel_and_have_master_role(known, expected):
     assert getattr(known.agreed_master, "address", None) == expected
 
 
 @pytest.mark.parametrize(("config", "own_holds", "expected"), [(HELD, [], True), (HELD, [B], False), ({}, [], False)])
-def test_was_held_before(config, own_holds, expected):
+def test_was_held_before_counts_only_holds_of_earlier_runs(config, own_holds, expected):
     replica = node(B, A, config=config)
     assert scene(replica, own_holds=own_holds).was_held_before(replica) is expected
 
 
 @pytest.mark.parametrize(("first", "expected"), [(node(A), A), (node(A, GONE), None), (node(C), None)])
-def test_master_of(first, expected):
+def test_master_of_replica_is_none_if_upstream_is_missing_or_not_master(first, expected):
     replica = node(B, A)
     assert getattr(scene(first, replica).master_of(replica), "address", None) == expected
 
 
-def test_a_loading_node_covers_itself():
+def test_loading_node_counts_as_having_all_its_own_writes():
     loading = node(A, loading=1)
     assert scene(loading).covers(loading, loading)
 
@@ -71,7 +71,7 @@ RESYNCING = {
 
 
 @pytest.mark.parametrize(("known", "expected"), RESYNCING.values(), ids=RESYNCING)
-def test_is_resyncing(known, expected):
+def test_replica_counts_as_resyncing_only_after_losing_link_to_running_master(known, expected):
     assert known.is_resyncing(known.nodes[1]) is expected
 
 
@@ -88,7 +88,7 @@ SPARES = {
 
 
 @pytest.mark.parametrize(("master", "others", "expected"), SPARES.values(), ids=SPARES)
-def test_can_spare(master, others, expected):
+def test_master_can_spare_replica_only_if_failover_and_writes_remain_possible(master, others, expected):
     assert scene(master, node(B, A), *others).can_spare(master, [B]) is expected
 
 
@@ -102,7 +102,7 @@ AHEAD = {
 
 
 @pytest.mark.parametrize(("first", "second", "expected"), AHEAD.values(), ids=AHEAD)
-def test_is_ahead(first, second, expected):
+def test_node_is_ahead_only_with_same_history_higher_offset_and_finished_loading(first, second, expected):
     assert scene(first, second).is_ahead(second, first) is expected
 
 
@@ -118,7 +118,7 @@ OUTLIVED = {
 
 
 @pytest.mark.parametrize(("master", "replica", "expected"), OUTLIVED.values(), ids=OUTLIVED)
-def test_has_outlived_snapshot(master, replica, expected):
+def test_replica_that_ran_through_master_restart_counts_as_newer_than_snapshot(master, replica, expected):
     assert scene(master, replica).has_outlived_snapshot(replica, master) is expected
 
 
@@ -139,7 +139,7 @@ DELETIONS = {
 
 
 @pytest.mark.parametrize(("master", "replica", "keys", "expected"), DELETIONS.values(), ids=DELETIONS)
-def test_has_unsaved_deletions(master, replica, keys, expected):
+def test_deletions_missing_from_snapshot_of_restarted_master_are_detected(master, replica, keys, expected):
     assert scene(master, replica, keys=keys).has_unsaved_deletions(replica, master) is expected
 
 
@@ -178,5 +178,5 @@ LIKELY = {
 
 
 @pytest.mark.parametrize(("known", "expected"), LIKELY.values(), ids=LIKELY)
-def test_whether_the_first_node_is_likely_the_newest(known, expected):
+def test_likely_newest_node_is_inferred_from_keys_commands_and_failover_history(known, expected):
     assert bool(known.why_likely(known.nodes[0], known.nodes[1:])) is expected

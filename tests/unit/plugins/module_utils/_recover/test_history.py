@@ -38,7 +38,7 @@ LACKING = {
 
 
 @pytest.mark.parametrize(("nodes", "why"), LACKING.values(), ids=LACKING)
-def test_why_the_first_node_may_lack_writes_of_the_second(nodes, why):
+def test_replids_and_offsets_explain_why_node_may_lack_writes_of_another(nodes, why):
     found = Histories(nodes).why_lacking(*nodes[:2])
     assert why in found
     assert bool(found) is bool(why)
@@ -48,12 +48,12 @@ def test_a_node_has_all_its_own_writes():
     assert Histories([WRITABLE]).why_lacking(WRITABLE, WRITABLE) == ""
 
 
-def test_a_fork_still_counts_after_a_promotion_has_overwritten_it():
+def test_histories_stay_comparable_after_second_promotion_overwrites_replid2():
     master = node(B, offset=200, **PROMOTED_NEXT)
     assert "cannot be compared" in Histories([master, BEHIND]).why_lacking(master, BEHIND)
     assert Histories([master, BEHIND], earlier=[AHEAD]).why_lacking(master, BEHIND) == ""
 
 
-def test_a_replica_behind_its_masters_fork_has_no_write_beyond_its_own_offset():
+def test_replicas_at_same_offset_before_promotion_point_match_despite_different_replids():
     nodes = [node(A, GONE, offset=80), node(B, C, offset=80, master_replid="new"), node(C, **UNWRITTEN)]
     assert Histories(nodes).why_lacking(*nodes[:2]) == ""

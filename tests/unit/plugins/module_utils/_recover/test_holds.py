@@ -19,7 +19,7 @@ AWAY_AND_BACK = [("REPLICAOF", B.host, CLOSED_PORT), ("REPLICAOF", A.host, A.por
     ("link", "expected"),
     [("connect", []), ("connecting", []), ("handshake", AWAY_AND_BACK), ("sync", AWAY_AND_BACK), ("connected", [])],
 )
-def test_a_resync_that_may_have_logged_in_is_aborted(link, expected):
+def test_holding_replica_aborts_resync_already_in_handshake_or_transfer(link, expected):
     replica = replace(node(B, A, config={"masteruser": ""}), master_auth_set=False)
     job = Mock()
     job.pool.gather = lambda addresses, ask: {address: ask(address) for address in addresses}

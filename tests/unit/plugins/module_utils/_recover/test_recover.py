@@ -83,7 +83,7 @@ def test_no_write_is_discarded_without_accept_loss_and_one_master_remains(seeds)
 @pytest.mark.parametrize(
     "seeds", [[*range(4), 125], pytest.param(range(4, 150), marks=pytest.mark.exhaustive)], ids=str
 )
-def test_a_killed_run_is_finished_with_the_same_master(seeds):
+def test_rerun_after_kill_at_any_command_ends_with_same_master_and_data(seeds):
     for model in (loading_master(), *map(broken, seeds)):
         options = {"nodes": NODES}
         if model.recover(check_mode=True, **options).get("failed"):
@@ -109,7 +109,7 @@ def test_a_killed_run_is_finished_with_the_same_master(seeds):
             assert all(node.settings == USUAL for node in killed.nodes.values())
 
 
-def test_the_order_of_the_steps():
+def test_recovery_detaches_replicas_then_promotes_then_announces_then_repoints():
     model = loading_master()
     result = model.recover()
     steps = [order.replace(".0.0.", ".") for order in model.orders if "REPLICAOF" in order or "PUBLISH" in order]
@@ -138,7 +138,7 @@ def test_a_write_that_the_restarted_master_accepted_is_kept():
 
 
 @pytest.mark.parametrize("accept_loss", [False, True])
-def test_a_restarted_master_that_turns_out_to_have_more_keeps_it(accept_loss):
+def test_extra_writes_on_restarted_master_are_kept_unless_accept_loss(accept_loss):
     model = Model()
     model.write(0, "first")
     model.node(1).alive = model.node(2).alive = False
@@ -156,7 +156,7 @@ def test_a_restarted_master_that_turns_out_to_have_more_keeps_it(accept_loss):
         assert model.recover(target=B, accept_loss=True)["discarded"] == [A]
 
 
-def test_after_a_power_cut_a_node_that_loads_is_not_given_up():
+def test_recovery_after_power_cut_waits_for_loading_node_before_choosing():
     model = loading_master()
     for node in (1, 2):
         model.save(node)
@@ -170,7 +170,7 @@ def test_after_a_power_cut_a_node_that_loads_is_not_given_up():
     assert list(model.keys().values()) == [{"first", "second"}] * 3
 
 
-def test_the_writes_of_a_master_without_a_backlog_count():
+def test_master_without_backlog_is_reported_as_possibly_having_own_writes():
     model = dead_master()
     model.save(1)
     model.kill(1)
@@ -180,13 +180,13 @@ def test_the_writes_of_a_master_without_a_backlog_count():
     assert "does not count its writes" in model.recover(target=C)["msg"]
 
 
-def test_a_writable_replica_may_have_writes_of_its_own():
+def test_writable_replica_is_reported_as_possibly_having_own_writes():
     model = dead_master()
     model.node(1).settings["replica-read-only"] = "no"
     assert "replica-read-only no" in model.recover(target=C)["msg"]
 
 
-def test_an_empty_node_wins_only_with_accept_loss():
+def test_promoting_empty_node_is_refused_without_accept_loss():
     model = dead_master()
     for node in (1, 2):
         model.kill(node)
@@ -197,7 +197,7 @@ def test_an_empty_node_wins_only_with_accept_loss():
     assert model.recover(accept_loss=True)["new_master"] == NODES[0].as_result()
 
 
-def test_priority_0_needs_a_target_and_no_accept_loss():
+def test_promoting_priority_0_replica_needs_target_but_not_accept_loss():
     model = dead_master()
     model.node(2).settings["replica-priority"] = "0"
     result = model.recover()
@@ -208,7 +208,7 @@ def test_priority_0_needs_a_target_and_no_accept_loss():
     assert model.recover(target="10.0.0.77")["error"] == "target_unfit"
 
 
-def test_a_write_before_the_fence_is_not_discarded():
+def test_write_to_second_master_just_before_fence_is_kept():
     model = empty_second_master()
     once(model, "CONFIG SET", lambda: model.write(1, "late"))
     assert ending(model.recover()) == ("refused", "target_needed", True)
@@ -216,7 +216,7 @@ def test_a_write_before_the_fence_is_not_discarded():
     assert [node.settings for node in model.nodes.values()] == [USUAL, BARRED, USUAL]
 
 
-def test_a_write_that_slips_through_the_fence_is_not_discarded():
+def test_write_bypassing_fence_aborts_recovery_and_is_kept():
     model = empty_second_master()
     once(model, "REPLICAOF", lambda: model.write(1, "late"))
     assert ending(model.recover()) == ("aborted", "target_needed", True)
@@ -224,7 +224,7 @@ def test_a_write_that_slips_through_the_fence_is_not_discarded():
     assert [node.settings for node in model.nodes.values()] == [USUAL, BARRED, USUAL]
 
 
-def test_a_write_before_the_fence_may_change_the_choice():
+def test_write_just_before_fence_can_change_chosen_master():
     model = Model()
     model.write(0, "first")
     for node in range(3):
@@ -245,7 +245,7 @@ def test_a_node_that_dies_before_the_promotion_stops_the_run():
     assert model.masters() == []
 
 
-def test_nobody_copies_a_new_master_that_has_restarted():
+def test_replicas_do_not_resync_from_new_master_that_restarted_empty():
     model = dead_master()
     once(model, "PUBLISH", lambda: (model.kill(2), model.start(2, True, "empty")))
     result = model.recover()
@@ -254,21 +254,21 @@ def test_nobody_copies_a_new_master_that_has_restarted():
     assert model.recover()["new_master"] == NODES[1].as_result()
 
 
-def test_a_replica_that_somebody_promotes_meanwhile_is_demoted_and_keeps_its_writes():
+def test_replica_promoted_manually_during_recovery_is_demoted_but_keeps_writes():
     model = dead_master()
     once(model, "PUBLISH", lambda: (model.promote(1), model.write(1, "late")))
     assert model.recover()["outcome"] == "incomplete"
     assert (model.masters(), model.keys()[1]) == ([2], {"first", "late"})
 
 
-def test_a_master_that_others_hear_is_not_replaced():
+def test_recovery_refuses_to_replace_master_that_other_servers_still_reach():
     model = Model()
     model.cut_off.add(NODES[0])
     assert ending(model.recover(target=B, accept_loss=True)) == ("refused", "master_heard", False)
     assert model.orders == []
 
 
-def test_a_minority_of_the_sentinels_needs_both_options():
+def test_recovery_with_sentinel_minority_needs_min_sentinels_and_accept_loss():
     model = dead_master()
     model.sentinels[SENTINELS[0]].alive = model.sentinels[SENTINELS[1]].alive = False
     for options in ({}, {"accept_loss": True}, {"min_sentinels": 1}, {"min_sentinels": 2, "accept_loss": True}):
@@ -278,7 +278,7 @@ def test_a_minority_of_the_sentinels_needs_both_options():
     assert {row["address"] for row in result["silent"]} == {A, str(NOWHERE)}
 
 
-def test_a_failover_that_makes_progress_is_waited_for():
+def test_recovery_waits_for_running_failover_and_refuses_on_timeout():
     model = dead_master()
     leader = model.sentinels[SENTINELS[0]]
     leader.failover_state = "wait_promotion"
@@ -287,7 +287,7 @@ def test_a_failover_that_makes_progress_is_waited_for():
     assert model.recover()["outcome"] == "switched"
 
 
-def test_a_failover_that_begins_meanwhile_goes_first():
+def test_recovery_aborts_when_sentinel_starts_failover():
     model = dead_master()
     once(model, "REPLICAOF", lambda: setattr(model.sentinels[SENTINELS[0]], "failover_state", "select_slave"))
     assert ending(model.recover()) == ("aborted", "failover_started", True)
@@ -295,7 +295,7 @@ def test_a_failover_that_begins_meanwhile_goes_first():
 
 
 @pytest.mark.parametrize("ends", [True, False])
-def test_the_master_that_sentinel_promotes_meanwhile_stays_and_is_not_held(ends):
+def test_master_promoted_by_sentinel_during_recovery_is_kept_without_hold(ends):
     model = dead_master()
     leader = model.sentinels[SENTINELS[0]]
 
@@ -318,7 +318,7 @@ def test_the_master_that_sentinel_promotes_meanwhile_stays_and_is_not_held(ends)
     assert (result["error"], result["held"], model.masters()) == (None if ends else "failover_started", [], [2])
 
 
-def test_a_leader_whose_new_master_has_died_is_led_back_to_the_old_one():
+def test_sentinel_stuck_on_dead_new_master_is_repointed_to_old_master():
     model = Model()
     model.write(0, "first")
     model.kill(1)
@@ -329,7 +329,7 @@ def test_a_leader_whose_new_master_has_died_is_led_back_to_the_old_one():
 
 
 @pytest.mark.parametrize("count", [1, 3])
-def test_sentinels_that_were_reset_are_led_to_the_master_and_gain_no_made_up_peer(count):
+def test_reset_sentinels_learn_real_master_without_gaining_phantom_peers(count):
     model = Model()
     model.write(0, "first")
     model.promote(1)
@@ -344,7 +344,7 @@ def test_sentinels_that_were_reset_are_led_to_the_master_and_gain_no_made_up_pee
     assert f"{A} CLIENT KILL TYPE normal" in model.orders
 
 
-def test_nodes_that_no_sentinel_lists_are_found_by_their_hosts():
+def test_nodes_option_finds_replicas_unknown_to_sentinel_by_host():
     model = dead_master()
     for sentinel in model.sentinels.values():
         sentinel.replicas = []
@@ -353,7 +353,7 @@ def test_nodes_that_no_sentinel_lists_are_found_by_their_hosts():
 
 
 @pytest.mark.parametrize("sign", ["another name", "other Sentinels", "our Sentinels", "removed"])
-def test_a_node_of_somebody_else_is_never_touched(sign):
+def test_foreign_or_removed_node_is_never_reconfigured(sign):
     model, address = dead_master(), Address("10.0.0.4", 6379)
     stranger = model.nodes[address] = Node("f" * 40, "e" * 40, keys={"theirs"})
     if sign == "another name":
@@ -370,7 +370,7 @@ def test_a_node_of_somebody_else_is_never_touched(sign):
     assert not [order for order in model.orders if order.startswith(str(address))]
 
 
-def test_a_stranger_at_the_address_of_a_replica_is_only_held_unless_it_is_named():
+def test_unrelated_server_at_replica_address_is_refused_as_foreign_unless_in_nodes():
     model = empty_second_master()
     model.write(1, "theirs")
     assert ending(model.recover(accept_loss=True, target=A)) == ("refused", "foreign_node", True)
@@ -388,13 +388,13 @@ def test_a_missing_permission_is_found_before_any_role_changes(command, error):
     assert not [order for order in model.orders if "REPLICAOF" in order]
 
 
-def test_no_file_is_rewritten_if_the_caller_forbids_it():
+def test_recovery_needs_no_config_rewrite_with_rewrite_config_false():
     model = dead_master()
     model.refused.add("CONFIG REWRITE")
     assert model.recover(rewrite_config=False)["outcome"] == "switched"
 
 
-def test_a_role_that_cannot_be_saved_and_a_sentinel_that_cannot_be_told_are_left_to_do():
+def test_recovery_is_incomplete_if_config_rewrite_and_sentinel_notification_fail():
     model = dead_master()
     once(model, "NO ONE", lambda: (model.refused.add("CONFIG REWRITE"), model.cut_off.add(SENTINELS[0])))
     result = model.recover()
@@ -403,7 +403,7 @@ def test_a_role_that_cannot_be_saved_and_a_sentinel_that_cannot_be_told_are_left
     assert f"Sentinel {SENTINELS[0]} could not be told" in result["msg"]
 
 
-def test_a_master_that_loads_beyond_the_timeout_is_left_to_the_next_run():
+def test_recovery_refuses_if_master_loads_past_timeout_and_rerun_succeeds():
     model = dead_master()
     model.start(0, True, "append-only", loading_s=30)
     result = model.recover()
@@ -415,7 +415,7 @@ def test_a_master_that_loads_beyond_the_timeout_is_left_to_the_next_run():
 
 
 @pytest.mark.parametrize(("word", "outcome"), [("PUBLISH", "incomplete"), ("CLIENT KILL TYPE pubsub", "switched")])
-def test_a_node_that_falls_silent_is_left_to_do_unless_it_was_told_to_follow(word, outcome):
+def test_replica_becoming_unreachable_leaves_recovery_incomplete_unless_already_repointed(word, outcome):
     model = dead_master()
     fall_silent = functools.partial(model.cut_off.add, NODES[1])
     once(model, word, fall_silent if word == "PUBLISH" else lambda: model.events.append((0, fall_silent)))
@@ -424,7 +424,7 @@ def test_a_node_that_falls_silent_is_left_to_do_unless_it_was_told_to_follow(wor
     assert B in " ".join([result["msg"], *result["notes"]])
 
 
-def test_a_run_that_holds_the_lock_keeps_a_second_one_away():
+def test_recovery_is_refused_while_another_run_holds_lock():
     model = dead_master()
     model.node(2).clients = "id=1 addr=10.9.9.9:1 name=redis_ha.sentinel:failover age=3"
     result = model.recover()
@@ -460,7 +460,7 @@ def empty_master_and_loading_replicas(modern=True, loading_s=5):
 
 
 @pytest.mark.parametrize("login", [{}, {"masteruser": "replica", "masterauth": "secret"}])
-def test_a_hold_outlasts_sentinels_orders_and_its_end_restores_the_login(login):
+def test_held_node_keeps_data_despite_replicaof_and_release_restores_credentials(login):
     model = split_brain()
     model.node(1).settings |= login
     keys = model.keys()
@@ -474,7 +474,7 @@ def test_a_hold_outlasts_sentinels_orders_and_its_end_restores_the_login(login):
     assert model.node(1).file == (NODES[0], {**USUAL, **login})
 
 
-def test_keep_diverged_wins_and_the_choice_can_be_reversed():
+def test_keep_diverged_overrides_accept_loss_and_allows_changing_target_later():
     model = split_brain()
     keys = model.keys()
     assert model.recover(keep_diverged=True)["error"] == "target_needed"
@@ -499,7 +499,7 @@ def test_a_kept_node_neither_wins_nor_blocks_the_next_recovery():
     assert model.recover()["error"] == "target_needed"
 
 
-def test_a_killed_run_keeps_the_diverged_nodes_all_the_same():
+def test_keep_diverged_preserves_data_after_kill_at_any_command():
     whole, options = split_brain(), {"target": B, "keep_diverged": True}
     whole.recover(**options)
     for number in range(len(whole.orders)):
@@ -513,14 +513,14 @@ def test_a_killed_run_keeps_the_diverged_nodes_all_the_same():
         assert [node.settings for node in model.nodes.values()] == [node.settings for node in whole.nodes.values()]
 
 
-def test_a_node_that_cannot_be_held_is_named_and_never_led_to_the_master():
+def test_diverged_node_that_cannot_be_protected_is_reported_and_not_demoted():
     model = split_brain()
     once(model, "masteruser", lambda: model.refused.add("CONFIG SET"))
     result = model.recover(target=A, keep_diverged=True)
     assert (result["outcome"], result["endangered"], model.masters()) == ("refused", [B], [0, 1])
 
 
-def test_without_the_permission_to_read_nothing_is_suggested():
+def test_no_target_is_suggested_when_acl_denies_key_comparison():
     model = split_brain()
     model.refused.add("EVAL")
     result = model.recover()
@@ -528,12 +528,12 @@ def test_without_the_permission_to_read_nothing_is_suggested():
 
 
 @pytest.mark.parametrize("options", [{"check_mode": True}, {"target": "10.0.0.77:6379"}, {"target": C}])
-def test_check_mode_and_bad_input_hold_nothing(options):
+def test_check_mode_and_invalid_target_send_no_write_commands(options):
     model = split_brain()
     assert (model.recover(**options)["outcome"], model.orders) == ("refused", [])
 
 
-def test_the_hold_of_a_later_release_is_not_touched():
+def test_recovery_refuses_hold_marker_written_by_newer_release():
     model = split_brain()
     model.node(1).settings["masteruser"] = "redis_ha.sentinel:hold:2:new"
     assert (model.recover(target=A, accept_loss=True)["error"], model.orders) == ("node_held", [])
@@ -541,7 +541,7 @@ def test_the_hold_of_a_later_release_is_not_touched():
 
 @pytest.mark.parametrize("modern", [False, True])
 @pytest.mark.parametrize("options", [{}, {"target": B}, {"target": A, "keep_diverged": True}], ids=str)
-def test_replicas_that_load_do_not_copy_an_empty_master(modern, options):
+def test_loading_replicas_do_not_resync_from_empty_master(modern, options):
     model = empty_master_and_loading_replicas(modern)
     result = model.recover(**options)
     model.sleep(60)
@@ -550,7 +550,7 @@ def test_replicas_that_load_do_not_copy_an_empty_master(modern, options):
 
 
 @pytest.mark.parametrize("modern", [False, True])
-def test_the_protection_outlasts_the_wait_and_the_fence_does_not(modern):
+def test_timeout_on_loading_replicas_keeps_holds_but_unblocks_master_writes(modern):
     model, fences = empty_master_and_loading_replicas(modern, loading_s=30), []
     model.events.append((model.time_s + 1, lambda: fences.append(model.node(0).settings["min-replicas-to-write"])))
     assert model.recover()["held"] == ([B, C] if modern else [A])
@@ -560,14 +560,14 @@ def test_the_protection_outlasts_the_wait_and_the_fence_does_not(modern):
     assert [(node.keys, node.settings) for node in model.nodes.values()] == [({"first"}, USUAL)] * 3
 
 
-def test_a_refusal_lifts_the_fence_of_a_killed_run_from_a_sole_master():
+def test_refused_recovery_lifts_leftover_fence_from_only_master():
     model = split_brain()
     model.follow(1, None)
     model.node(0).settings |= {"min-replicas-to-write": "2000000000", "min-replicas-max-lag": "1000000010"}
     assert (model.recover()["error"], model.node(0).settings) == ("target_needed", USUAL)
 
 
-def test_a_hold_that_comes_too_late_is_reported():
+def test_node_overwritten_before_hold_took_effect_is_reported():
     model = split_brain()
     restart_as_replica(model, 1)
     model.node(1).commands.add("slaveof")
@@ -579,7 +579,7 @@ def test_a_hold_that_comes_too_late_is_reported():
 
 
 @pytest.mark.parametrize("doubt", [None, "repointed", "held", "master booted first", "master booted later"])
-def test_a_replica_merely_resynchronizes_only_if_its_master_has_served_it(doubt):
+def test_disconnected_replica_is_held_unless_clearly_in_ordinary_resync(doubt):
     model = Model()
     model.write(0, "first")
     restart_as_replica(model, 1)
@@ -594,7 +594,7 @@ def test_a_replica_merely_resynchronizes_only_if_its_master_has_served_it(doubt)
 
 
 @pytest.mark.parametrize("command", ["del", "ltrim", "bzpopmin", "zremrangebyscore", "expire"])
-def test_a_master_that_has_deleted_its_keys_is_not_taken_for_restarted(command):
+def test_master_emptied_by_client_deletions_is_not_mistaken_for_restarted(command):
     model = Model()
     model.write(0, "first")
     model.kill(1)
@@ -606,7 +606,7 @@ def test_a_master_that_has_deleted_its_keys_is_not_taken_for_restarted(command):
     assert (result["error"], result["suggested_target"]) == ("target_needed", None)
 
 
-def test_a_write_after_the_comparison_voids_its_proof():
+def test_write_after_key_comparison_invalidates_proof_of_equal_data():
     model = Model()
     model.write(0, "first")
     for node in range(3):
@@ -619,7 +619,7 @@ def test_a_write_after_the_comparison_voids_its_proof():
 @pytest.mark.parametrize(
     ("stall_s", "end"), [(8, ("unchanged", None, False)), (60, ("refused", "master_heard", False))]
 )
-def test_a_master_that_stalls_is_waited_for(stall_s, end):
+def test_recovery_waits_for_stalled_master_and_never_replaces_it(stall_s, end):
     model = Model()
     model.write(0, "first")
     model.stalled.add(NODES[0])
@@ -627,7 +627,7 @@ def test_a_master_that_stalls_is_waited_for(stall_s, end):
     assert ending(model.recover()) == end
 
 
-def test_a_replica_without_a_link_since_its_start_needs_accept_loss_beside_silent_nodes():
+def test_promoting_restarted_replica_needs_accept_loss_while_other_nodes_are_down():
     model = dead_master()
     model.kill(2)
     restart_as_replica(model, 1)
@@ -636,7 +636,7 @@ def test_a_replica_without_a_link_since_its_start_needs_accept_loss_beside_silen
 
 
 @pytest.mark.parametrize(("replica_is_older", "waits"), [(True, False), (False, True)])
-def test_a_promoted_replica_has_outlived_a_loading_master_only_if_it_is_older(replica_is_older, waits):
+def test_promoted_replica_beats_loading_master_only_with_longer_uptime(replica_is_older, waits):
     model = loading_master()
     model.promote(2)
     model.node(2).started_s = 0 if replica_is_older else model.time_s
@@ -644,7 +644,7 @@ def test_a_promoted_replica_has_outlived_a_loading_master_only_if_it_is_older(re
 
 
 @pytest.mark.parametrize("role", ["master", "replica"])
-def test_a_mark_counts_only_on_a_node_that_follows_itself(role):
+def test_discard_marker_is_ignored_on_node_not_replicating_from_itself(role):
     model = split_brain()
     model.kill(1)
     model.start(1, role == "master", "append-only")
@@ -652,7 +652,7 @@ def test_a_mark_counts_only_on_a_node_that_follows_itself(role):
     assert model.recover()["error"] == "target_needed"
 
 
-def test_a_plan_leaves_the_newest_replica_to_sentinel_and_binds_the_master():
+def test_plan_only_holds_no_replica_and_approved_plan_fails_if_its_target_dies():
     model = dead_master()
     planned = model.recover(plan_only=True)
     assert (*ending(planned), planned["held"], model.masters()) == ("planned", None, False, [], [])
@@ -660,13 +660,13 @@ def test_a_plan_leaves_the_newest_replica_to_sentinel_and_binds_the_master():
     assert (model.recover(approved=(C,))["error"], model.masters()) == ("plan_changed", [])
 
 
-def test_a_plan_binds_the_loss():
+def test_recovery_refuses_to_discard_nodes_missing_from_approved_plan():
     model = split_brain()
     assert model.recover(target=B, accept_loss=True, approved=(B, A))["error"] == "plan_changed"
     assert model.recover(target=B, accept_loss=True, approved=(B, A, C))["discarded"] == [A, C]
 
 
-def test_a_master_that_holds_leave_without_replicas_says_so_first():
+def test_message_starts_with_unmet_min_replicas_to_write_when_nodes_are_held():
     model = split_brain()
     model.node(0).settings["min-replicas-to-write"] = "2"
     for options in ({}, {"target": A, "keep_diverged": True}, {}):
@@ -680,7 +680,7 @@ def test_a_master_that_holds_leave_without_replicas_says_so_first():
         )
 
 
-def test_without_sentinels_only_linked_nodes_are_held():
+def test_only_related_nodes_are_held_when_no_sentinel_is_reachable():
     model = split_brain()
     model.cut_off.update(SENTINELS)
     assert ending(model.recover()) == ("refused", "sentinel_unreachable", False)
@@ -702,14 +702,14 @@ def test_a_failover_that_would_overwrite_the_newer_replica_is_not_waited_for():
     assert list(model.keys().values()) == [{"first", "second"}] * 2
 
 
-def test_a_cancelled_wait_keeps_the_holds_and_lifts_the_fence():
+def test_cancelled_recovery_keeps_replicas_held_and_unblocks_master_writes():
     model = empty_master_and_loading_replicas()
     model.is_cancelled = True
     result = model.recover()
     assert (result["error"], result["held"], model.node(0).settings) == ("interrupted", [B, C], USUAL)
 
 
-def test_sentinel_cannot_overwrite_the_chosen_node_of_a_killed_run():
+def test_sentinel_cannot_overwrite_target_after_recovery_is_killed():
     model = split_brain()
     model.kill_the_module_at(4)
     with pytest.raises(Killed):
@@ -731,7 +731,7 @@ def kill_at(model, word, **options):
 
 @pytest.mark.parametrize("options", [{}, {"target": B, "accept_loss": True}], ids=str)
 @pytest.mark.parametrize("mode", [{}, {"check_mode": True}, {"plan_only": True}], ids=str)
-def test_a_rerun_names_the_nodes_that_a_killed_run_has_given_up_and_claims_no_proof(options, mode):
+def test_rerun_reports_nodes_discarded_by_killed_run_with_certainty_unknown(options, mode):
     model = split_brain()
     model.follow(1, None)
     kill_at(model, "PUBLISH", target=B, accept_loss=True)
@@ -746,7 +746,7 @@ def test_a_rerun_names_the_nodes_that_a_killed_run_has_given_up_and_claims_no_pr
     assert not re.search("restarted|best choice|accept_loss", " ".join([result["msg"], *result["table"]]))
 
 
-def test_a_rerun_discards_nothing_if_the_master_is_still_proved_to_have_the_writes_of_a_marked_node():
+def test_rerun_reports_nothing_discarded_if_new_master_provably_has_all_writes():
     model = dead_master()
     model.promote(2)
     model.write(2, "third")
@@ -759,7 +759,7 @@ def test_a_rerun_discards_nothing_if_the_master_is_still_proved_to_have_the_writ
     assert "restarted" not in result["msg"]
 
 
-def test_keep_diverged_takes_back_what_a_killed_run_has_given_up():
+def test_keep_diverged_preserves_node_that_killed_run_marked_for_discard():
     model = split_brain()
     model.kill(1)
     model.start(1, False, "append-only")
@@ -769,21 +769,21 @@ def test_keep_diverged_takes_back_what_a_killed_run_has_given_up():
     assert model.keys() == split_brain().keys()
 
 
-def test_a_node_that_is_kept_is_never_marked_as_given_up():
+def test_keep_diverged_never_marks_node_for_discard():
     model = split_brain()
     model.follow(1, None)
     model.recover(target=B, keep_diverged=True)
     assert not [order for order in model.orders if "replica-priority 1000000100" in order]
 
 
-def test_a_plan_ends_no_hold_while_the_master_is_dead():
+def test_plan_only_releases_no_held_replica_while_master_is_dead():
     model = dead_master()
     model.node(1).settings |= HELD
     assert model.recover(plan_only=True)["held"] == [B]
     assert model.node(1).settings == BARRED
 
 
-def test_a_refusal_ends_the_hold_of_a_replica_whose_writes_the_master_has():
+def test_refused_recovery_releases_held_replica_without_unique_writes():
     model = split_brain()
     model.node(2).settings |= HELD
     assert model.recover()["held"] == [B]
@@ -796,20 +796,20 @@ def test_a_master_that_loads_is_held_before_another_is_promoted():
     assert users == [BARRED["masteruser"]]
 
 
-def test_a_late_master_is_judged_only_after_its_demotion():
+def test_last_write_before_demotion_of_restarted_master_is_kept():
     model = loading_master()
     model.events.append((model.time_s + 5, lambda: once(model, "REPLICAOF", lambda: model.write(0, "by a script"))))
     assert (model.recover()["kept"], model.keys()[0]) == ([A], {"first", "by a script"})
 
 
-def test_an_empty_node_with_a_link_does_not_vouch_for_a_stale_one():
+def test_stale_replica_needs_accept_loss_when_only_other_replica_is_empty():
     model = dead_master()
     model.node(2).keys = set()
     restart_as_replica(model, 1)
     assert model.recover()["error"] == "loss_not_accepted"
 
 
-def test_a_restarted_master_that_works_needs_no_accept_loss_for_silent_nodes():
+def test_working_restarted_master_needs_no_accept_loss_despite_unreachable_node():
     model = dead_master()
     model.kill(2)
     model.kill(1)
@@ -821,9 +821,7 @@ def test_a_restarted_master_that_works_needs_no_accept_loss_for_silent_nodes():
 @pytest.mark.parametrize(
     ("commands", "suggested", "offered"), [({"slaveof"}, B, [B]), ({"slaveof", "del"}, None, [A, B])]
 )
-def test_more_keys_are_no_evidence_against_a_master_that_deletes_and_then_both_are_offered(
-    commands, suggested, offered
-):
+def test_node_with_more_keys_is_not_suggested_if_other_master_ran_deletions(commands, suggested, offered):
     model = split_brain()
     model.node(0).commands |= commands
     result = model.recover()
@@ -831,7 +829,7 @@ def test_more_keys_are_no_evidence_against_a_master_that_deletes_and_then_both_a
 
 
 @pytest.mark.parametrize("replicas_needed", ["0", "1"])
-def test_a_stale_node_that_sentinel_has_promoted_brings_the_safe_start_of_the_others(replicas_needed):
+def test_result_explains_safe_start_of_dead_nodes_after_sentinel_promoted_stale_replica(replicas_needed):
     model = dead_master()
     model.kill(2)
     restart_as_replica(model, 1)
@@ -856,7 +854,7 @@ def restarted_master_in_use(keys, command, source="append-only", before=("first"
     return model
 
 
-def test_a_master_that_is_likely_the_best_keeps_a_replica():
+def test_only_one_of_two_replicas_is_held_when_restarted_master_takes_writes():
     model = restarted_master_in_use({"first", "new"}, "set", "snapshot")
     model.refused.add("EVAL")
     result = model.recover()
@@ -869,7 +867,7 @@ def test_a_master_that_is_likely_the_best_keeps_a_replica():
     assert model.node(1).settings == USUAL
 
 
-def test_nodes_that_were_held_beside_a_working_master_do_not_replace_it_unasked():
+def test_replicas_held_while_master_took_writes_need_accept_loss_for_promotion():
     model = restarted_master_in_use({"new"}, "set", "empty", before="abc")
     result = model.recover(keep_diverged=True)
     assert (model.node(1).settings, model.node(2).settings) == (BARRED, BARRED)
@@ -892,9 +890,7 @@ def test_nodes_that_were_held_beside_a_working_master_do_not_replace_it_unasked(
         (0, "get", 20, False),
     ],
 )
-def test_a_master_with_an_append_only_file_is_left_alone_unless_it_has_lost_half_its_keys(
-    left, command, changes, is_rescued
-):
+def test_master_restarted_from_aof_is_left_alone_unless_most_keys_are_lost(left, command, changes, is_rescued):
     model = restarted_master_in_use("0123456789"[:left], command, before="0123456789")
     model.node(0).changes = changes
     result = model.recover()
@@ -905,7 +901,7 @@ def test_a_master_with_an_append_only_file_is_left_alone_unless_it_has_lost_half
 
 @pytest.mark.parametrize("loading_s", [5, 30])
 @pytest.mark.parametrize("modern", [False, True])
-def test_a_master_that_loads_its_append_only_file_is_not_fenced_and_no_hold_stays(modern, loading_s):
+def test_master_loading_aof_is_not_fenced_and_no_node_stays_held(modern, loading_s):
     model = Model(modern)
     model.write(0, "first")
     model.kill(0, replicas_wait=True)
@@ -938,7 +934,7 @@ def test_an_old_master_that_returns_is_held_only_for_writes_of_its_own(has_writt
 
 
 @pytest.mark.parametrize(("deleted", "held"), [("ab", [B]), ("", [])], ids=["deletions", "pings"])
-def test_a_replica_that_is_ahead_of_a_snapshot_is_held_for_deletions_and_not_for_pings(deleted, held):
+def test_replica_ahead_of_restarted_master_is_held_for_deletions_but_not_pings(deleted, held):
     model = Model()
     for key in "abcde":
         model.write(0, key)
@@ -957,7 +953,7 @@ def test_a_replica_that_is_ahead_of_a_snapshot_is_held_for_deletions_and_not_for
     assert model.keys()[1] == set("cde" if held else "abcdevwxyz")
 
 
-def test_a_hold_of_an_earlier_run_stays_after_an_event_that_heals_and_gets_priority_0():
+def test_previously_held_replica_stays_held_with_priority_0_after_master_aof_restart():
     model = restarted_master_in_use({"first", "new"}, "set")
     model.node(1).settings |= HELD
     result = model.recover()
@@ -968,7 +964,7 @@ def test_a_hold_of_an_earlier_run_stays_after_an_event_that_heals_and_gets_prior
     ("keys", "keep_diverged", "held"),
     [({"first", "b"}, False, []), ({"first"}, False, []), ({"first", "b"}, True, [B, C]), ({"first"}, True, [B, C])],
 )
-def test_without_a_master_replicas_stay_held_only_on_request(keys, keep_diverged, held):
+def test_replicas_of_dead_master_stay_held_only_with_keep_diverged(keys, keep_diverged, held):
     model = restarted_replicas(keys)
     result = model.recover(keep_diverged=keep_diverged)
     is_stuck = keep_diverged and "b" in keys
@@ -998,7 +994,7 @@ def test_keep_diverged_keeps_the_best_replica_promotable_and_safe_from_an_empty_
     assert [(node.keys, node.settings) for node in model.nodes.values()] == [({"first", "second"}, USUAL)] * 3
 
 
-def test_the_hold_of_the_best_replica_ends_after_sentinel_has_promoted_it():
+def test_rerun_releases_held_replica_after_sentinel_promotes_it():
     model = restarted_replicas({"first"})
     model.recover(keep_diverged=True)
     model.promote(2)
@@ -1009,7 +1005,7 @@ def test_the_hold_of_the_best_replica_ends_after_sentinel_has_promoted_it():
 
 
 @pytest.mark.parametrize("check_mode", [False, True])
-def test_keep_diverged_reports_the_best_replica_if_no_other_node_stays_held(check_mode):
+def test_keep_diverged_reports_last_replica_as_endangered_instead_of_holding_it(check_mode):
     model = dead_master()
     model.kill(2)
     restart_as_replica(model, 1)
@@ -1019,7 +1015,7 @@ def test_keep_diverged_reports_the_best_replica_if_no_other_node_stays_held(chec
 
 
 @pytest.mark.parametrize("mishap", ["dead master", "two masters"])
-def test_a_killed_run_is_finished_although_it_has_reset_a_lone_sentinel(mishap):
+def test_rerun_completes_killed_recovery_in_single_sentinel_deployment(mishap):
     model = dead_master() if mishap == "dead master" else split_brain()
     model.sentinels = {SENTINELS[0]: Sentinel()}
     options = {"target": C if mishap == "dead master" else B, "accept_loss": True}
@@ -1036,7 +1032,7 @@ def test_a_killed_run_is_finished_although_it_has_reset_a_lone_sentinel(mishap):
         ], whole.orders[number]
 
 
-def test_beside_a_second_master_the_replica_of_a_silent_one_is_left_for_sentinel():
+def test_second_master_is_held_while_replica_of_dead_master_stays_promotable():
     model = split_brain()
     model.kill(0, replicas_wait=True)
     result = model.recover()
@@ -1044,7 +1040,7 @@ def test_beside_a_second_master_the_replica_of_a_silent_one_is_left_for_sentinel
     assert result["msg"].startswith(f"{C} has no replica to fail over to if promoted. ")
 
 
-def test_a_run_that_is_rolled_back_gives_the_master_its_free_replica_back():
+def test_aborted_recovery_reattaches_one_replica_and_holds_the_other():
     model = restarted_master_in_use((), "get", "empty", before="abc")
     once(model, "min-replicas", lambda: model.write(0, "late"))
     result = model.recover()
@@ -1053,7 +1049,7 @@ def test_a_run_that_is_rolled_back_gives_the_master_its_free_replica_back():
 
 
 @pytest.mark.parametrize("fault", ["a node dies", "the Sentinels fall silent"])
-def test_a_run_that_is_rolled_back_gives_a_silent_master_its_replica_back(fault):
+def test_aborted_recovery_repoints_replica_to_its_unreachable_master(fault):
     model = Model()
     model.write(0, "first")
     model.kill(0, replicas_wait=True)
@@ -1065,13 +1061,13 @@ def test_a_run_that_is_rolled_back_gives_a_silent_master_its_replica_back(fault)
     assert model.keys()[1] == {"first", "after its return"}
 
 
-def test_a_rollback_leads_no_replica_to_a_silent_master_while_sentinel_may_promote_it():
+def test_aborted_recovery_leaves_replica_detached_during_sentinel_failover():
     model = dead_master()
     once(model, "REPLICAOF", lambda: setattr(model.sentinels[SENTINELS[0]], "failover_state", "wait_promotion"))
     assert (model.recover()["outcome"], model.node(2).master) == ("aborted", NODES[2])
 
 
-def test_a_killed_run_whose_target_sentinel_has_demoted_is_finished_by_the_printed_command():
+def test_suggested_command_completes_killed_recovery_whose_target_was_demoted():
     model = Model()
     model.write(0, "first")
     model.promote(1)
@@ -1089,7 +1085,7 @@ def test_a_killed_run_whose_target_sentinel_has_demoted_is_finished_by_the_print
     assert (*ending(result), "sentinel.recover" in result["remedy"]) == ("refused", "target_unfit", False, False)
 
 
-def test_a_replica_that_is_given_back_has_its_blocking_reads_closed():
+def test_aborted_recovery_disconnects_blocked_readers_before_reattaching_replica():
     model = restarted_master_in_use((), "get", "empty", before="abc")
 
     def write_and_block():
@@ -1122,7 +1118,7 @@ def two_nodes(model):
 @pytest.mark.parametrize(
     ("lacks_a_key", "keep_diverged", "held"), [(False, False, []), (False, True, [B]), (True, False, [B])]
 )
-def test_the_last_replica_is_held_only_on_a_direct_sign_or_on_request(lacks_a_key, keep_diverged, held):
+def test_only_replica_is_held_only_for_keys_missing_on_master_or_keep_diverged(lacks_a_key, keep_diverged, held):
     model = two_nodes(restarted_master_in_use({"new"}, "set", "snapshot", before="a"))
     model.node(0).keys, model.node(0).settings["save"] = {"new", "other"}, "3600 1"
     model.refused |= set() if lacks_a_key else {"EVAL"}
@@ -1131,7 +1127,7 @@ def test_the_last_replica_is_held_only_on_a_direct_sign_or_on_request(lacks_a_ke
     assert (result["outcome"], f"{A} restarted 0 s ago" in result["msg"]) == ("refused" if held else "unchanged", True)
 
 
-def test_an_incomplete_run_begins_with_the_cost_of_its_hold():
+def test_incomplete_recovery_message_starts_with_master_having_no_replica():
     model = two_nodes(dead_master())
     once(model, "PUBLISH", lambda: (model.start(0, True, "snapshot"), model.write(0, "late")))
     result = model.recover()
@@ -1139,7 +1135,7 @@ def test_an_incomplete_run_begins_with_the_cost_of_its_hold():
     assert result["msg"].startswith(f"{B} has no replica to fail over to. ")
 
 
-def test_a_refusal_is_short_leaves_no_held_node_promotable_and_its_commands_make_the_deployment_whole():
+def test_refusals_are_short_keep_held_nodes_unpromotable_and_suggest_working_commands():
     refusals = 0
     for seed in range(150):
         model = broken(seed)
@@ -1169,14 +1165,14 @@ def test_a_fence_that_stays_on_an_unreachable_master_is_reported():
 
 
 @pytest.mark.parametrize("command", ["ROLE", "REPLICAOF"])
-def test_a_permission_that_every_node_denies_is_named_once(command):
+def test_permission_denied_on_every_node_is_reported_once(command):
     model = dead_master()
     model.refused.add(command)
     message = model.recover()["msg"]
     assert (message.count("NOPERM"), B in message, f"(likewise {C})" in message) == (1, True, True)
 
 
-def test_a_target_that_lacks_writes_is_offered_after_the_node_that_has_them_all():
+def test_remedy_suggests_most_complete_node_before_requested_stale_target():
     refused = dead_master().recover(target=B)
     assert re.findall(r"target=(\S+)", refused["remedy"]) == [C, B]
 

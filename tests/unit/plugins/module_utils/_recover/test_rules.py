@@ -99,13 +99,13 @@ HEALS = {
 
 
 @pytest.mark.parametrize(("known", "why"), HEALS.values(), ids=HEALS)
-def test_healing(known, why):
+def test_nodes_safe_to_resync_without_recovery_are_identified_with_reason(known, why):
     found = rules.healing(known)
     assert list(found) == ([B] if why else [])
     assert why in found.get(B, "")
 
 
-def test_keep_diverged_spares_even_the_last_replica():
+def test_keep_diverged_protects_even_last_replica_from_resync():
     assert rules.healing(scene(MASTER, RESTARTED, keys=DIFFERENT), keeps_all=True) == {}
 
 
@@ -144,7 +144,7 @@ EVIDENCE = {
 
 
 @pytest.mark.parametrize(("known", "expected"), EVIDENCE.values(), ids=EVIDENCE)
-def test_has_evidence(known, expected):
+def test_evidence_of_divergence_comes_from_keys_offsets_or_own_writes(known, expected):
     assert rules.has_evidence(known, *known.nodes[:2]) is expected
 
 
@@ -172,7 +172,7 @@ STRONG = {
 
 
 @pytest.mark.parametrize(("known", "expected"), STRONG.values(), ids=STRONG)
-def test_has_strong_evidence(known, expected):
+def test_strong_evidence_of_divergence_needs_more_than_differing_key(known, expected):
     assert rules.has_strong_evidence(known, *known.nodes[:2]) is expected
 
 
@@ -206,7 +206,7 @@ LASTING = {
 
 
 @pytest.mark.parametrize(("known", "usually", "with_keep_diverged"), LASTING.values(), ids=LASTING)
-def test_lasting_holds(known, usually, with_keep_diverged):
+def test_nodes_held_after_run_depend_on_overwrite_risk_and_keep_diverged(known, usually, with_keep_diverged):
     assert addresses(rules.lasting_holds(known, None, keeps_all=False)) == usually
     assert addresses(rules.lasting_holds(known, None, keeps_all=True)) == with_keep_diverged
 
@@ -227,13 +227,13 @@ WHILE_WAITING = {
 
 
 @pytest.mark.parametrize(("known", "held", "left"), WHILE_WAITING.values(), ids=WHILE_WAITING)
-def test_who_is_held_for_the_moment_and_who_is_left_for_sentinel(known, held, left):
+def test_wait_holds_endangered_nodes_but_leaves_best_replica_promotable(known, held, left):
     assert addresses(rules.momentary_holds(known, first_is_proposed(known))) == held
     assert addresses(rules.left_for_sentinel(known, first_is_proposed(known))) == left
 
 
 @pytest.mark.parametrize(("replica", "held"), [(node(B, A), []), (node(B, A, loading=1), [B])])
-def test_without_a_proposal_only_a_loaded_replica_is_left_out(replica, held):
+def test_without_candidate_lone_replica_is_held_only_while_loading(replica, held):
     assert addresses(rules.momentary_holds(scene(replica), None)) == held
 
 
@@ -245,7 +245,7 @@ RETURNS_TO = {
 
 
 @pytest.mark.parametrize(("known", "expected"), RETURNS_TO.values(), ids=RETURNS_TO)
-def test_master_to_return_to(known, expected):
+def test_rollback_repoints_to_old_master_unless_demoted_or_failover_is_running(known, expected):
     assert rules.master_to_return_to(known, A) == expected
 
 
@@ -260,7 +260,7 @@ OFFERED = {
 
 
 @pytest.mark.parametrize(("known", "expected"), OFFERED.values(), ids=OFFERED)
-def test_targets_to_offer(known, expected):
+def test_offered_targets_are_masters_and_replicas_with_distinct_data(known, expected):
     assert addresses(rules.targets_to_offer(known, first_is_proposed(known))) == expected
 
 
@@ -274,7 +274,7 @@ CONTESTED = {
 
 
 @pytest.mark.parametrize(("known", "expected"), CONTESTED.values(), ids=CONTESTED)
-def test_is_contested_by_evidence(known, expected):
+def test_master_is_contested_if_unreported_or_another_node_differs_loads_or_is_held(known, expected):
     assert rules.is_contested_by_evidence(known, known.nodes[0]) is expected
 
 

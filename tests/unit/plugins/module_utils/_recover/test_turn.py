@@ -37,12 +37,12 @@ def promoted_after_s(model, **options):
 @pytest.mark.parametrize(
     ("down_after_ms", "waited_s"), [(5000, 15), (30_000, 40), (60_000, 70), (95_000, 30), (120_000, 30)]
 )
-def test_the_run_goes_on_when_sentinel_is_overdue_or_the_master_has_refused_for_long(down_after_ms, waited_s):
+def test_recovery_promotes_once_sentinel_is_overdue_or_master_port_stays_closed(down_after_ms, waited_s):
     assert promoted_after_s(just_died(down_after_ms)) == waited_s
 
 
 @pytest.mark.parametrize("options", [{"target": B}, {"accept_loss": True}], ids=str)
-def test_the_operator_may_skip_the_wait(options):
+def test_target_or_accept_loss_skips_wait_for_sentinel_failover(options):
     assert promoted_after_s(just_died(), **options) == 0
 
 
@@ -89,7 +89,7 @@ STALE, MAY_RUN = {"missed_s": 60}, {"kind": ErrorKind.OTHER}
     ],
     ids=str,
 )
-def test_which_option_lifts_which_refusal_of_the_outage_rule(doubt, options, error):
+def test_stale_replica_or_possibly_live_master_needs_matching_override_option(doubt, options, error):
     model = without_successor(**doubt)
     result = model.recover(nodes=NODES, **options)
     assert (result["error"], model.masters(), result["held"]) == (error, [] if error else [1], [])
@@ -100,31 +100,31 @@ def test_which_option_lifts_which_refusal_of_the_outage_rule(doubt, options, err
 
 @pytest.mark.parametrize("mode", [{"check_mode": True}, {"plan_only": True}], ids=str)
 @pytest.mark.parametrize(("doubt", "error"), [(STALE, "loss_not_accepted"), (MAY_RUN, "master_heard")], ids=str)
-def test_a_plan_shows_the_refusal_of_the_outage_rule_without_waiting(doubt, error, mode):
+def test_dry_run_refuses_stale_replica_or_possibly_live_master_without_waiting(doubt, error, mode):
     model = without_successor(**doubt)
     began_s = model.time_s
     assert (model.recover(nodes=NODES, **mode)["error"], model.time_s, model.orders) == (error, began_s, [])
 
 
-def test_the_result_names_the_gap_that_the_operator_has_given_up():
+def test_result_reports_seconds_of_writes_that_stale_target_may_lack():
     assert "lost its link up to 59 s earlier" in without_successor(60).recover(nodes=NODES, target=B)["lossless_reason"]
 
 
-def test_a_wait_is_reported_at_growing_intervals_with_the_time_that_is_left():
+def test_wait_progress_shows_remaining_time_at_growing_intervals():
     model = just_died(60_000)
     lines = [line for line in model.recover()["progress"] if "waiting for up to" in line]
     assert [int(re.search(r"up to (\d+) s", line)[1]) for line in lines] == [100, 96, 88, 72, 42]
     assert ["target=" in line for line in lines] == [True, False, False, False, False]
 
 
-def test_a_run_that_would_refuse_does_so_at_once():
+def test_recovery_refuses_without_waiting_when_sentinel_majority_is_down():
     model = just_died()
     model.sentinels[SENTINELS[0]].alive = model.sentinels[SENTINELS[1]].alive = False
     assert (model.recover()["error"], model.time_s) == ("sentinels_missing", model.died_s)
 
 
 @pytest.mark.parametrize("options", [{"check_mode": True}, {"plan_only": True}], ids=str)
-def test_a_plan_does_not_wait_and_says_that_the_run_would(options):
+def test_dry_run_reports_wait_for_sentinel_without_waiting(options):
     model = just_died()
     result = model.recover(**options)
     assert (result["outcome"], model.time_s, model.orders) == ("planned", model.died_s, [])
@@ -132,7 +132,7 @@ def test_a_plan_does_not_wait_and_says_that_the_run_would(options):
 
 
 @pytest.mark.parametrize("options", [{}, {"approved": (B,)}], ids=str)
-def test_the_replica_that_sentinel_promotes_is_reported(options):
+def test_result_reports_failover_completed_by_sentinel_during_wait(options):
     model = just_died()
 
     def fail_over():
@@ -156,7 +156,7 @@ def test_a_master_that_returns_empty_during_the_wait_is_not_copied():
 
 
 @pytest.mark.parametrize("setting", ["append-only", "delay"])
-def test_the_wait_holds_nothing_where_a_returning_master_is_harmless_or_slow(setting):
+def test_wait_holds_no_replica_when_aof_or_diskless_sync_is_enabled(setting):
     model = just_died()
     model.timeout_s = 10
     for node in model.nodes.values():
@@ -165,7 +165,7 @@ def test_the_wait_holds_nothing_where_a_returning_master_is_harmless_or_slow(set
     assert (ending(model.recover()), model.orders) == (("refused", "master_heard", False), [])
 
 
-def test_a_replica_that_stops_during_the_wait_has_no_hold_in_its_file():
+def test_temporary_hold_is_not_persisted_on_replica_that_dies_during_wait():
     model = just_died()
     after(model, 3, lambda: (model.kill(1), model.kill(2)))
     result = model.recover()
@@ -174,7 +174,7 @@ def test_a_replica_that_stops_during_the_wait_has_no_hold_in_its_file():
 
 
 @pytest.mark.parametrize("error", ["master_heard", "interrupted"])
-def test_a_wait_that_ends_early_leaves_no_hold(error):
+def test_timed_out_or_cancelled_wait_leaves_no_node_held(error):
     model = just_died()
     model.timeout_s = 10
     after(model, 5, lambda: setattr(model, "is_cancelled", error == "interrupted"))
@@ -184,7 +184,7 @@ def test_a_wait_that_ends_early_leaves_no_hold(error):
 
 @pytest.mark.parametrize("sentinel_count", [1, 3])
 @pytest.mark.parametrize("has_written", [False, True])
-def test_the_run_does_not_end_beside_a_master_that_has_returned_since_the_promotion(has_written, sentinel_count):
+def test_old_master_returning_after_promotion_is_demoted_and_keeps_own_writes(has_written, sentinel_count):
     model = just_died()
     if sentinel_count == 1:
         model.sentinels = {SENTINELS[0]: Sentinel()}

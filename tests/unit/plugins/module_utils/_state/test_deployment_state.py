@@ -95,7 +95,7 @@ SITUATIONS: dict[str, tuple[Snapshot, str, str]] = {
 
 
 @pytest.mark.parametrize("name", SITUATIONS)
-def test_situation(name: str) -> None:
+def test_deployment_state_is_classified_with_matching_headline(name: str) -> None:
     seen, situation, headline = SITUATIONS[name]
     state = deployment_state(seen)
     assert (state.situation, state.headline[: len(headline)]) == (situation, headline)

@@ -38,7 +38,7 @@ EVICTING = {"used_memory": "950", "maxmemory_policy": "allkeys-lru"}
         ({}, {"applied_offset": 900}, [], []),
     ],
 )
-def test_whether_a_replica_could_be_promoted(
+def test_replica_eligibility_combines_sentinel_view_and_replica_info(
     entry: dict[str, Any], link: dict[str, Any], sentinel_objects: list[str], we_object: list[str]
 ) -> None:
     seen = snapshot(views(replicas=(replica_entry(R, **entry), replica_entry(S))), nodes(replica_node(R, link=link)))
@@ -50,9 +50,7 @@ def test_whether_a_replica_could_be_promoted(
 
 
 @pytest.mark.parametrize(("down_for_ms", "electable"), [("0", False), ("299999", False), ("300000", True)])
-def test_a_replica_of_a_master_that_is_down_may_have_lost_its_link_as_long_ago(
-    down_for_ms: str, electable: bool
-) -> None:
+def test_allowed_link_downtime_grows_with_master_sdown_time(down_for_ms: str, electable: bool) -> None:
     """Sentinel adds the time for which it has seen the master as down (``sentinelSelectSlave``)."""
     fields = {"ip": OM.host, "port": str(OM.port), "flags": "master,s_down,o_down", "down-after-milliseconds": "5000"}
     told = parse_master_entry([word for pair in {**fields, "s-down-time": down_for_ms}.items() for word in pair])
@@ -62,7 +60,7 @@ def test_a_replica_of_a_master_that_is_down_may_have_lost_its_link_as_long_ago(
 
 
 @pytest.mark.parametrize(("limit", "fits"), [("999", False), ("1000", True), ("0", True)])
-def test_the_data_of_a_full_cache_fit_into_a_replica_with_the_same_limit(limit: str, fits: bool) -> None:
+def test_replica_with_same_maxmemory_as_full_master_is_not_too_small(limit: str, fits: bool) -> None:
     """The master uses a little more than its limit, because the buffers of its replicas do not count."""
     master = master_node(info={"used_memory": "1010"}, config={"maxmemory": "1000"})
     seen = snapshot(views(replicas=(replica_entry(R),)), [master, replica_node(R, config={"maxmemory": limit})])
@@ -86,7 +84,7 @@ def test_the_data_of_a_full_cache_fit_into_a_replica_with_the_same_limit(limit: 
         ({"maxmemory_policy": "noeviction"}, {"maxmemory": "1000"}, {"used_memory": "950"}, None),
     ],
 )
-def test_a_replica_that_would_refuse_writes_as_a_master_is_not_fit(
+def test_replica_that_would_refuse_writes_as_master_is_ineligible(
     info: dict[str, str], config: dict[str, str], master_info: dict[str, str], why: str | None
 ) -> None:
     master = master_node(info=master_info, config={"maxmemory": "1000"})
@@ -96,7 +94,7 @@ def test_a_replica_that_would_refuse_writes_as_a_master_is_not_fit(
     assert why is None or why in found.own_reasons[0][1]
 
 
-def test_a_replica_that_would_refuse_writes_is_still_waited_for_and_is_better_than_no_master() -> None:
+def test_replica_with_failed_bgsave_counts_as_in_sync_but_eligible_only_without_master() -> None:
     """Sentinel may choose it if the target dies. So it has to have every write, too."""
     replica = replica_node(R, info=FAILED_SAVE)
     (found,) = assess_replicas(snapshot(views(replicas=(replica_entry(R),)), [master_node(), replica]), 100)
@@ -105,7 +103,7 @@ def test_a_replica_that_would_refuse_writes_is_still_waited_for_and_is_better_th
     assert found.eligible
 
 
-def test_replicas_stand_in_the_order_in_which_sentinel_prefers_them() -> None:
+def test_replicas_are_sorted_by_priority_then_run_id_like_sentinel() -> None:
     preferred = snapshot(
         views(replicas=(replica_entry(R, priority=50), replica_entry(S, priority=10))), [master_node()]
     )

@@ -32,7 +32,7 @@ STALLED = replace(unreachable(OM), error_kind=ErrorKind.NO_REPLY)
         ([unreachable(OM), replica_node(R, link={**RESTARTED, "priority": 1})], "loss_not_accepted"),
     ],
 )
-def test_plain_needs_accept_loss(changed: list[NodeView], code: str) -> None:
+def test_plain_failover_needs_accept_loss_if_master_may_have_newer_data(changed: list[NodeView], code: str) -> None:
     seen = snapshot(views(master=SILENT), nodes(*changed))
     with pytest.raises(RefusedError) as refused:
         decide(seen, PLAIN)
@@ -41,7 +41,7 @@ def test_plain_needs_accept_loss(changed: list[NodeView], code: str) -> None:
     assert decide(seen, replace(PLAIN, accept_loss=True)).strategy == "plain"
 
 
-def test_a_master_that_sentinel_sees_down_is_replaced_while_a_replica_has_outlived_it() -> None:
+def test_plain_failover_of_sdown_master_picks_replica_that_did_not_restart() -> None:
     down = replace(SILENT, flags=frozenset({"master", "s_down"}))
     assert decide(snapshot(views(master=down), nodes(STALLED, replica_node(S, link=RESTARTED))), PLAIN).new_master == R
 
@@ -50,7 +50,7 @@ def test_a_master_that_sentinel_sees_down_is_replaced_while_a_replica_has_outliv
     ("earlier_s", "asked_later_s", "is_cut_off"),
     [(0, 0, False), (6, 0, True), (0, 6, False), (6, 6, True)],
 )
-def test_plain_is_refused_for_replicas_that_lost_their_link_before_the_master_last_answered(
+def test_plain_failover_is_refused_if_replicas_disconnected_before_master_died(
     earlier_s: int, asked_later_s: int, is_cut_off: bool
 ) -> None:
     link = {"link_up": False, "link_down_s": SILENT.last_ok_ping_ms // 1000 + earlier_s + asked_later_s}

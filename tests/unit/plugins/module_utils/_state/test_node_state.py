@@ -47,13 +47,13 @@ SPLIT = {"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901}
         ([unreachable(R)], "unreachable", "but Sentinel 10.0.0.1:26379 reaches it"),
     ],
 )
-def test_a_replica(changed: list[NodeView], condition: str, cause: str) -> None:
+def test_replica_state_is_classified_with_cause(changed: list[NodeView], condition: str, cause: str) -> None:
     state = node_state(snapshot_with(*changed), R, 500)
     assert (state.condition, state.in_sync) == (condition, condition in ("in_sync", "cannot_save"))
     assert cause in state.cause
 
 
-def test_a_master_that_was_split_off_with_replicas_of_its_own_is_foreign() -> None:
+def test_second_master_with_unknown_replicas_is_classified_as_foreign() -> None:
     stranger = AttachedReplica(replace(R, host="10.9.9.9"), "online", 1000, 0)
     seen = snapshot_with(master_node(R, link={**SPLIT, "attached": (stranger,)}, info=DATA))
     assert node_state(seen, R).condition == Condition.FOREIGN
@@ -74,7 +74,7 @@ def silent_master(silence_ms: int, last_io_s: int) -> Snapshot:
         (60000, 30, "dead", "link_down"),
     ],
 )
-def test_a_silent_master_is_dead_unless_somebody_hears_it(
+def test_unreachable_master_counts_as_dead_unless_sentinel_or_replica_reaches_it(
     silence_ms: int, last_io_s: int, master: str, replica: str
 ) -> None:
     seen = silent_master(silence_ms, last_io_s)
@@ -82,7 +82,7 @@ def test_a_silent_master_is_dead_unless_somebody_hears_it(
 
 
 @pytest.mark.parametrize(("priority", "offset", "in_sync"), [(0, 990, True), (0, 1, False), (100, 990, False)])
-def test_a_replica_that_is_never_promoted_is_judged_through_the_master(
+def test_sync_state_of_unreachable_priority_0_replica_is_read_from_master(
     priority: int, offset: int, in_sync: bool
 ) -> None:
     master = master_node(link={"attached": (AttachedReplica(R, "online", offset, 0),)})
@@ -91,7 +91,7 @@ def test_a_replica_that_is_never_promoted_is_judged_through_the_master(
     assert (state.condition, state.in_sync, state.lag_bytes) == (Condition.UNREACHABLE, in_sync, 1000 - offset)
 
 
-def test_loading_is_progress_and_time_without_a_link_is_none() -> None:
+def test_loaded_bytes_count_as_progress_but_link_downtime_does_not() -> None:
     def progress(node: NodeView) -> str:
         return node_state(snapshot_with(node), R).progress
 
@@ -111,7 +111,7 @@ def test_loading_is_progress_and_time_without_a_link_is_none() -> None:
         ),
     ],
 )
-def test_what_a_sentinel_knows_of_a_silent_master(age_ms: int, kind: ErrorKind, said: str) -> None:
+def test_unreachable_master_message_says_when_sentinel_last_reached_it(age_ms: int, kind: ErrorKind, said: str) -> None:
     seen = snapshot(
         views(master=master_entry(last_ok_ping_ms=age_ms)), nodes(replace(unreachable(OM), error_kind=kind))
     )

@@ -180,7 +180,7 @@ STEPS = {
 
 
 @pytest.mark.parametrize("name", STEPS)
-def test_the_next_step(name):
+def test_next_step_depends_on_master_liveness_replica_freshness_and_quorum(name):
     seen, step = STEPS[name]
     assert assess_outage(seen).step == step
 
@@ -200,7 +200,7 @@ def test_there_is_no_outage_while_the_master_answers():
 
 
 @pytest.mark.parametrize("kind", ErrorKind)
-def test_only_a_refused_connection_shows_that_the_master_is_gone(kind):
+def test_connection_refused_is_only_error_that_proves_master_down(kind):
     seen, is_proof = outage(kind), kind == ErrorKind.REFUSED
     found = assess_outage(seen)
     assert (not found.why_not_gone, found.step == PROMOTE) == (is_proof, is_proof)
@@ -211,7 +211,7 @@ def test_only_a_refused_connection_shows_that_the_master_is_gone(kind):
     ("first", "second", "is_gone"),
     [(DOWN, DOWN, True), (DOWN, NOT_DOWN, False), (DOWN | {"o_down"}, NOT_DOWN, True), (NOT_DOWN, NOT_DOWN, False)],
 )
-def test_sentinel_shows_that_the_master_is_gone_only_with_a_quorum(first, second, is_gone):
+def test_sentinel_down_flags_prove_master_down_only_with_quorum(first, second, is_gone):
     found = assess_outage(outage(TIMEOUT, quorum=2, entry={"flags": first}, second={"flags": second}))
     assert (not found.why_not_gone) == is_gone
 
@@ -232,7 +232,7 @@ STUCK = {"address": GONE, "flags": frozenset({"master", "failover_in_progress"})
     ],
     ids=["no quorum", "the leader is stuck", "no replica"],
 )
-def test_why_sentinel_does_not_replace_the_master(seen, why):
+def test_outage_explains_why_sentinel_cannot_fail_over(seen, why):
     assert assess_outage(seen).why_not_replaced == f"Sentinel cannot replace it: {why}"
 
 
@@ -248,7 +248,7 @@ def test_why_sentinel_does_not_replace_the_master(seen, why):
     ],
     ids=["no reply", "no contact", "no route", "refused", "seen down", "not queried"],
 )
-def test_whether_a_master_may_be_stalled_or_cut_off(seen, address, may_write, stalls):
+def test_unreachable_master_may_take_writes_unless_port_is_closed_or_sdown(seen, address, may_write, stalls):
     assert (may_still_take_writes(seen, address), is_stalled(seen, address)) == (may_write, stalls)
 
 
@@ -262,7 +262,7 @@ def test_whether_a_master_may_be_stalled_or_cut_off(seen, address, may_write, st
     ],
     ids=["closed", "up", "uptime unknown", "unreachable"],
 )
-def test_closed_link_s(node, closed_s):
+def test_link_downtime_is_known_only_for_disconnected_replica_with_known_uptime(node, closed_s):
     assert closed_link_s(node) == closed_s
 
 
@@ -298,7 +298,7 @@ PLAIN_REFUSALS = {
 
 
 @pytest.mark.parametrize("name", PLAIN_REFUSALS)
-def test_when_a_plain_failover_could_promote_old_data(name):
+def test_risk_of_plain_failover_promoting_stale_replica_is_detected(name):
     seen, options, is_refused = PLAIN_REFUSALS[name]
     assert bool(why_replicas_may_be_older(seen, Request(NAME, **options))) == is_refused
 
@@ -315,7 +315,7 @@ def test_when_a_plain_failover_could_promote_old_data(name):
         (outage(replicas=[replica(**RESTARTED)], entry=UNDATED), 0, False),
     ],
 )
-def test_the_gap_and_the_assumption_are_reported(seen, missed_s, is_assumed):
+def test_outage_reports_seconds_missed_by_best_replica_and_whether_assumed(seen, missed_s, is_assumed):
     found = assess_outage(seen)
     assert (found.missed_s, found.is_assumed) == (missed_s, is_assumed)
 
@@ -403,7 +403,7 @@ ADVICE = {
 
 
 @pytest.mark.parametrize("name", ADVICE)
-def test_the_advice_of_status(name):
+def test_status_remedy_fits_outage_and_never_suggests_lossy_options(name):
     seen, words = ADVICE[name]
     remedy = state_result(seen)["remedy"]
     assert words in remedy
@@ -414,7 +414,7 @@ def test_an_ordinary_failover_needs_no_advice():
     assert state_result(outage(quorum=2, second=ELECTING)) == {"name": "failing_over", "detail": "", "remedy": ""}
 
 
-def test_a_minority_of_the_sentinels_does_not_show_that_the_master_can_return_as_it_is():
+def test_remedy_starts_dead_master_as_replica_if_only_sentinel_minority_answers():
     seen = ADVICE["append-only"][0]
     alone = replace(seen, sentinels=(*seen.sentinels[:2], SentinelView(L2, "no", "unreachable")))
     assert f"Start {OM} with {SAFELY}" in state_result(alone)["remedy"]
@@ -440,7 +440,7 @@ WAITS = {
 
 
 @pytest.mark.parametrize("name", WAITS)
-def test_how_long_recover_waits(name):
+def test_recover_wait_time_depends_on_outage_type_and_remaining_timeout(name):
     seen, refused_s, time_left_s, timeout_s, left_s = WAITS[name]
     wait = wait_for(seen, assess_outage(seen), refused_s, time_left_s, timeout_s)
     assert (wait and wait.left_s) == left_s

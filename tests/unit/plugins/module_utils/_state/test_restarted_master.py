@@ -69,13 +69,13 @@ ROWS = {
 
 
 @pytest.mark.parametrize("name", ROWS)
-def test_has_data_from_before_restart(name):
+def test_replica_still_holding_data_from_before_master_restart_is_detected(name):
     replica, master, expected = ROWS[name]
     assert has_data_from_before_restart(replica, master) is expected
 
 
 @pytest.mark.parametrize(("link_down_s", "syncs", "expected"), [(9, 1, True), (1, 0, True), (1, 1, False)])
-def test_is_emptied_counts_expired_keys_only_if_the_master_may_have_had_them(link_down_s, syncs, expected):
+def test_expired_keys_explain_empty_master_only_if_replica_synced_since_restart(link_down_s, syncs, expected):
     master = restarted(syncs, db0="keys=1", expired_keys="500", rdb_last_load_keys_loaded="0")
     assert is_emptied(master, orphan(link_down_s)) is expected
 
@@ -119,7 +119,7 @@ ONLINE = {"attached": (AttachedReplica(R, "online", 0, 0),)}
         "promoted and written to": (after(loaded(), "replicaof", "set"), FROM_ITS_FILE, False),
     },
 )
-def test_can_key_counts_show_loss(master, node, expected):
+def test_key_counts_do_not_indicate_loss_if_replica_may_have_loaded_older_file(master, node, expected):
     assert can_key_counts_show_loss(master, node) is expected
 
 
@@ -142,7 +142,7 @@ def test_can_key_counts_show_loss(master, node, expected):
         "replica's file may be older": (loaded(), FROM_ITS_FILE, False),
     },
 )
-def test_is_emptied(master, node, expected):
+def test_restarted_master_counts_as_emptied_below_half_of_replica_key_count(master, node, expected):
     assert is_emptied(master, node) is expected
 
 
@@ -171,7 +171,7 @@ def watching(seconds, address=OM):
         "replica does not answer": (restarted(), replace(orphan(), replication=None), watching(600), None),
     },
 )
-def test_restart_age_s(master, replica, sentinel, expected):
+def test_restart_age_is_reported_only_for_recent_restart_of_known_master(master, replica, sentinel, expected):
     assert restart_age_s(snapshot([sentinel], [master, replica]), master) == expected
 
 
@@ -190,7 +190,7 @@ EMPTY_BASE = loaded(link=ONLINE, aof_enabled="1", aof_base_size="0")
         "empty base without a preamble": (replace(EMPTY_BASE, config={"aof-use-rdb-preamble": "no"}), False),
     },
 )
-def test_why_restart_lost_writes(master, expected):
+def test_lost_writes_warning_follows_full_resync_from_master_restarted_without_aof_data(master, expected):
     warning = why_restart_lost_writes(snapshot([watching(600)], [master, orphan(link_up=True)]), master)
     assert warning.partition(",")[0] == (f"{OM} restarted 10 s ago" if expected else "")
 
@@ -203,7 +203,7 @@ def test_why_restart_lost_writes(master, expected):
         "Redis 7": (loaded(), (7, 0, 0), False),
     },
 )
-def test_may_have_restarted_cleanly(master, version, expected):
+def test_restart_from_snapshot_counts_as_possibly_clean_only_before_redis_7(master, version, expected):
     assert may_have_restarted_cleanly(replace(master, compatible_version=version)) is expected
 
 
@@ -227,5 +227,5 @@ def test_may_have_restarted_cleanly(master, version, expected):
         "both restarted, same id": (restarted(0, link=SAME_ID), FROM_ITS_FILE, False),
     },
 )
-def test_replicas_to_be_overwritten(master, replica, expected):
+def test_replicas_about_to_lose_data_to_restarted_master_are_identified(master, replica, expected):
     assert replicas_to_be_overwritten(snapshot(nodes=[master, replica]), master) == [replica] * expected

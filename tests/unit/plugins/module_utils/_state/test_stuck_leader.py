@@ -25,7 +25,7 @@ from unit.builders import L0, L1, L2, NAME, OM, R, master_entry
     ],
     ids=["no quorum", "no majority", "one is only hidden", "enough", "the node lives", "nobody is promoted"],
 )
-def test_it_is_named_only_if_waiting_does_not_help(
+def test_leader_is_reported_stuck_only_if_other_sentinels_cannot_replace_dead_master(
     state: str, others: list, flags: set[str], quorum: int, is_stuck: bool
 ) -> None:
     entry = replace(master_entry(), quorum=quorum, known_peers=2, last_ok_ping_ms=6000)
@@ -35,7 +35,7 @@ def test_it_is_named_only_if_waiting_does_not_help(
     assert check is None or f"recover -a 'sentinels={L0},{L1}" in check.remedy
 
 
-def test_a_node_that_answers_is_not_called_dead_for_its_role() -> None:
+def test_leader_is_not_reported_stuck_if_sdown_new_master_still_answers_pings() -> None:
     """A Sentinel that has missed the last failovers still monitors the promoted node, and flags it for having been a replica."""
     leader = master_entry(address=OM, failover_state="reconf_slaves")
     behind = master_entry(address=R, flags=frozenset({"s_down"}), role_reported="slave", last_ok_ping_ms=400)

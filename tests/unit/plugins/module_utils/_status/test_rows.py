@@ -40,7 +40,7 @@ LAGGING = examined(
 DISAGREEING = examined(snapshot([sentinel_view(L0), sentinel_view(L1), sentinel_view(L2, current=R)]))
 
 
-def test_a_row_has_what_was_seen() -> None:
+def test_status_row_shows_master_replicas_lag_sentinels_candidate_and_health() -> None:
     assert cells(WELL) == [str(OM), "2 of 2", "0", "3 of 3", str(R), "ok"]
     assert cells(LAGGING) == [str(OM), "1 of 2", "20,000,000", "3 of 3", str(R), "warning: replica"]
     assert cells(DISAGREEING)[:5] == ["not agreed on", "2 of 2", "-", "2 of 3", "-"]
@@ -58,12 +58,12 @@ def test_cordons_are_shown_also_that_of_a_master() -> None:
     assert [it["name"] for it in result["masters"]["m"]["findings"]] == ["replica"], "it is no leftover"
 
 
-def test_a_dead_replica_is_known_and_not_in_sync() -> None:
+def test_dead_replica_counts_in_total_but_not_as_in_sync() -> None:
     dead = NodeView(S, error="refused", error_code="unreachable")
     assert cells(examined(snapshot(nodes=[master_node(), replica_node(R), dead])))[1] == "1 of 2"
 
 
-def test_nobody_would_be_promoted_if_the_master_could_not_log_in_there() -> None:
+def test_status_shows_no_candidate_if_master_cannot_authenticate_to_replica() -> None:
     result = status_result({"m": examined(snapshot(), logins={(OM, R): "WRONGPASS"})}, False, "never")
     assert result["masters"]["m"]["would_promote"] is None
     assert any(
@@ -71,7 +71,7 @@ def test_nobody_would_be_promoted_if_the_master_could_not_log_in_there() -> None
     )
 
 
-def test_only_the_five_worst_get_details() -> None:
+def test_status_shows_details_only_for_five_least_healthy_masters() -> None:
     masters = {"well": WELL, **{f"slow{number}": LAGGING for number in range(6)}, "split": DISAGREEING}
     result = status_result(masters, False, "never")
     detailed = [name for name, row in result["masters"].items() if row["details"]]
@@ -87,7 +87,7 @@ def test_only_the_five_worst_get_details() -> None:
     ("fail_on", "fail"),
     [("never", [False] * 4), ("critical", [False, False, True, True]), ("warning", [False, True, True, True])],
 )
-def test_it_fails_from_the_status_that_is_named_on(fail_on: str, fail: list[bool]) -> None:
+def test_status_fails_at_or_above_fail_on_severity(fail_on: str, fail: list[bool]) -> None:
     """Sentinels that watch nothing are critical."""
     results = [status_result(it, False, fail_on) for it in ({"m": WELL}, {"m": LAGGING}, {"m": DISAGREEING}, {})]
     assert [it.get("failed", False) for it in results] == fail

@@ -150,7 +150,7 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
 @pytest.mark.parametrize(
     ("state", "node", "master", "detail", "amounts"), STATES, ids=lambda it: it if isinstance(it, str) else ""
 )
-def test_what_a_replica_does(
+def test_progress_reports_state_detail_and_transferred_bytes_per_replica(
     state: str,
     node: NodeView,
     master: NodeView | None,
@@ -167,7 +167,7 @@ def test_what_a_replica_does(
     assert told == ([] if progress.settled else [f"replica {R} {detail}"])
 
 
-def test_an_excused_replica_is_reported_and_not_waited_for() -> None:
+def test_exempted_replica_is_reported_but_not_awaited() -> None:
     seen = snapshot(nodes=[master_node(), unreachable(R), replica_node(S)])
     progress = replication_progress(seen, LAG, [R])
     assert progress.settled
@@ -218,7 +218,7 @@ def test_an_excused_replica_is_reported_and_not_waited_for() -> None:
         ),
     ],
 )
-def test_what_is_waited_for_beside_replicas(
+def test_wait_also_requires_reachable_master_and_agreeing_sentinels(
     sentinels: list[SentinelView] | None, master: NodeView, name: str, detail: str
 ) -> None:
     unsettled = progress_of(replica_node(R), master, sentinels).unsettled
@@ -226,14 +226,14 @@ def test_what_is_waited_for_beside_replicas(
     assert unsettled[0].remedy
 
 
-def test_a_sentinel_that_is_down_is_told_and_not_waited_for() -> None:
+def test_unreachable_sentinel_is_reported_but_not_awaited() -> None:
     down = SentinelView(L2, error="Connection refused", error_code="unreachable")
     progress = progress_of(replica_node(R), sentinels=[sentinel_view(L0), sentinel_view(L1), down])
     assert progress.settled
     assert [row["state"] for row in progress.sentinels] == ["agreed", "agreed", "unreachable"]
 
 
-def test_nobody_who_knows_the_master_is_an_error_at_once() -> None:
+def test_wait_fails_if_no_sentinel_knows_master() -> None:
     views = [replace(sentinel_view(address), master=None, current=None) for address in (L0, L1)]
     result = replication_progress(snapshot(views, []), LAG).as_result()
     said = unknown_master_result(result)
@@ -254,7 +254,7 @@ def received(read: int) -> NodeView:
     return replica_node(R, link={**SYNCING, "sync_read_bytes": read, "sync_total_bytes": 100})
 
 
-def test_it_ends_when_all_is_settled_and_tells_each_state_once() -> None:
+def test_wait_ends_when_replicas_are_in_sync_and_logs_only_changed_state() -> None:
     watch = ReplicasWait(timeout_s=100, stall_timeout_s=10)
     assert watch.assess(5.0, look(received(0)))[0] == Verdict.WAIT
     verdict, lines = watch.assess(7.5, look(replica_node(R)))
@@ -262,45 +262,45 @@ def test_it_ends_when_all_is_settled_and_tells_each_state_once() -> None:
     assert lines == [f"    2.5 s  {R!s:<22} {'in_sync':<20} follows {OM}, 0 bytes behind"]
 
 
-def test_it_waits_as_long_as_bytes_arrive_up_to_the_time_limit() -> None:
+def test_wait_continues_until_timeout_while_sync_makes_progress() -> None:
     watch = ReplicasWait(timeout_s=30, stall_timeout_s=10)
     verdicts = [watch.assess(float(second), look(received(second)))[0] for second in range(0, 31, 5)]
     assert verdicts == [Verdict.WAIT] * 6 + [Verdict.TIMED_OUT]
 
 
-def test_it_gives_up_when_nothing_moves() -> None:
+def test_wait_gives_up_after_stall_timeout_without_progress() -> None:
     watch = ReplicasWait(timeout_s=100, stall_timeout_s=10)
     verdicts = [watch.assess(float(second), look(unreachable(R)))[0] for second in (0, 5, 9, 10)]
     assert verdicts == [Verdict.WAIT, Verdict.WAIT, Verdict.WAIT, Verdict.STALLED]
 
 
-def test_a_master_that_saves_its_data_moves_though_no_byte_arrives() -> None:
+def test_running_bgsave_on_master_counts_as_progress() -> None:
     watch = ReplicasWait(timeout_s=100, stall_timeout_s=10)
     for second in range(0, 60, 5):
         master = saving_for(R, rdb_current_bgsave_time_sec=str(second))
         assert watch.assess(float(second), look(replica_node(R, link=SYNCING), master))[0] == Verdict.WAIT
 
 
-def test_progress_is_told_from_time_to_time() -> None:
+def test_sync_progress_is_logged_at_report_interval() -> None:
     watch = ReplicasWait(timeout_s=100, stall_timeout_s=50, report_interval_s=10)
     told = {second: watch.assess(float(second), look(received(second)))[1] for second in range(0, 31, 2)}
     assert [second for second, lines in told.items() if lines] == [0, 10, 20, 30]
     assert "20 of 100 bytes (20 %)" in told[20][0]
 
 
-def test_one_that_does_not_move_is_told_of_all_the_same() -> None:
+def test_replica_without_progress_is_still_logged_periodically() -> None:
     watch = ReplicasWait(timeout_s=100, stall_timeout_s=50)
     told = {second: watch.assess(float(second), look(unreachable(R)))[1] for second in range(6)}
     assert [second for second, lines in told.items() if lines] == [0, 2, 4]
 
 
-def test_one_that_is_in_sync_is_told_of_once() -> None:
+def test_in_sync_replica_is_logged_only_once() -> None:
     watch = ReplicasWait(timeout_s=100, stall_timeout_s=50)
     told = [watch.assess(float(second), look(replica_node(R)))[1] for second in range(6)]
     assert sum(str(R) in line for lines in told for line in lines) == 1
 
 
-def test_giving_up_says_what_is_left_and_what_to_do() -> None:
+def test_failed_wait_reports_pending_replica_and_remedy() -> None:
     said = gave_up(Verdict.STALLED, look(unreachable(R)), 12.3)
     assert (said["failed"], said["error"]) == (True, "replicas_stalled")
     assert said["msg"] == (

@@ -25,7 +25,7 @@ def seen(sentinels: Any = None, master: Any = MASTER, **info: str) -> Snapshot:
     return snapshot(sentinels, [master, master_node(R, info={"uptime_in_seconds": "2", **info}), replica_node(S)])
 
 
-def test_a_node_that_has_started_as_a_master_is_to_follow_even_if_its_own_sentinel_names_it() -> None:
+def test_node_restarted_as_master_is_selected_for_demotion_despite_stale_sentinel() -> None:
     assert second_masters(seen(), (OM, R, S)) == {R: OM}
     assert second_masters(seen(with_view(1, current=R, master=master_entry(config_epoch=0))), (R,)) == {R: OM}
     assert second_masters(seen(), (OM, S)) == {}
@@ -44,7 +44,7 @@ LEFT_ALONE = {
 
 
 @pytest.mark.parametrize("why", LEFT_ALONE)
-def test_a_node_that_may_be_the_right_master_is_left_alone(why: str) -> None:
+def test_second_master_is_not_demoted_if_possibly_legitimate(why: str) -> None:
     assert second_masters(LEFT_ALONE[why], (OM, R, S)) == {}
 
 
@@ -80,7 +80,7 @@ class Node:
         (None, True, []),
     ],
 )
-def test_a_node_that_somebody_has_promoted_is_not_demoted(
+def test_second_master_is_demoted_only_if_command_stats_show_no_promotion(
     statistics: str | None, rewrite: bool, told: list[str]
 ) -> None:
     node: Any = Node(statistics)

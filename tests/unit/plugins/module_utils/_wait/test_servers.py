@@ -65,19 +65,19 @@ def unasked(address: Address) -> SentinelView:
     return SentinelView(address, error="connection refused", error_code="unreachable")
 
 
-def test_nothing_is_missing_where_all_is_well() -> None:
+def test_healthy_deployment_has_no_missing_servers() -> None:
     assert missing(snapshot(), ALL, 0) == []
     assert missing(snapshot(), everything(snapshot()), 0) == []
 
 
 @pytest.mark.parametrize(("announced", "waits"), [("0", False), ("1", True)])
-def test_no_sentinel_has_to_list_a_hidden_replica(announced: str, waits: bool) -> None:
+def test_wait_does_not_require_sentinels_to_list_unannounced_replica(announced: str, waits: bool) -> None:
     views = [sentinel_view(address, replicas=(replica_entry(R),)) for address in (L0, L1, L2)]
     hidden = replica_node(S, info={"loading": "0", "replica_announced": announced})
     assert bool(missing(snapshot(views, (master_node(), replica_node(R), hidden)), ALL, 0)) == waits
 
 
-def test_nobody_waits_for_the_old_run_id_of_a_sentinel_that_came_back() -> None:
+def test_wait_ignores_stale_entry_of_sentinel_with_new_run_id() -> None:
     seen = snapshot([*snapshot().sentinels, unasked(Address(L2.host, 0))])
     assert missing(seen, everything(seen), 0) == []
 
@@ -96,14 +96,14 @@ def asked_at_loopback(count: int, tells_run_id: bool, **changes_of_l2: Any) -> S
 
 @pytest.mark.parametrize("tells_run_id", [True, False])
 @pytest.mark.parametrize("count", [1, 2])
-def test_a_sentinel_is_known_at_an_address_that_it_does_not_announce(count: int, tells_run_id: bool) -> None:
+def test_sentinel_queried_on_loopback_is_matched_to_its_announced_address(count: int, tells_run_id: bool) -> None:
     seen = asked_at_loopback(count, tells_run_id)
     assert missing(seen, everything(seen), 0) == missing(seen, ALL, 0) == []
 
 
 @pytest.mark.parametrize("count", [1, 2])
 @pytest.mark.parametrize("row", [(), (peer_entry(L0, flags=frozenset({"sentinel", "s_down"})),)], ids=["none", "down"])
-def test_such_a_sentinel_is_waited_for_until_every_other_sees_it(count: int, row: tuple[Any, ...]) -> None:
+def test_sentinel_queried_on_loopback_is_awaited_until_all_peers_see_it(count: int, row: tuple[Any, ...]) -> None:
     seen = asked_at_loopback(count, False, peers=(*row, peer_entry(L1)))
     (found,) = missing(seen, everything(seen), 0)
     assert found.sentence == f"{NAME}: {L2} is a Sentinel that does not see {LOOPBACKS[L0]} up yet"
@@ -168,18 +168,18 @@ CASES: dict[str, tuple[Snapshot, str]] = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_what_is_missing_is_named_with_master_and_server(case: str) -> None:
+def test_unready_server_is_reported_with_master_name_cause_and_remedy(case: str) -> None:
     seen, text = CASES[case]
     rows = missing(seen, ALL, 0)
     assert any(text in row.sentence for row in rows), [row.sentence for row in rows]
     assert all(row.master_name == NAME and row.remedy for row in rows)
 
 
-def test_a_lag_that_is_allowed_is_none() -> None:
+def test_replica_within_allowed_lag_counts_as_ready() -> None:
     assert missing(with_node(replica_node(S, link={"applied_offset": 100})), ALL, 900) == []
 
 
-def test_the_mark_changes_when_a_synchronization_goes_on() -> None:
+def test_progress_token_changes_as_full_resync_advances() -> None:
     def at(received: int) -> str:
         link = {"link_up": False, "sync_in_progress": True, "sync_read_bytes": received}
         seen = with_node(replica_node(S, link=link))
@@ -188,7 +188,7 @@ def test_the_mark_changes_when_a_synchronization_goes_on() -> None:
     assert at(10) == at(10) != at(20)
 
 
-def test_the_mark_changes_while_a_node_loads_and_not_while_it_stays_silent() -> None:
+def test_progress_token_changes_while_node_loads_but_not_while_unreachable() -> None:
     def mark(seen: Snapshot) -> str:
         return progress_token({NAME: seen}, missing(seen, ALL, 0))
 
@@ -204,7 +204,7 @@ def test_the_mark_changes_while_a_node_loads_and_not_while_it_stays_silent() -> 
     assert mark(silent(5000)) == mark(silent(9000))
 
 
-def test_giving_up_begins_with_the_state_of_the_deployment_and_has_one_remedy() -> None:
+def test_failed_wait_message_starts_with_deployment_state_and_has_one_remedy() -> None:
     rows = [row.as_result() for row in missing(with_node(master_node(S)), ALL, 0)]
     told = gave_up(Verdict.STALLED, {"missing": rows}, 30.0)
     assert told["msg"].startswith("mymaster: Two nodes take writes: ")
@@ -216,7 +216,7 @@ def look(text: str = "x") -> dict[str, Any]:
     return {"settled": not rows, "missing": rows, "mark": text}
 
 
-def test_it_waits_as_long_as_something_moves() -> None:
+def test_wait_continues_until_settled_stalled_or_timed_out() -> None:
     deadline = ServersWait(100.0, 10.0)
     assert deadline.assess(0.0, look("down"))[0] == Verdict.WAIT
     assert deadline.assess(9.0, look("loads"))[0] == Verdict.WAIT
@@ -226,7 +226,7 @@ def test_it_waits_as_long_as_something_moves() -> None:
     assert deadline.assess(100.0, look(""))[0] == Verdict.SETTLED
 
 
-def test_a_line_is_shown_when_something_changes_and_now_and_then() -> None:
+def test_progress_is_logged_on_change_and_at_report_interval() -> None:
     deadline = ServersWait(100.0, 100.0, report_interval_s=10.0)
     lines = [
         "".join(deadline.assess(at_s, look(text))[1])
@@ -237,7 +237,7 @@ def test_a_line_is_shown_when_something_changes_and_now_and_then() -> None:
     assert lines[4].strip() == "13.0 s  everything is back"
 
 
-def test_what_is_left_is_said_the_first_of_it_and_how_much_more() -> None:
+def test_failed_wait_lists_first_three_findings_and_counts_the_rest() -> None:
     rows = [
         {"master_name": f"m{number}", "server": "a:1", "detail": "down", "remedy": "Start it."} for number in range(5)
     ]
@@ -250,7 +250,7 @@ def test_what_is_left_is_said_the_first_of_it_and_how_much_more() -> None:
     assert gave_up(Verdict.TIMED_OUT, {"missing": rows}, 30.0)["error"] == "servers_timeout"
 
 
-def test_who_does_not_answer_comes_before_those_who_do_not_see_him_and_each_server_before_one_is_named_again() -> None:
+def test_findings_list_unreachable_servers_first() -> None:
     seen_by = [
         (f"192.0.2.{number}:26379", "does not see 192.0.2.5:26379 up yet", WAIT_REMEDY) for number in range(1, 4)
     ]
@@ -294,7 +294,7 @@ def test_a_sentinel_that_has_not_started_is_waited_for(monkeypatch: pytest.Monke
     )
 
 
-def test_a_sentinel_that_refuses_the_login_is_not_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_wait_fails_immediately_on_sentinel_authentication_error(monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(RefusedError, match="wrong password"):
         look_at(AuthError(str(L0), "wrong password"), monkeypatch)
 

@@ -107,7 +107,7 @@ def watch(monkeypatch: pytest.MonkeyPatch) -> Iterator[Watch]:
     watch.pool.close()
 
 
-def test_what_stays_as_it_is_is_noted_once(watch: Watch) -> None:
+def test_unchanged_server_state_is_recorded_once(watch: Watch) -> None:
     with watch.of() as poller:
         watch.poll()
         watch.now_s += 0.5
@@ -125,7 +125,7 @@ def test_what_stays_as_it_is_is_noted_once(watch: Watch) -> None:
     assert seen.asked == {L0, L1, L2}
 
 
-def test_servers_are_asked_nothing_but_who_is_master(watch: Watch) -> None:
+def test_poller_sends_only_info_replication_and_get_master_addr(watch: Watch) -> None:
     with watch.of():
         watch.poll()
     assert {command for node in (OM, R, S) for command in watch.pool.sent(node)} == {("INFO", "replication")}
@@ -134,7 +134,7 @@ def test_servers_are_asked_nothing_but_who_is_master(watch: Watch) -> None:
     }
 
 
-def test_nobody_is_asked_any_more_when_the_watch_is_over(watch: Watch) -> None:
+def test_polling_threads_stop_when_watch_ends(watch: Watch) -> None:
     # Threads of other tests may end meanwhile.
     before = set(threading.enumerate())
     with watch.of():
@@ -145,7 +145,7 @@ def test_nobody_is_asked_any_more_when_the_watch_is_over(watch: Watch) -> None:
 
 
 @pytest.mark.parametrize("silence", [stopped, None], ids=["process stopped", "connection refused"])
-def test_a_silence_counts_from_the_last_answer_and_only_where_it_is_long(watch: Watch, silence: Answer | None) -> None:
+def test_outage_is_recorded_after_threshold_and_dated_from_last_reply(watch: Watch, silence: Answer | None) -> None:
     with watch.of() as poller:
         watch.poll()
         watch.now_s += 7.0
@@ -161,7 +161,7 @@ def test_a_silence_counts_from_the_last_answer_and_only_where_it_is_long(watch: 
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S + 7.0, 700)
 
 
-def test_what_the_old_master_writes_as_a_replica_is_not_among_its_last_writes(watch: Watch) -> None:
+def test_last_offset_of_old_master_ignores_data_received_later_as_replica(watch: Watch) -> None:
     """It comes back before every other replica follows the new master, and has received new writes by then."""
     with watch.of() as poller:
         watch.poll()
@@ -176,7 +176,7 @@ def test_what_the_old_master_writes_as_a_replica_is_not_among_its_last_writes(wa
     assert seen.last_answers[OM] == LastAnswer(BEGAN_S, 700)
 
 
-def test_a_server_that_never_answers_is_silent_since_the_watch_began(watch: Watch) -> None:
+def test_server_that_never_answers_is_recorded_unreachable_from_start(watch: Watch) -> None:
     watch.pool.servers.update({S: None, L2: None})
     with watch.of() as poller:
         watch.poll()
@@ -189,7 +189,7 @@ def test_a_server_that_never_answers_is_silent_since_the_watch_began(watch: Watc
     assert seen.asked == {L0, L1}, "who answers nothing cannot name the new master"
 
 
-def test_a_server_that_answers_with_an_error_is_as_good_as_silent(watch: Watch) -> None:
+def test_server_replying_with_errors_counts_as_unreachable(watch: Watch) -> None:
     watch.pool.servers[R] = lambda _command: ReplyError(str(R), "LOADING", "Redis is loading the dataset in memory")
     watch.pool.servers[L1] = lambda _command: ReplyError(str(L1), "NOPERM", "no")
     with watch.of() as poller:
@@ -200,7 +200,7 @@ def test_a_server_that_answers_with_an_error_is_as_good_as_silent(watch: Watch) 
     assert seen.asked == {L0, L2}
 
 
-def test_a_promotion_is_noted_with_the_end_of_the_old_replid(watch: Watch) -> None:
+def test_promotion_is_recorded_with_final_offset_of_old_replid(watch: Watch) -> None:
     with watch.of() as poller:
         watch.poll()
         watch.now_s += 1.0
@@ -234,7 +234,7 @@ def test_a_master_with_too_few_good_replicas_is_noted(watch: Watch, wanted: str 
         assert poller.watched().states[R] == (NodeSample(BEGAN_S, True, is_master=True, lacks_replicas=lacks),)
 
 
-def test_two_new_masters_have_no_replid_in_common_to_be_compared(watch: Watch) -> None:
+def test_final_offset_of_old_replid_is_unknown_with_two_new_masters(watch: Watch) -> None:
     watch.pool.servers[R] = as_node(None, second_offset=701)
     watch.pool.servers[S] = as_node(None, second_offset=651)
     with watch.of() as poller:
@@ -242,7 +242,7 @@ def test_two_new_masters_have_no_replid_in_common_to_be_compared(watch: Watch) -
         assert poller.watched().replid_ended_at is None
 
 
-def test_a_sentinel_that_answers_again_counts_again(watch: Watch) -> None:
+def test_sentinel_is_tracked_again_after_becoming_reachable(watch: Watch) -> None:
     watch.pool.servers[L2] = None
     with watch.of() as poller:
         watch.now_s += SILENT_S
@@ -255,14 +255,14 @@ def test_a_sentinel_that_answers_again_counts_again(watch: Watch) -> None:
     assert L2 in seen.asked
 
 
-def test_a_sentinel_that_does_not_know_the_master_names_nobody(watch: Watch) -> None:
+def test_sentinel_not_monitoring_master_is_recorded_as_reporting_none(watch: Watch) -> None:
     watch.pool.servers[L1] = as_sentinel(None)
     with watch.of() as poller:
         watch.poll()
         assert poller.watched().named[L1] == ((BEGAN_S, None),)
 
 
-def test_a_master_by_another_name_is_the_same_master(watch: Watch) -> None:
+def test_hostname_of_master_is_resolved_to_its_known_address(watch: Watch) -> None:
     name = Address("redis-1", OM.port)
     watch.pool.servers.update({R: as_node(name), L1: as_sentinel(name), S: as_node(Address("10.0.9.9", 1))})
     with watch.of() as poller:
@@ -273,7 +273,7 @@ def test_a_master_by_another_name_is_the_same_master(watch: Watch) -> None:
     assert seen.states[S][0].follows == Address("10.0.9.9", 1), "one that nobody knows stays as it is"
 
 
-def test_who_could_not_be_asked_before_is_neither_asked_nor_waited_for(watch: Watch) -> None:
+def test_initially_unreachable_servers_are_neither_polled_nor_awaited(watch: Watch) -> None:
     known = views()
     with watch.of(snapshot([*known[:2], dead(known[2])], nodes(unreachable(S)))) as poller:
         watch.poll(OM, R, L0, L1)
@@ -283,7 +283,7 @@ def test_who_could_not_be_asked_before_is_neither_asked_nor_waited_for(watch: Wa
     assert seen.asked == {L0, L1}
 
 
-def test_events_are_kept_with_their_sentinel_and_who_sends_none_is_named(watch: Watch) -> None:
+def test_poller_records_events_and_failed_subscriptions_per_sentinel(watch: Watch) -> None:
     watch.pool.without_events.add(L1)
     event = parse_event("+sdown", f"master {NAME} {OM.host} {OM.port}")
     with watch.of() as poller:
@@ -304,7 +304,7 @@ def test_events_are_kept_with_their_sentinel_and_who_sends_none_is_named(watch: 
     ],
     ids=["same process", "restarted", "it does not tell", "a Sentinel has moved it"],
 )
-def test_a_master_that_restarts_too_quickly_to_count_as_silent_has_come_back(
+def test_quick_master_restart_is_detected_by_changed_run_id(
     monkeypatch: pytest.MonkeyPatch, run_id: str | None, named: Address, error: str
 ) -> None:
     server_info = f"run_id:{run_id}" if run_id else ReplyError(str(OM), "NOPERM", "no")

@@ -80,12 +80,12 @@ def test_the_write_pause_lasts_until_the_new_master_accepts_writes(met_s: float,
     assert not is_write_pause_worth_watching(seen, NEW, 0.0)
 
 
-def test_a_write_pause_that_goes_on_has_no_figure_and_does_not_delay_the_start_of_the_old_master() -> None:
+def test_watch_finishes_without_write_gap_value_if_new_master_still_refuses_writes() -> None:
     assert pause_ms(lacking_replicas()) is None
     assert verdict(lacking_replicas(), 17.0, 60, 300) == WatchState.DONE
 
 
-def test_a_write_pause_is_watched_for_long_only_if_the_old_master_returns() -> None:
+def test_watch_of_ongoing_write_outage_is_extended_only_if_old_master_returns() -> None:
     away = lacking_replicas()
     back = replace(away, states={**away.states, OLD: (*away.states[OLD], follows(18.0, NEW, False))})
     assert is_write_pause_worth_watching(away, NEW, RETURN_WITHIN_S - 1)
@@ -93,7 +93,7 @@ def test_a_write_pause_is_watched_for_long_only_if_the_old_master_returns() -> N
     assert is_write_pause_worth_watching(back, NEW, RETURN_WITHIN_S)
 
 
-def test_each_part_counts_from_the_last_answer() -> None:
+def test_failover_phases_are_timed_from_last_reply_of_old_master() -> None:
     assert figures_ms(whole(), 10.0) == {
         "detected": 5100.0,
         "agreed": 5300.0,
@@ -106,14 +106,14 @@ def test_each_part_counts_from_the_last_answer() -> None:
     assert verdict(whole(), 17.0, 60, 300) == WatchState.DONE
 
 
-def test_what_has_not_come_about_has_no_figure() -> None:
+def test_unfinished_failover_phases_have_no_timing() -> None:
     late = replace(whole(), named={S1: ((9.0, OLD), (16.0, NEW)), S2: ((9.0, OLD),)})
     assert set(figures_ms(late, 10.0)) == {"detected", "agreed", "elected"}
     assert new_master(late) is None
     assert pause_ms(late) is None
 
 
-def test_a_link_that_goes_down_again_does_not_count_as_following() -> None:
+def test_replica_reconnect_time_ignores_link_that_dropped_again() -> None:
     rows = (*whole().states[OTHER], follows(16.7, NEW, False), follows(16.9, NEW))
     again = replace(whole(), states={**whole().states, OTHER: rows})
     assert figures_ms(again, 10.0)["followed"] == 6900.0
@@ -121,7 +121,7 @@ def test_a_link_that_goes_down_again_does_not_count_as_following() -> None:
     assert "followed" not in figures_ms(lost, 10.0)
 
 
-def test_a_sentinel_that_fell_silent_with_the_master_is_not_waited_for() -> None:
+def test_sentinel_that_went_down_with_master_is_not_awaited() -> None:
     assert new_master(replace(whole(), named={**whole().named, S2: ((9.0, OLD),)}, asked=frozenset({S1}))) == NEW
 
 
@@ -143,28 +143,28 @@ BACK_AFTERWARDS = replace(whole(), states={**whole().states, OLD: (*whole().stat
     ],
     ids=["answers", "never stops", "silent", "nobody moves it", "back before anybody moved it", "back as a replica"],
 )
-def test_the_verdict(seen: Watched, now_s: float, expected: str) -> None:
+def test_watch_state_reflects_master_outage_return_and_timeouts(seen: Watched, now_s: float, expected: str) -> None:
     assert verdict(seen, now_s, 60, 300) == expected
 
 
-def test_the_last_answer_is_the_one_before_the_silence() -> None:
+def test_master_stop_time_is_last_reply_before_outage() -> None:
     assert stopped_s(ANSWERING) is None
     assert stopped_s(whole()) == 10.0
 
 
-def test_an_old_master_that_falls_silent_again_as_a_replica_did_not_stop_later() -> None:
+def test_master_stop_time_ignores_later_outage_as_replica() -> None:
     """A replica that drops its old data for a full synchronization may be silent for seconds."""
     again = (*BACK_AFTERWARDS.states[OLD], NodeSample(17.0, False))
     assert stopped_s(replace(BACK_AFTERWARDS, states={**BACK_AFTERWARDS.states, OLD: again})) == 10.0
 
 
-def test_what_the_new_master_never_got_is_counted_where_it_can_be() -> None:
+def test_lost_bytes_are_computed_only_if_promotion_offset_is_known() -> None:
     assert missing_bytes(whole()) == 20
     assert missing_bytes(replace(whole(), replid_ended_at=705)) == 0
     assert missing_bytes(replace(whole(), replid_ended_at=None)) is None
 
 
-def test_the_story_is_told_in_the_order_of_time_and_of_this_master_alone() -> None:
+def test_timeline_is_chronological_and_excludes_other_masters() -> None:
     told = timeline_of(whole(), 10.0)
     assert [row["at_ms"] for row in told] == sorted(row["at_ms"] for row in told)
     assert told[0] == {"at_ms": 0.0, "who": f"node {OLD}", "what": "does not answer"}

@@ -68,17 +68,17 @@ class RoleTask(Started):
         ({"drain_hosts": "192.0.2.2", "inventory": {"stg2": {"redis_ha_address": "192.0.2.2"}}}, "stg1 stg3 stg2"),
     ],
 )
-def test_the_order(task_vars, variables, order):
+def test_delegate_hosts_keep_given_order_with_hosts_under_maintenance_last(task_vars, variables, order):
     assert delegates_of(NoTemplates(), task_vars(**variables)) == order.split()
 
 
 @pytest.mark.parametrize("value", ["empty", [], {"a": 1}, True])
-def test_a_value_without_a_host_is_refused(task_vars, value):
+def test_delegate_to_value_naming_no_host_is_refused(task_vars, value):
     with pytest.raises(OptionError, match="redis_ha_delegate_to="):
         delegates_of(NoTemplates(), task_vars(value))
 
 
-def test_the_next_host_is_reached_with_its_own_settings_and_later_tasks_begin_there(task_vars):
+def test_fallback_delegate_uses_own_connection_settings_and_is_tried_first_afterwards(task_vars):
     own = {"ansible_host": "192.0.2.3", "ansible_port": 2222, "ansible_become": True, "ansible_ssh_retries": 3}
     variables, task = task_vars(inventory={"stg3": own}), RoleTask("failover", stg1=DEAD, stg2=BARE)
     assert "failed" not in task.run(**variables)
@@ -91,7 +91,7 @@ def test_the_next_host_is_reached_with_its_own_settings_and_later_tasks_begin_th
 @pytest.mark.parametrize(
     ("action", "ran_on", "error"), [("failover", ["stg1"], "delegate_lost"), ("health_check", ["stg1", "stg2"], None)]
 )
-def test_only_a_module_that_changes_nothing_is_repeated(task_vars, action, ran_on, error):
+def test_only_read_only_module_is_retried_after_losing_delegate_host(task_vars, action, ran_on, error):
     task = RoleTask(action, stg1=DYING)
     assert (task.run(**task_vars()).get("error"), task.ran_on) == (error, ran_on)
 
@@ -100,20 +100,20 @@ def test_only_a_module_that_changes_nothing_is_repeated(task_vars, action, ran_o
     ("second", "error"),
     [(DEAD, "delegate_unavailable"), ({"rc": 127}, "delegate_unavailable"), (BARE, "library_missing")],
 )
-def test_if_no_host_serves_the_task_fails_and_names_each(task_vars, second, error):
+def test_task_fails_naming_all_delegate_hosts_if_none_is_usable(task_vars, second, error):
     result = RoleTask("failover", prod1=DEAD, prod2=second).run(**task_vars("production"))
     assert (result["error"], "prod1" in result["msg"], "prod2" in result["msg"]) == (error, True, True)
     assert "unreachable" not in result, "Ansible would skip the report"
 
 
 @pytest.mark.parametrize(("hosts", "warnings"), [({}, 0), ({"stg2": DEAD}, 0), ({"stg2": DEAD, "stg3": BARE}, 1)])
-def test_the_precheck_warns_without_a_spare(task_vars, hosts, warnings):
+def test_precheck_warns_without_usable_fallback_delegate_host(task_vars, hosts, warnings):
     task = RoleTask("health_check", **hosts)
     task.run(**task_vars(role_name="precheck"))
     assert (len(task.warnings), task.task.delegate_to) == (warnings, "stg1")
 
 
-def test_in_awx_a_password_is_a_field_of_the_credential(task_vars, monkeypatch):
+def test_auth_error_in_awx_points_to_credential_field(task_vars, monkeypatch):
     def said(**more):
         refused = {"failed": True, "error": "node_auth", "msg": "NOAUTH"}
         return RoleTask("failover", localhost=refused).run(**task_vars("", awx_job_id=7, **more))["msg"]
@@ -149,7 +149,7 @@ def test_unusable_redis_py_is_blamed_on_the_image_only_inside_an_awx_job(task_va
     ]
 
 
-def test_a_missing_password_is_explained(task_vars, monkeypatch):
+def test_auth_error_explains_password_source(task_vars, monkeypatch):
     refused = {"failed": True, "error": "node_auth", "msg": "NOAUTH"}
     monkeypatch.delenv("REDIS_PASSWORD", raising=False)
     in_group = task_vars(inventory={"staging": {"redis_ha_redis_password": "x"}})

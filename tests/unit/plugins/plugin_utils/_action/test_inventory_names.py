@@ -54,16 +54,16 @@ def _no_sentinels_in_the_environment(monkeypatch):
         ({"avoid": "bare empty 10.0.0.4 other", "master_name": "a"}, []),
     ],
 )
-def test_only_the_names_that_the_options_use_are_handed_over(args, wanted):
+def test_module_receives_only_inventory_names_used_in_options(args, wanted):
     assert handed(**args) == (wanted, [])
 
 
-def test_the_environment_may_name_the_sentinels(monkeypatch):
+def test_redis_sentinels_environment_variable_accepts_inventory_names(monkeypatch):
     monkeypatch.setenv("REDIS_SENTINELS", "b")
     assert handed() == (["b=10.0.0.2"], [])
 
 
-def test_an_address_that_cannot_be_evaluated_gets_a_warning():
+def test_undefined_redis_ha_address_warns_and_falls_back_to_ansible_host():
     environment, (warning,) = handed(avoid="broken")
     assert environment == ["broken=10.0.0.5"]
     assert warning.startswith("redis_ha_address of the host broken is undefined")

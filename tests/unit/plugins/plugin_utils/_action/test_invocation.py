@@ -68,7 +68,7 @@ def printed(run, command=RECOVERY):
     return line
 
 
-def test_a_playbook_prints_a_playbook_wherever_the_command_stands():
+def test_playbook_run_rewrites_suggested_module_calls_as_ansible_playbook_commands():
     remedy = Remedy("Run:", Remedy(RECOVERY, ""), "Then:", Shell(["redis-cli", "a b"]))
     run = reader(redis_ha_delegate_to=["a", "b"]).of_role("", {})
     result = returned({"msg": f"Down. {remedy}", "checks": [{"remedy": remedy}, {"remedy": None}]}, run, "a")
@@ -81,13 +81,13 @@ def test_a_playbook_prints_a_playbook_wherever_the_command_stands():
     assert type(result["checks"][0]["remedy"]) is str  # pylint: disable=unidiomatic-typecheck  # no subclass
 
 
-def test_of_several_deployments_a_command_selects_its_own():
+def test_suggested_command_limits_hosts_to_affected_deployment():
     selection = {"hosts": ["stg1", "stg2"], "master_name": "", "is_proven": True, "rivals": ["prod1"]}
     run = reader(inventory_hostname="stg1", **{SELECTION: {"chosen": {"stg1": selection}}}).of_role("", {})
     assert " --limit stg1,stg2 " in printed(run)
 
 
-def test_the_command_of_an_own_play_does_not_take_the_connection_of_localhost():
+def test_command_suggested_in_custom_play_uses_play_host_settings_not_localhost():
     words = shlex.split(printed(reader({**CONNECTION, "tls": False}, redis_ha_playbook=None).of_role("precheck", {})))
     assert ("--limit" in words, "tls=false" in words) == (False, True)
     assert any("stg1" in word and "redis_ha_redis_password" in word for word in words)
@@ -96,7 +96,7 @@ def test_the_command_of_an_own_play_does_not_take_the_connection_of_localhost():
 @pytest.mark.parametrize(
     ("typed", "is_repeated"), [("{{ vault_password }}", True), ("hunter2", False), ("{{ 'hunter2' }}", False)]
 )
-def test_an_ad_hoc_call_prints_one_on_its_host(typed, is_repeated):
+def test_ad_hoc_run_suggests_ad_hoc_command_for_same_host_without_plain_password(typed, is_repeated):
     Path("group_vars").mkdir()
     context.CLIARGS.update(module_name="health_check", module_args=f"redis_password={typed}", basedir=".")
     result = returned({"remedy": Remedy(RECOVERY)}, reader(hostvars={}).of_module("stg1", becomes=True))
@@ -105,7 +105,7 @@ def test_an_ad_hoc_call_prints_one_on_its_host(typed, is_repeated):
     assert (typed in line, "redis_password" in result["remedy"], "hunter2" in str(result)) == (is_repeated, True, False)
 
 
-def test_only_a_run_with_hooks_asks_for_withheld_variables():
+def test_suggested_command_requires_omitted_extra_vars_only_if_run_has_hooks():
     context.CLIARGS.update(extra_vars=("env=staging redis_password=hunter2", "@/dev/fd/963"))
     move, with_hook = (
         Command("failover", {"master_name": "m"}),
@@ -116,7 +116,7 @@ def test_only_a_run_with_hooks_asks_for_withheld_variables():
     assert with_hook.withheld == ("env", "redis_password", "-e @/dev/fd/963")
 
 
-def test_the_answers_for_another_job_of_a_workflow_are_no_secrets(tmp_path, monkeypatch):
+def test_survey_answers_for_other_workflow_job_are_not_treated_as_secrets(tmp_path, monkeypatch):
     answers = {"target": "a:1", "expected_master": "b:1", "accept_loss": "false", "redis_password": "hunter2"}
     (tmp_path / "extravars").write_text("".join(f"!unsafe '{key}': !unsafe '{it}'\n" for key, it in answers.items()))
     monkeypatch.setenv(RUNNER, str(tmp_path))
@@ -124,7 +124,7 @@ def test_the_answers_for_another_job_of_a_workflow_are_no_secrets(tmp_path, monk
     assert reader(redis_ha_playbook="move_back").of_role("move_back", {}).withheld == ("redis_password",)
 
 
-def test_a_resumed_run_has_the_limit_and_the_resolved_sentinels():
+def test_resume_command_includes_limit_and_resolved_sentinels():
     reader().cache_sentinels("10.0.0.1:26379")
     assert resume(reader().of_role("", {})).endswith(" --limit staging -e sentinels=10.0.0.1:26379")
     assert resume(reader({"sentinels": "other"}).of_role("", {})).endswith("=other:26379")
@@ -152,5 +152,5 @@ def test_a_playbook_takes_every_option_that_a_command_may_have(module, options):
     assert {name for name in (*options, *OPTIONS) if not name.startswith("_")} <= names_of(module).spellings.keys()
 
 
-def test_a_command_knows_every_secret():
+def test_command_builder_secret_list_matches_secret_connection_options():
     assert set(SECRET_OPTIONS) == {name for name, option in OPTIONS.items() if option.is_secret}

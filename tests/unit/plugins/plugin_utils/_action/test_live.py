@@ -47,7 +47,7 @@ def begins_the_fence(task: Any) -> dict[str, Any]:
     return SWITCHED
 
 
-def test_a_run_on_the_controller_is_told_step_by_step() -> None:
+def test_failover_on_controller_prints_step_progress() -> None:
     started = Started(Failover, {}, begins_the_fence)
     result = started.run(inventory_hostname="localhost")
     assert started.modules == ["redis_ha.sentinel.failover"]
@@ -56,13 +56,13 @@ def test_a_run_on_the_controller_is_told_step_by_step() -> None:
 
 
 @pytest.mark.parametrize(("verbosity", "lines"), [(0, []), (1, [FENCE_LINE])])
-def test_a_role_shows_the_beginning_of_each_step_only_with_v(verbosity: int, lines: list[str]) -> None:
+def test_role_prints_step_start_lines_only_in_verbose_mode(verbosity: int, lines: list[str]) -> None:
     started = Started(Failover, {}, begins_the_fence, verbosity=verbosity)
     started.run(__redis_ha_only_events=True)
     assert started.terminal.lines == lines
 
 
-def test_the_lines_come_while_the_module_works() -> None:
+def test_progress_is_printed_while_module_is_still_running() -> None:
     def waits_to_be_told(task: Any) -> dict[str, Any]:
         begins_the_fence(task)
         limit_s = time.monotonic() + 20
@@ -76,7 +76,7 @@ def test_the_lines_come_while_the_module_works() -> None:
     assert started.terminal.lines == [FENCE_LINE]
 
 
-def test_the_file_is_for_this_user_alone_and_gone_afterwards(local_tmp: Path) -> None:
+def test_progress_file_is_owner_only_and_deleted_after_run(local_tmp: Path) -> None:
     rights = []
 
     def poll(task: Any) -> dict[str, Any]:
@@ -93,7 +93,7 @@ def test_the_file_is_for_this_user_alone_and_gone_afterwards(local_tmp: Path) ->
     assert started.task.environment == before
 
 
-def test_the_environment_of_the_task_reaches_the_module_too() -> None:
+def test_task_environment_reaches_module_alongside_progress_file_variable() -> None:
     seen: list[Any] = []
 
     def poll(task: Any) -> dict[str, Any]:
@@ -105,7 +105,7 @@ def test_the_environment_of_the_task_reaches_the_module_too() -> None:
     assert [list(row) for row in seen[1:]] == [[ENTRIES_FILE]]
 
 
-def test_where_the_module_cannot_be_started_nothing_is_left(local_tmp: Path) -> None:
+def test_progress_file_is_cleaned_up_if_module_fails_to_start(local_tmp: Path) -> None:
     def fails(_task: Any) -> dict[str, Any]:
         raise OSError("no more processes")
 
@@ -125,7 +125,7 @@ def test_where_the_module_cannot_be_started_nothing_is_left(local_tmp: Path) -> 
     ],
     ids=["switched", "refused", "killed"],
 )
-def test_of_a_run_on_another_host_the_beginning_and_the_end_are_told(result: dict[str, Any], end: str) -> None:
+def test_failover_on_remote_host_prints_only_start_and_result(result: dict[str, Any], end: str) -> None:
     environments: list[Any] = []
 
     def work(task: Any) -> dict[str, Any]:
@@ -141,14 +141,14 @@ def test_of_a_run_on_another_host_the_beginning_and_the_end_are_told(result: dic
     assert environments == [None], "a file of the controller is of no use there"
 
 
-def test_a_delegated_run_is_where_it_is_delegated_to() -> None:
+def test_progress_message_names_delegate_host() -> None:
     started = Started(Failover, {}, lambda _task: SWITCHED, transport="ssh", delegate_to="sentinel2")
     started.run(inventory_hostname="sentinel1")
     assert "The run is on sentinel2." in started.terminal.lines[0]
 
 
 @pytest.mark.parametrize("transport", ["local", "ssh"])
-def test_what_is_not_to_be_logged_is_not_shown(transport: str) -> None:
+def test_no_log_suppresses_progress_output(transport: str) -> None:
     work = begins_the_fence if transport == "local" else lambda _task: SWITCHED
     started = Started(Failover, {}, work, transport=transport, no_log=True)
     assert started.run()["outcome"] == "switched"
@@ -156,7 +156,7 @@ def test_what_is_not_to_be_logged_is_not_shown(transport: str) -> None:
 
 
 @pytest.mark.parametrize(("verbosity", "whole"), [(0, False), (2, False), (3, True)])
-def test_the_result_fills_the_terminal_only_where_all_is_wanted(verbosity: int, whole: bool) -> None:
+def test_full_result_is_printed_only_at_verbosity_3(verbosity: int, whole: bool) -> None:
     result = Started(Failover, {}, lambda _task: SWITCHED, verbosity=verbosity).run()
     assert result.get("_ansible_verbose_override", False) is not whole
 
@@ -175,7 +175,7 @@ MOVED = {
 }
 
 
-def test_each_move_of_a_drain_is_told_when_it_has_ended() -> None:
+def test_drain_prints_one_line_per_finished_switchover() -> None:
     def moves(task: Any) -> dict[str, Any]:
         entry = {"at_ms": 2000.0, "count": 1, "of": 3, "master": MOVED}
         entries_file(task).write_text(json.dumps(entry) + "\n")
@@ -194,14 +194,14 @@ def test_each_move_of_a_drain_is_told_when_it_has_ended() -> None:
     [({"msg": "2 of 3 moved"}, "2 of 3 moved"), ({}, "with an unknown outcome")],
     ids=["told", "killed"],
 )
-def test_the_end_of_a_drain_on_another_host_is_told(result: dict[str, Any], end: str) -> None:
+def test_drain_on_remote_host_prints_final_result(result: dict[str, Any], end: str) -> None:
     started = Started(Drain, {}, lambda _task: result, transport="ssh")
     started.run(inventory_hostname="sentinel1")
     assert started.terminal.lines[-1] == f"The run on sentinel1 has ended. Result: {end}"
 
 
 @pytest.mark.parametrize("action", [Failover, Drain])
-def test_the_module_defaults_of_the_play_count_where_the_role_has_a_default_and_accept_no_loss(action: type) -> None:
+def test_module_defaults_override_role_defaults_but_cannot_allow_data_loss(action: type) -> None:
     def run(of_play: dict, of_role: dict) -> dict:
         started = Started(action, {"sentinels": "s", **of_play}, lambda task: {"got": task.args})
         started.plugin._templar = Templar(DataLoader())

@@ -38,44 +38,44 @@ def run():
     return on
 
 
-def test_a_host_that_shares_a_sentinel_only_verifies(run):
+def test_second_play_host_of_same_deployment_only_verifies_switchover(run):
     assert run("a")[1] == [{}]
     assert run("b", run_ids="23")[1] == [{"target": "192.0.2.22:6379", "expected_master": "192.0.2.22:6379"}]
 
 
 @pytest.mark.parametrize("second", [{"host": "a"}, {"host": "c", "batch": "cd"}, {"host": "b", "run_ids": "34"}])
-def test_a_loop_another_batch_and_another_deployment_move_again(run, second):
+def test_loop_iteration_next_batch_or_other_deployment_switches_over_again(run, second):
     run("a")
     assert run(**second)[1] == [{}]
 
 
 @pytest.mark.parametrize("blank", [{"avoid": [""]}, {"avoid": "[]"}, {"target": " "}, {"expected_master": " "}])
-def test_a_blank_guard_does_not_let_each_host_move(run, blank):
+def test_blank_target_avoid_or_expected_master_does_not_cause_switchover_per_host(run, blank):
     run("a", **blank)
     assert run("b", **blank)[1] == [{**blank, "target": "192.0.2.22:6379", "expected_master": "192.0.2.22:6379"}]
 
 
 @pytest.mark.parametrize("guard", [{"avoid": ["192.0.2.21"]}, {"target": {"host": "192.0.2.23", "port": 6379}}])
-def test_with_a_guard_each_host_runs_its_own_options(run, guard):
+def test_every_play_host_runs_with_unchanged_options_if_target_or_avoid_is_set(run, guard):
     run("a", **guard)
     assert run("b", **guard)[1] == [guard]
 
 
-def test_after_a_failure_no_other_host_tries(run):
+def test_failed_switchover_is_not_retried_by_other_play_hosts(run):
     run("a", result={**MOVED, "failed": True, "error": "timeout"})
     result, calls = run("b", batch="b")
     assert (calls, result["failed"], result["changed"], result["error"]) == ([], True, False, "timeout")
 
 
 @pytest.mark.parametrize("foreign", [False, True])
-def test_without_ids_of_sentinels_a_shared_node_identifies_the_deployment_unless_it_is_foreign(run, foreign):
+def test_deployment_is_identified_by_its_own_nodes_if_sentinel_ids_are_missing(run, foreign):
     shared = {"run_id": "5", "foreign": foreign}
     run("a", run_ids=[None], nodes=[shared, {"run_id": "6", "foreign": False}])
     _result, [options] = run("b", run_ids=[None], nodes=[shared, {"run_id": "7", "foreign": False}])
     assert options.get("expected_master") == (None if foreign else "192.0.2.22:6379")
 
 
-def test_a_host_that_reads_no_run_id_refuses(run):
+def test_switchover_is_refused_if_no_server_run_id_is_readable(run):
     result, calls = run("a", run_ids=[None])
     assert (calls, result["failed"], result["changed"]) == ([], True, False)
     assert (result["outcome"], result["error"]) == ("refused", "servers_unidentified")

@@ -53,7 +53,7 @@ def waiting(looks: list[dict[str, Any]], kind: Any = WaitForServers, **task: Any
     return Started(kind, args, lambda _task: left.pop(0) if len(left) > 1 else left[0], **task)
 
 
-def test_it_looks_until_all_is_settled_and_shows_what_it_waits_for(passing: Time) -> None:
+def test_wait_polls_until_servers_are_ready_and_prints_pending_servers(passing: Time) -> None:
     started = waiting([poll(1), poll(2), poll(3, missing=False)])
     result = started.run()
     assert started.modules == ["redis_ha.sentinel.wait_for_servers"] * 3
@@ -66,37 +66,37 @@ def test_it_looks_until_all_is_settled_and_shows_what_it_waits_for(passing: Time
     assert "failed" not in result
 
 
-def test_poll_interval_is_how_long_it_waits_between_two_looks(passing: Time) -> None:
+def test_poll_interval_sets_sleep_between_polls(passing: Time) -> None:
     waiting([poll(1), poll(2, missing=False)], args={"poll_interval": "0.5"}).run()
     assert passing.slept == [0.5]
 
 
-def test_where_nothing_moves_it_gives_up(passing: Time) -> None:
+def test_wait_fails_after_stall_timeout_without_progress(passing: Time) -> None:
     result = waiting([poll(1)], args={"stall_timeout": 20, "timeout": 1000}).run()
     assert (result["failed"], result["error"], result["remedy"]) == (True, "servers_stalled", "It needs time.")
     assert passing.now_s == 120.0
     assert result["waited_ms"] == 20000.0
 
 
-def test_it_waits_no_longer_than_it_may_though_everything_moves(passing: Time) -> None:
+def test_wait_fails_at_timeout_despite_progress(passing: Time) -> None:
     result = waiting([poll(number) for number in range(200)], args={"timeout": 30}).run()
     assert result["error"] == "servers_timeout"
     assert passing.now_s == 130.0
 
 
-def test_a_look_that_fails_ends_it(passing: Time) -> None:
+def test_failed_poll_ends_wait_for_servers(passing: Time) -> None:
     failed = {"failed": True, "error": "no_sentinel", "msg": "no Sentinel answers"}
     result = waiting([poll(1), failed]).run()
     assert (result["error"], len(passing.slept)) == ("no_sentinel", 1)
 
 
-def test_options_are_read_when_the_module_has_seen_them(passing: Time) -> None:
+def test_invalid_timeout_returns_module_error_without_waiting(passing: Time) -> None:
     refused = {"failed": True, "error": "option_invalid", "msg": "timeout is no number"}
     result = waiting([refused], args={"timeout": "no number"}).run()
     assert (result["error"], passing.slept) == ("option_invalid", [])
 
 
-def test_what_is_not_to_be_logged_is_in_the_result_alone(passing: Time) -> None:
+def test_no_log_hides_progress_on_terminal_but_not_in_result(passing: Time) -> None:
     started = waiting([poll(1), poll(2, missing=False)], no_log=True)
     assert len(started.run()["progress"]) == 2
     assert started.terminal.lines == []
@@ -110,24 +110,24 @@ def replicas(number: int = 0, **more: Any) -> dict[str, Any]:
     return {"changed": False, "mark": str(number), "settled": False, "replicas": [], "unsettled": [], **more}
 
 
-def test_sentinels_that_fall_silent_later_may_come_back(passing: Time) -> None:
+def test_replica_wait_tolerates_temporarily_unreachable_sentinels(passing: Time) -> None:
     silent = replicas(1, failed=True, error="no_sentinel", msg="no Sentinel answers")
     result = waiting([replicas(1), silent, replicas(2, settled=True)], WaitForReplicas).run()
     assert (result["settled"], len(passing.slept)) == (True, 2)
 
 
-def test_sentinels_that_are_silent_from_the_start_are_not_waited_for(passing: Time) -> None:
+def test_replica_wait_fails_immediately_if_sentinels_are_unreachable_at_first_poll(passing: Time) -> None:
     silent = replicas(1, failed=True, error="no_sentinel", msg="no Sentinel answers")
     result = waiting([silent], WaitForReplicas).run()
     assert (result["error"], passing.slept) == ("no_sentinel", [])
 
 
-def test_a_module_that_was_killed_is_no_look(passing: Time) -> None:
+def test_module_crash_ends_replica_wait(passing: Time) -> None:
     result = waiting([replicas(1), {"failed": True, "msg": "MODULE FAILURE"}], WaitForReplicas).run()
     assert result["msg"] == "MODULE FAILURE"
     assert len(passing.slept) == 1
 
 
-def test_what_an_earlier_look_has_changed_is_reported(passing: Time) -> None:
+def test_wait_reports_changed_if_earlier_poll_reported_changed(passing: Time) -> None:
     assert waiting([poll(1, changed=True), poll(2, missing=False)]).run()["changed"] is True
     assert waiting([poll(1), poll(2, missing=False)]).run()["changed"] is False

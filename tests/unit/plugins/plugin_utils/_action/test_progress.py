@@ -34,19 +34,19 @@ def said(at_ms: float, kind: str, step: str = "fence", subject: str = "", detail
 
 
 @pytest.mark.parametrize("kind", EntryKind)
-def test_an_entry_has_a_line_unless_another_line_covers_it(kind):
+def test_timeline_entries_are_printed_except_redundant_kinds(kind):
     covered = kind in ("priority_restored", "disconnected", "announced", "following")
     assert (MoveFormatter().line(said(1.0, kind)) is None) is covered
 
 
 @pytest.mark.parametrize("step", STEPS, ids=lambda step: step.name)
-def test_a_step_is_told_in_the_words_of_the_table(step: Any) -> None:
+def test_step_line_shows_elapsed_time_step_name_and_purpose(step: Any) -> None:
     line = MoveFormatter().line(said(1234.5, EntryKind.STEP_BEGINS, step.name))
     assert line is not None
     assert line.split(maxsplit=3) == ["1.234", "s", step.name, step.purpose]
 
 
-def test_what_matters_has_the_time_since_writes_were_stopped() -> None:
+def test_milestone_lines_show_time_since_writes_were_stopped() -> None:
     formatter = MoveFormatter()
     up = formatter.line(said(400.0, EntryKind.FENCE_RAISED, "fence", str(OM), f"{OM} acknowledges no more writes"))
     down = formatter.line(said(404.2, EntryKind.DEMOTED, "demote", str(OM), f"{OM} is a replica of {R}"))
@@ -57,37 +57,37 @@ def test_what_matters_has_the_time_since_writes_were_stopped() -> None:
     assert agreed.endswith(f"every Sentinel reports {R}, 12.5 ms after writes were stopped")
 
 
-def test_without_a_fence_no_time_since_then_is_told() -> None:
+def test_line_omits_write_pause_time_if_writes_were_never_stopped() -> None:
     line = MoveFormatter().line(said(412.5, EntryKind.AGREED, "agree", str(R), f"every Sentinel reports {R}"))
     assert line is not None
     assert line.endswith(f"every Sentinel reports {R}")
 
 
-def test_a_wait_says_what_it_waits_for() -> None:
+def test_waiting_line_shows_reason_for_wait() -> None:
     line = MoveFormatter().line(
         said(4000, EntryKind.WAITING, "settle", "", f"{OM}: its link to the new master is down")
     )
     assert line == f"    4.000 s  settle      still waiting: {OM}: its link to the new master is down"
 
 
-def test_an_entry_without_words_of_its_own_has_those_of_its_kind() -> None:
+def test_entry_without_detail_is_printed_with_default_text() -> None:
     line = MoveFormatter().line(said(4000, EntryKind.SETTLED, "settle", str(R)))
     assert line == f"    4.000 s  settle      every replica follows {R}"
 
 
-def test_what_sentinels_publish_and_what_is_told_in_sum_has_no_line() -> None:
+def test_sentinel_events_and_per_sentinel_announcements_are_not_printed() -> None:
     formatter = MoveFormatter()
     assert formatter.line(TimelineEntry(1.0, f"sentinel {L0}", "+tilt", "fence", "", "").as_result()) is None
     assert formatter.line(said(1.0, EntryKind.ANNOUNCED, "announce", str(L0), "it reports it")) is None
 
 
-def test_nothing_that_a_server_says_moves_the_cursor() -> None:
+def test_progress_line_contains_no_control_characters_from_server_replies() -> None:
     line = MoveFormatter().line(said(1.0, EntryKind.WAITING, "settle", "", "ERR \x1b[2J\r\nlocalhost | CHANGED"))
     assert line is not None
     assert line.isprintable()
 
 
-def test_a_whole_run_is_told_step_by_step() -> None:
+def test_switchover_progress_shows_all_steps_in_order() -> None:
     result = run(World(3))
     formatter = MoveFormatter()
     lines = [line for entry in result["timeline"] if (line := formatter.line(entry))]
@@ -103,7 +103,7 @@ def test_a_whole_run_is_told_step_by_step() -> None:
 # ---- a file that grows -----------------------------------------------------------------------------------------------
 
 
-def test_a_line_is_read_once_it_is_whole(tmp_path: Path) -> None:
+def test_progress_reader_returns_only_complete_lines(tmp_path: Path) -> None:
     path = tmp_path / "entries"
     path.touch()
     growing = GrowingFile(path)
@@ -121,7 +121,7 @@ def test_a_line_is_read_once_it_is_whole(tmp_path: Path) -> None:
             assert [entry["at_ms"] for entry in growing.new_entries()] == expected
 
 
-def test_what_comes_last_is_told_though_the_run_is_over(tmp_path: Path) -> None:
+def test_remaining_progress_entries_are_printed_when_run_ends(tmp_path: Path) -> None:
     path = tmp_path / "entries"
     path.touch()
     lines: list[str] = []
@@ -130,7 +130,7 @@ def test_what_comes_last_is_told_though_the_run_is_over(tmp_path: Path) -> None:
     assert [line.split()[2] for line in lines] == [FENCE.name]
 
 
-def test_a_silent_run_is_said_to_be_at_work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_still_running_is_printed_when_no_new_progress_arrives(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     now_s = 100.0
     monkeypatch.setattr(time, "monotonic", lambda: now_s)
     path = tmp_path / "entries"
@@ -147,7 +147,7 @@ def test_a_silent_run_is_said_to_be_at_work(tmp_path: Path, monkeypatch: pytest.
 
 
 @pytest.mark.parametrize(("step", "times_s"), [("follow", [2.5, 5, 7.5, 10, 20, 40, 80]), ("wait", [])])
-def test_still_running_comes_at_growing_intervals_unless_the_module_reports_its_wait(
+def test_still_running_is_printed_at_growing_intervals_except_in_wait_step(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, step: str, times_s: list[float]
 ) -> None:
     now_s = 100.0
@@ -162,7 +162,7 @@ def test_still_running_comes_at_growing_intervals_unless_the_module_reports_its_
     assert [float(line.split()[0]) for line in lines[1:]] == times_s
 
 
-def test_before_the_first_entry_it_says_where_the_work_is(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_heartbeat_before_first_progress_entry_names_executing_host(monkeypatch: pytest.MonkeyPatch) -> None:
     now_s = 100.0
     monkeypatch.setattr(time, "monotonic", lambda: now_s)
     lines: list[str] = []
@@ -173,7 +173,7 @@ def test_before_the_first_entry_it_says_where_the_work_is(monkeypatch: pytest.Mo
 
 
 @pytest.mark.parametrize("content", ["no json\n", "[]\n", "{}\n", None])
-def test_a_file_that_cannot_be_read_is_told_once_and_fails_nothing(tmp_path: Path, content: str | None) -> None:
+def test_unreadable_progress_file_is_reported_once_without_failing(tmp_path: Path, content: str | None) -> None:
     path = tmp_path / "entries"
     if content is not None:
         path.write_text(content)

@@ -28,7 +28,7 @@ def report(folder: Path, **args: Any) -> Started:
     )
 
 
-def test_each_format_is_a_file_and_the_deployment_is_not_changed(tmp_path: Path) -> None:
+def test_write_report_creates_one_file_per_format_and_reports_unchanged(tmp_path: Path) -> None:
     result = report(tmp_path / "reports", name="CHG0004711").run()
     assert result["files"] == {
         "html": str(tmp_path / "reports/CHG0004711.html"),
@@ -39,7 +39,7 @@ def test_each_format_is_a_file_and_the_deployment_is_not_changed(tmp_path: Path)
     assert Path(result["files"]["html"]).read_text().startswith("<!DOCTYPE html>")
 
 
-def test_without_a_name_it_is_called_by_the_master_and_the_time(tmp_path: Path) -> None:
+def test_default_report_file_name_has_master_name_and_timestamp(tmp_path: Path) -> None:
     (path,) = report(tmp_path, formats=["markdown"]).run()["files"].values()
     assert Path(path).name.startswith("orders-20")
     assert [file.name for file in tmp_path.iterdir()] == [Path(path).name]
@@ -47,13 +47,13 @@ def test_without_a_name_it_is_called_by_the_master_and_the_time(tmp_path: Path) 
     assert Path(path).name.startswith("orders-shop-20")
 
 
-def test_who_ran_it_and_as_which_job_stands_in_it(tmp_path: Path) -> None:
+def test_report_includes_title_operator_and_job(tmp_path: Path) -> None:
     result = report(tmp_path, formats=["markdown"], title="Monthly move", operator="ada", job="AWX job 7").run()
     text = Path(result["files"]["markdown"]).read_text()
     assert all(words in text for words in ("Monthly move", "ada", "AWX job 7", "orders"))
 
 
-def test_a_folder_that_cannot_be_written_is_named_with_the_option(tmp_path: Path) -> None:
+def test_unwritable_directory_error_names_path_and_report_directory_option(tmp_path: Path) -> None:
     (tmp_path / "file").touch()
     with pytest.raises(AnsibleActionFail, match=r"Cannot write to .*file.*: Not a directory.*report_directory"):
         report(tmp_path / "file" / "reports").run()
@@ -64,21 +64,21 @@ def test_a_folder_that_cannot_be_written_is_named_with_the_option(tmp_path: Path
     [({"formats": ["pdf"]}, "pdf"), ({"resutl": {}}, "resutl"), ({"result": None}, "result")],
     ids=["format", "name", "result"],
 )
-def test_options_are_held_against_their_specs(tmp_path: Path, args: dict[str, Any], said: str) -> None:
+def test_invalid_report_option_fails_without_writing_files(tmp_path: Path, args: dict[str, Any], said: str) -> None:
     with pytest.raises(AnsibleActionFail, match=said):
         report(tmp_path, **args).run()
     assert list(tmp_path.iterdir()) == []
 
 
 @pytest.mark.parametrize(("verbosity", "whole"), [(2, False), (3, True)])
-def test_the_result_fills_the_terminal_only_where_all_is_wanted(tmp_path: Path, verbosity: int, whole: bool) -> None:
+def test_full_result_is_printed_only_at_verbosity_3(tmp_path: Path, verbosity: int, whole: bool) -> None:
     started = Started(
         WriteReport, {"result": SWITCHED, "directory": str(tmp_path), "formats": ["html"]}, verbosity=verbosity
     )
     assert started.run().get("_ansible_verbose_override", False) is not whole
 
 
-def test_a_fleet_has_one_report_that_says_what_has_not_begun(tmp_path: Path) -> None:
+def test_fleet_report_lists_deployments_that_never_started(tmp_path: Path) -> None:
     started = Started(
         WriteReport,
         {"entries": [], "expected": ["shop", "cart"], "directory": str(tmp_path), "formats": ["markdown"]},

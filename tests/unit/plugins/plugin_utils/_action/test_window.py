@@ -72,7 +72,7 @@ def words(ended):
     return shlex.split(ended["artifact"]["way_back"])[1:]
 
 
-def test_one_record_gives_verdict_report_history_and_artifacts():
+def test_end_of_run_produces_summary_report_history_and_artifacts():
     act(RecordMoves, planned=[{"name": "a|b", "old_master": A}])
     ended = drain(moved("a|b"), moved("cart", outcome="unchanged"))
     command = ended["artifact"]["way_back"]
@@ -88,13 +88,13 @@ def test_one_record_gives_verdict_report_history_and_artifacts():
 
 
 @pytest.mark.parametrize("of_other", ["rewrite_config=false", "timeout=5"])
-def test_the_failback_of_a_drain_rewrites_no_file_only_if_none_was_rewritten(of_other):
+def test_drain_failback_disables_rewrite_config_only_if_disabled_for_every_master(of_other):
     unwritable = moved(outcome="incomplete", way_back="ansible -a 'rewrite_config=false'")
     ended = drain(unwritable, moved("other", way_back=f"ansible -a '{of_other}'"))
     assert ("rewrite_config=false" in " ".join(words(ended)).lower()) == (of_other == "rewrite_config=false")
 
 
-def test_the_report_as_an_artifact_is_bounded_and_no_template():
+def test_report_artifact_is_size_limited_and_free_of_jinja_delimiters():
     ended = drain(*(moved(f"{{{{ master-{number}") for number in range(600)), options={"history_file": ""})
     page = ended["ansible_stats"]["data"]["redis_ha_report"]["markdown"]
     assert MAX_ARTIFACT_BYTES - 200 < len(page.encode()) <= MAX_ARTIFACT_BYTES
@@ -102,7 +102,7 @@ def test_the_report_as_an_artifact_is_bounded_and_no_template():
     assert "{{" not in page
 
 
-def test_the_next_run_completes_the_record_of_an_interrupted_one():
+def test_next_run_adds_switchovers_of_interrupted_run_to_history():
     act(RecordMoves, planned=[{"name": name, "old_master": A} for name in ("known", "found", "stayed", "half")])
     act(RecordMoves, results=[{"masters": [moved("known")]}])
     drain(moved("found", C, C, outcome="unchanged"), run=2, connection={"sentinels": ["another"]})
@@ -120,14 +120,14 @@ def test_the_next_run_completes_the_record_of_an_interrupted_one():
 
 
 @pytest.mark.parametrize("result", [{"rc": -9}, {"masters": [moved(outcome="unknown")]}])
-def test_an_intent_stays_until_its_result_is_known(result):
+def test_switchover_with_unknown_outcome_stays_pending_until_next_run(result):
     act(RecordMoves, planned=[{"name": "shop", "old_master": A}])
     act(CloseWindow, said={"results": [result], "failure": "killed"})
     drain(moved(old=B, outcome="unchanged"), run=2)
     assert ("shop", "switched", B, False) in history()
 
 
-def test_the_files_of_a_running_process_and_damaged_ones_are_left_alone():
+def test_pending_files_are_skipped_if_corrupt_or_owned_by_running_process():
     act(RecordMoves, planned=[{"name": "shop", "old_master": A}])
     (path,) = pending()
     path.write_text(json.dumps({**json.loads(path.read_text()), "process": f"{socket.gethostname()}:{os.getpid()}"}))
@@ -136,7 +136,7 @@ def test_the_files_of_a_running_process_and_damaged_ones_are_left_alone():
     assert (history(), len(pending())) == ([(None, "unchanged", None, None)], 2)
 
 
-def test_the_moves_of_a_state_file_enter_the_history_once():
+def test_switchovers_from_state_file_are_added_to_history_once():
     state, options = {"hosts": ["a"], "done": [], "moves": [moved(id="one")]}, {"state_file": "state"}
     for _twice in range(2):
         act(RecordMoves, "rolling", state=state, options=options)
@@ -153,7 +153,7 @@ def test_the_moves_of_a_state_file_enter_the_history_once():
     assert "cannot be written" in act(RecordMoves, "rolling", state=state, options={"state_file": "no/state"})["msg"]
 
 
-def test_the_failback_reaches_the_deployment_as_the_run_did_and_asks_for_something_else():
+def test_failback_command_keeps_connection_arguments_and_reverses_target():
     Path("hosts").touch()
     Path("pw").touch()
     Path("window.yml").write_text("sentinels: s\navoid: a\nfailover_target: b\ndrain_hosts: a\nown: 1\n")
@@ -189,7 +189,7 @@ def test_the_failback_reaches_the_deployment_as_the_run_did_and_asks_for_somethi
     assert ended["result"]["way_back"] == ended["artifact"]["way_back"]
 
 
-def test_the_failback_of_a_job_names_none_of_its_files(monkeypatch):
+def test_failback_command_of_awx_job_omits_temporary_job_files(monkeypatch):
     monkeypatch.setenv(RUNNER, "/runner")
     Path("extravars").write_text("awx_job_id: 7\nredis_password: hunter2\nmove_back_max_parallel: 2\nwaivers: ''\n")
     context.CLIARGS.update(inventory=("/runner/inventory",), extra_vars=("@extravars",))
@@ -198,7 +198,7 @@ def test_the_failback_of_a_job_names_none_of_its_files(monkeypatch):
     assert len(found) == 7
 
 
-def test_a_password_of_the_play_s_host_is_referred_to():
+def test_failback_command_references_password_through_hostvars():
     variables = {
         "inventory_hostname": "db",
         "hostvars": {"db": {"redis_ha_redis_password": "hunter2"}, "localhost": {}},
@@ -212,11 +212,11 @@ def test_a_password_of_the_play_s_host_is_referred_to():
     [[moved(), moved(old=B, new=A)], [moved(way_back=None)], [moved(old="********:1")]],
     ids=["back already", "to an older version", "masked"],
 )
-def test_no_failback_is_offered(rows):
+def test_no_failback_is_offered_if_already_back_unsupported_or_address_is_masked(rows):
     assert drain(*rows)["artifact"]["way_back"] is None
 
 
-def test_what_could_not_be_written_is_said_after_the_verdict():
+def test_report_and_history_write_errors_are_shown_after_switchover_result():
     Path("reports").touch()
     unasked = drain(moved())
     assert unasked["failure"] == ""
@@ -239,7 +239,7 @@ def test_what_could_not_be_written_is_said_after_the_verdict():
         ("confirm", "confirm=MARKER", {"redis_ha_playbook": None}),
     ],
 )
-def test_what_may_be_secret_is_named_without_its_value(name, given, variables):
+def test_possibly_secret_variables_are_listed_by_name_without_value(name, given, variables):
     context.CLIARGS.update(extra_vars=(given,), ssh_common_args="-o ProxyCommand='sshpass -p MARKER ssh jump'")
     ended = act(CloseWindow, said={"results": [{"masters": [moved()]}], "can_resume": True}, variables=variables)
     stored = [Path(path).read_text() for path in ("moves.jsonl", *ended["files"].values())]
@@ -247,7 +247,7 @@ def test_what_may_be_secret_is_named_without_its_value(name, given, variables):
     assert any(line.endswith(f": {name}, --ssh-common-args, redis_password") for line in ended["msg"])
 
 
-def test_a_fault_in_the_failback_does_not_cost_the_record():
+def test_report_and_history_are_written_even_if_failback_command_cannot_be_built():
     Path("edited.yml").write_text("changed: [during the run")
     context.CLIARGS.update(extra_vars=("@edited.yml",))
     ended = drain(moved())
@@ -255,7 +255,7 @@ def test_a_fault_in_the_failback_does_not_cost_the_record():
     assert history() == [("shop", "switched", B, True)]
 
 
-def test_a_failover_that_has_lost_its_delegate_resumes_without_a_second_move():
+def test_resume_command_after_lost_delegate_host_pins_expected_master():
     def resumes():
         said = {"result": {"outcome": "unknown"}, "failure": "lost", "before": {"snapshot": {"master": A}}}
         return [line.split() for line in act(CloseWindow, "failover", said)["msg"] if line.startswith("resume")]
@@ -269,7 +269,7 @@ def test_a_failover_that_has_lost_its_delegate_resumes_without_a_second_move():
 
 
 @pytest.mark.parametrize(("version", "is_offered"), [("7.0.15", True), ("8.0.2", False)])
-def test_a_pending_move_remembers_that_the_old_master_is_older(version, is_offered):
+def test_interrupted_failover_offers_no_failback_to_older_version(version, is_offered):
     nodes = [{"address": at, "product": "redis", "version": runs} for at, runs in ((A, "7.0.1"), (B, version))]
     act(RecordMoves, "failover", {"before": {"snapshot": {"nodes": nodes}}}, planned=[{"old_master": A}])
     ended = drain(moved(old=B, outcome="unchanged", changed=False), run=2)
@@ -339,7 +339,7 @@ def test_the_failback_of_a_switchover_within_a_host_names_the_master():
 
 
 @pytest.mark.parametrize("is_kept", [False, True])
-def test_a_job_of_awx_names_the_artifact_and_only_files_that_may_outlive_it(is_kept, tmp_path):
+def test_awx_summary_points_to_report_artifact_and_only_persistent_files(is_kept, tmp_path):
     given = {"awx_job_id": 7, **({"report_directory": str(tmp_path)} if is_kept else {})}
     ended = drain(moved(), moved("cart", old=C), variables=given)
     assert f"failback  In AWX, launch Sentinel move back with move_back_targets=shop={A},cart={C}" in ended["msg"]
@@ -355,7 +355,7 @@ def test_a_job_of_awx_names_the_artifact_and_only_files_that_may_outlive_it(is_k
         ({"min_sentinels": 2}, "maintenance window with sentinels=s min_sentinels=2"),
     ],
 )
-def test_the_failback_in_awx_names_a_workflow_that_asks_for_its_answers(answers, launch, monkeypatch):
+def test_awx_failback_advice_names_workflow_whose_survey_has_needed_options(answers, launch, monkeypatch):
     Path("extravars").write_text(json.dumps({"awx_job_id": 7, "sentinels": "s", **answers}))
     monkeypatch.setenv(RUNNER, str(Path.cwd()))
     monkeypatch.setattr(context, "CLIARGS", UserDict(args=("failover.yml",), extra_vars=("@extravars",)))

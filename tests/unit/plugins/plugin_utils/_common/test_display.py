@@ -11,7 +11,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._common.display 
 from unit.actions import Terminal
 
 
-def test_a_result_is_whole_for_programs_and_short_on_the_terminal() -> None:
+def test_quiet_result_keeps_all_data_but_is_not_printed_at_low_verbosity() -> None:
     result = {"changed": True, "timeline": [1, 2, 3]}
     assert quiet(result, FULL_VERBOSITY) == result
     for verbosity in range(FULL_VERBOSITY):
@@ -23,7 +23,7 @@ def test_a_result_is_whole_for_programs_and_short_on_the_terminal() -> None:
 @pytest.mark.parametrize(
     ("callback", "is_json"), [("default", False), ("ansible.posix.json", True), ("ansible.posix.jsonl", True)]
 )
-def test_lines_for_people_are_not_among_what_a_program_reads(
+def test_progress_goes_to_stderr_with_json_stdout_callback(
     monkeypatch: pytest.MonkeyPatch, callback: str, is_json: bool
 ) -> None:
     monkeypatch.setattr(constants, "DEFAULT_STDOUT_CALLBACK", callback)
@@ -32,10 +32,10 @@ def test_lines_for_people_are_not_among_what_a_program_reads(
     assert (terminal.lines, terminal.errors) == (([], ["writes stop"]) if is_json else (["writes stop"], []))
 
 
-def test_what_became_of_another_task_is_not_said_of_the_one_that_keeps_it() -> None:
+def test_storing_result_of_another_task_clears_failed_unreachable_and_skipped() -> None:
     lost = {"unreachable": True, "failed": True, "skipped": False, "msg": "no route", "changed": False}
     assert kept(lost) == {"msg": "no route", "changed": False, "failed": False}
 
 
-def test_the_exit_code_of_a_killed_module_does_not_fail_the_task_that_keeps_it() -> None:
+def test_storing_result_with_nonzero_exit_code_does_not_fail_task() -> None:
     assert kept({"rc": 137}) == {"rc": 137, "failed": False}

@@ -16,11 +16,11 @@ SERVERS = ["10.0.0.1:1", "10.0.0.1:2", "b:2", "[2001:db8::1]:1"]
     ("named", "meant"),
     [("a:2", "10.0.0.1:2"), ("b:2", "b:2"), ("six:1", "[2001:db8::1]:1"), ("a:3", "a:3"), ("c:1", "c:1"), ("", "")],
 )
-def test_a_name_means_the_server_on_its_host_unless_sentinel_shows_that_name(named, meant):
+def test_inventory_name_maps_to_server_address_as_listed_by_sentinel(named, meant):
     assert as_listed(named, SERVERS, HOSTS) == meant
 
 
-def test_only_the_hosts_that_are_named_are_looked_at():
+def test_addresses_are_read_only_for_requested_inventory_hosts():
     assert host_addresses({"a": {"ansible_host": "10.0.0.1"}, "b": None}, ["a:1", "c:1"]) == {"a": HOSTS["a"]}
 
 

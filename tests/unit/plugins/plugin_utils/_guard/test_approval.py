@@ -29,7 +29,7 @@ def planned(role="failover", inventory=None, moves=(MOVE,), **extra):
     return artifacts(guard(role, inventory, check_mode=True, **extra), moves, has_failed=False)
 
 
-def test_a_failover_gets_the_master_the_target_and_the_deadline_of_the_plan():
+def test_failover_takes_expected_master_target_and_deadline_from_approved_plan():
     plan = planned(**ASKED)
     run = guard(began_s=9000.0, **ASKED, **plan)
     assert (run["options"]["expected_master"], run["approval"]["target"]) == ("a:1", "b:1")
@@ -40,11 +40,11 @@ def test_a_failover_gets_the_master_the_target_and_the_deadline_of_the_plan():
     assert guard(**ASKED, target="a:1", **used_up)["options"]["expected_master"] == ""
 
 
-def test_the_master_that_the_dry_run_has_exported_is_no_change_of_the_request():
+def test_expected_master_exported_by_dry_run_does_not_invalidate_approved_plan():
     assert guard(**ASKED, **planned(**ASKED), expected_master="a:1")["approval"]["target"] == "b:1"
 
 
-def test_a_drain_gets_the_targets_and_a_rolling_maintenance_the_deadline():
+def test_approved_plan_sets_drain_targets_and_rolling_maintenance_deadline():
     asked = {"drain_hosts": "a"}
     run = guard("drain", **asked, **planned("drain", **asked))
     assert (run["options"]["targets"], run["approval"]["masters"]) == ({"m": "b:1"}, {"m": "a:1"})
@@ -62,7 +62,7 @@ def test_a_drain_gets_the_targets_and_a_rolling_maintenance_the_deadline():
         (datetime(1970, 1, 1, 0, 1, tzinfo=UTC), "10m", "1970-01-01T00:01:00Z"),
     ],
 )
-def test_a_plan_is_read_as_awx_passes_it_and_the_earlier_deadline_counts(arrives, asked, deadline):
+def test_approved_plan_survives_awx_type_conversion_and_earlier_deadline_wins(arrives, asked, deadline):
     ((name, plan),) = planned(master_name="7").items()
     passed = {**plan, "not_after": arrives, "moves": [{"name": 7, "master": "a:1", "target": "b:1"}]}
     run = guard(master_name="7", not_after=asked, **{name: passed})
@@ -70,7 +70,7 @@ def test_a_plan_is_read_as_awx_passes_it_and_the_earlier_deadline_counts(arrives
 
 
 @pytest.mark.parametrize("other", [{"master_name": "n"}, {"sentinels": "t"}, {"check_mode": True}])
-def test_a_plan_binds_no_other_master_and_no_other_dry_run(other):
+def test_approved_plan_is_ignored_for_other_master_other_sentinels_or_dry_run(other):
     assert guard(**{**ASKED, **other}, **planned(**ASKED))["options"]["expected_master"] == ""
 
 
@@ -80,18 +80,18 @@ def test_only_a_dry_run_that_succeeds_exports_a_plan():
     assert artifacts(guard("precheck", check_mode=True, master_name="m"), [MOVE], has_failed=False) == {}
 
 
-def test_a_request_that_has_changed_is_refused():
+def test_run_is_refused_if_options_changed_since_approval():
     with pytest.raises(GuardError, match="options have changed since the approved plan"):
         guard(inventory={"failover_target": "c:1"}, **ASKED, **planned(**ASKED))
 
 
 @pytest.mark.parametrize("artifact", ["yes", {"moves": []}, {"moves": ["m"], "request": "", "not_after": ""}])
-def test_what_is_no_plan_is_refused(artifact):
+def test_malformed_plan_artifact_is_refused(artifact):
     with pytest.raises(GuardError, match="is not the plan of a dry run"):
         guard(**ASKED, **dict.fromkeys(planned(**ASKED), artifact))
 
 
-def test_a_fleet_refuses_a_deployment_that_the_plan_lacks():
+def test_fleet_run_refuses_deployment_missing_from_approved_plan():
     shop, mail = ({"__fleet_guard": {}, "inventory_hostname": name} for name in ("shop", "mail"))
     asked = {**ASKED, "fleet_role": "failover"}
     plan = planned(inventory=shop, **asked)
@@ -122,7 +122,7 @@ OF_4227E575 = {
 }
 
 
-def test_the_plans_that_a_release_without_a_format_number_exported_still_bind():
+def test_approved_plan_from_older_release_without_format_number_is_enforced():
     failover = guard(began_s=9000.0, **ASKED, **OF_4227E575)
     assert (failover["options"]["expected_master"], failover["approval"]["target"]) == ("a:1", "b:1")
     assert failover["move"]["not_after"] == DEADLINE
@@ -132,14 +132,14 @@ def test_the_plans_that_a_release_without_a_format_number_exported_still_bind():
     assert (rolling["options"]["not_after"], rolling["approval"]["changes"]) == (DEADLINE, None)
 
 
-def test_a_plan_of_a_later_format_is_refused():
+def test_approved_plan_with_newer_format_version_is_refused():
     ((name, plan),) = planned(**ASKED).items()
     with pytest.raises(GuardError, match="format 2"):
         guard(**ASKED, **{name: {**plan, "format": plan["format"] + 1}})
 
 
 @pytest.mark.parametrize("role", sorted(set(CHANGING.values()) - {"fleet"}))
-def test_every_role_that_changes_something_is_bound(role):
+def test_approved_plan_applies_to_every_mutating_role(role):
     site = {
         "master_name": "m",
         "drain_hosts": "a",
@@ -156,7 +156,7 @@ def test_every_role_that_changes_something_is_bound(role):
 
 
 @pytest.mark.parametrize("variable", ["rolling_hosts", "redis_ha_sentinels"])
-def test_a_change_of_the_inventory_does_not_free_the_run(variable):
+def test_approved_plan_still_applies_after_inventory_change(variable):
     plan = planned("rolling", {variable: ["a"]})
     run = guard("rolling", {variable: ["a", "b"]}, **plan)
     assert run["approval"]["is_needed"]
@@ -164,7 +164,7 @@ def test_a_change_of_the_inventory_does_not_free_the_run(variable):
     assert not guard("rolling", {variable: ["b"], "ansible_limit": "staging"}, **plan)["approval"]["is_needed"]
 
 
-def test_the_exported_master_is_cleared_by_the_move_that_it_guarded():
+def test_expected_master_exported_by_precheck_is_cleared_after_successful_switchover():
     run = guard(**ASKED, expected_master="a:1", redis_ha_precheck={"master": "a:1"})
     assert artifacts(run, [MOVE], has_failed=False) == {"expected_master": ""}
     assert artifacts(run, [MOVE], has_failed=True) == {}

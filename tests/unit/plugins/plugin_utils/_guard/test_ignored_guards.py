@@ -38,5 +38,5 @@ def locate(hosts):
         ("not_after", "2020-01-01T00:00:00Z", {}, False),
     ],
 )
-def test_only_a_guard_that_the_run_could_break_is_a_reason_to_refuse(short, value, options, holds):
+def test_ignored_safety_option_blocks_run_only_if_violation_is_possible(short, value, options, holds):
     assert (not would_be_broken(short, value, options, NOW_S, locate)) is holds

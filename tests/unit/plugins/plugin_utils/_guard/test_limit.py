@@ -65,9 +65,7 @@ def chosen(monkeypatch):
         ("staging", {"staging": {"redis_ha_sentinels": UNDEFINED}}, False),
     ],
 )
-def test_only_a_sentinel_or_a_host_that_defines_the_deployment_needs_no_confirmation(
-    chosen, limit, variables, is_proven
-):
+def test_limit_is_trusted_only_if_selected_host_is_sentinel_or_defines_sentinels(chosen, limit, variables, is_proven):
     (found,) = chosen(limit, **variables).values()
     assert selection_in(found).is_proven is is_proven
 
@@ -97,11 +95,11 @@ def test_only_a_sentinel_or_a_host_that_defines_the_deployment_needs_no_confirma
         ("empty", "status", {}, []),
     ],
 )
-def test_the_hosts_of_the_play(chosen, limit, playbook, variables, hosts):
+def test_limit_selects_one_play_host_per_deployment(chosen, limit, playbook, variables, hosts):
     assert list(chosen(limit, playbook, **variables)) == hosts
 
 
-def test_localhost_lends_what_the_host_lacks_but_not_its_connection(chosen, monkeypatch, tmp_path):
+def test_selected_host_inherits_missing_localhost_variables_except_connection_settings(chosen, monkeypatch, tmp_path):
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
     own = {"ticket": 1, "token": "secret", "of_the_play": "x", "redis_ha_address": "192.0.2.9"}
     found = chosen("staging", staging=BY_DNS, localhost={**PRODUCTION, **own})["stg1"]
@@ -114,7 +112,7 @@ def test_localhost_lends_what_the_host_lacks_but_not_its_connection(chosen, monk
 
 
 @pytest.mark.parametrize(("playbook", "code"), [("failover", "limit_ambiguous"), ("history", "option_unsupported")])
-def test_refusals(chosen, playbook, code):
+def test_limit_is_refused_if_ambiguous_or_unsupported_by_playbook(chosen, playbook, code):
     (found,) = chosen("redis", playbook, all=PRODUCTION, staging=BY_DNS).values()
     with pytest.raises(GuardError) as refused:
         admit(Variables(NoTemplates(), {**found, "__redis_ha_on_the_controller": True}), Asked(playbook=playbook))
@@ -138,7 +136,7 @@ def test_a_limit_that_selects_nothing_gives_no_hosts(limit, selected, among, hos
 
 
 @pytest.mark.parametrize("name", ["stg1", "stg:1", "stg*", "stg[0]", "!stg2", "stg1,stg2", "stg 1", "::1"])
-def test_the_name_of_the_chosen_host_is_no_pattern(name):
+def test_selected_host_name_is_matched_literally_not_as_pattern(name):
     inventory = InventoryManager(DataLoader(), parse=False)
     for host in ("stg", "stg1", "stg2", name):
         inventory.add_host(host, "all")
@@ -149,7 +147,7 @@ def test_the_name_of_the_chosen_host_is_no_pattern(name):
     assert [host.name for host in inventory.get_hosts(patterns)] == [name]
 
 
-def test_a_run_that_has_skipped_the_first_play_chooses_later(monkeypatch, tmp_path):
+def test_limit_host_is_still_selected_if_first_play_was_skipped(monkeypatch, tmp_path):
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
     play = {**site(monkeypatch, "staging", staging=BY_DNS), "redis_ha_playbook": "status"}
     assert chosen_hosts({**play, "hostvars": None}, NoTemplates()) == ["all", "localhost"]
@@ -160,7 +158,7 @@ def test_a_run_that_has_skipped_the_first_play_chooses_later(monkeypatch, tmp_pa
     assert selection_in({**variables, **yaml.safe_load(file_of(variables).read_text())}).is_proven
 
 
-def test_status_tells_deployments_apart_whose_masters_have_one_name():
+def test_status_prefixes_same_named_masters_with_deployment_host():
     well, ill = (
         {"masters": {"m": {"master": "a:1", "status": status}}, "msg": f"{status}."}
         for status in ("warning", "critical")

@@ -56,7 +56,7 @@ def refusal(playbook="failover", inventory=None, **extra):
     return f"{refused.value.code} {refused.value}"
 
 
-def test_values_are_read_as_the_modules_read_them():
+def test_role_variables_are_normalized_like_module_options():
     found = options(
         master_name="m\r", avoid="b, a:1", confirm="y", not_after="10m", failover_timeout="30", target="c 7"
     )
@@ -77,7 +77,7 @@ def test_save_roles_falls_back_on_the_module_defaults(monkeypatch, default, save
     assert options()["save_roles"] is saves
 
 
-def test_a_blank_answer_leaves_the_value_of_the_inventory():
+def test_blank_extra_var_keeps_inventory_value():
     inventory = {"failover_avoid": ["a"], "precheck_waivers": "clocks", "report_title": "CHG1"}
     roles = admitted(inventory=inventory, avoid="", precheck_waivers="", report_title="").roles
     assert (roles["options"]["avoid"], roles["precheck"]["waivers"], roles["report"]) == (
@@ -87,7 +87,7 @@ def test_a_blank_answer_leaves_the_value_of_the_inventory():
     )
 
 
-def test_what_is_given_for_the_run_beats_the_inventory_by_either_name():
+def test_extra_var_overrides_inventory_with_or_without_role_prefix():
     inventory = {"failover_master_name": "old", "failover_min_sentinels": 3, "failover_max_lag_bytes": 5}
     found = options(inventory=inventory, master_name="new", min_sentinels="2", max_lag_bytes=10485760)
     assert (found["master_name"], found["min_sentinels"]) == ("new", 2)
@@ -95,7 +95,7 @@ def test_what_is_given_for_the_run_beats_the_inventory_by_either_name():
     assert options(min_sentinels=2, failover_min_sentinels=3)["min_sentinels"] == 3
 
 
-def test_the_checks_follow_the_move():
+def test_precheck_and_postcheck_inherit_switchover_options():
     inventory = {"postcheck_max_lag_bytes": 7}
     roles = admitted(
         "failover",
@@ -143,14 +143,14 @@ def test_the_checks_follow_the_move():
         ({"drain_not_after": 5}, "option_unsupported which has not_after and failover_not_after"),
     ],
 )
-def test_refusals(extra, said):
+def test_invalid_unknown_or_unsupported_variable_is_refused_with_explanation(extra, said):
     code, _blank, text = said.partition(" ")
     message = refusal(**extra)
     assert message.startswith(code)
     assert text in message
 
 
-def test_what_the_tasks_read_themselves_is_not_lost_either():
+def test_blank_invalid_or_shadowed_sentinels_delegate_to_and_run_once_are_refused():
     with pytest.raises(GuardError, match="sentinels is blank"):
         admit(Plain({"sentinels": ""}, {}, {"sentinels": "a"}), Asked("failover", "failover"))
     assert "failover_delegate_to is blank" in refusal(inventory={"failover_delegate_to": "a"}, failover_delegate_to="")
@@ -167,17 +167,17 @@ def test_a_variable_that_is_set_but_undefined_is_refused(name):
     assert f"{name} is undefined" in refusal(inventory={name: UNDEFINED})
 
 
-def test_what_is_not_used_may_be_undefined():
+def test_unused_variable_may_have_undefined_template():
     assert options(inventory={"drain_hosts": UNDEFINED, "failover_target": UNDEFINED}, target="a:1")["target"] == "a:1"
     assert options(inventory={"redis_ha_master_name": UNDEFINED, "failover_master_name": "m"})["master_name"] == "m"
 
 
-def test_what_asks_for_nothing_or_is_declared_somebody_elses_passes():
+def test_unrelated_variables_are_accepted_if_no_op_or_in_redis_ha_other_variables():
     assert options(dry_run="no", drain_strategy="auto", drain_hosts="", rolling_give_back=False, master_name="m")
     assert options(noop=True, ttl=5, redis_ha_other_variables="noop ttl", master_name="m")
 
 
-def test_a_playbook_that_only_looks_accepts_the_options_of_the_others():
+def test_read_only_playbook_accepts_options_of_other_playbooks():
     assert options("precheck", avoid="a", drain_hosts="a", dry_run=True, master_name="m")["master_name"] == "m"
     assert options("fleet", fleet_role="precheck", drain_hosts="a")
     assert "with fleet_role=failover" in refusal("fleet", fleet_role="failover", drain_hosts="a")
@@ -185,7 +185,7 @@ def test_a_playbook_that_only_looks_accepts_the_options_of_the_others():
 
 @pytest.mark.parametrize("playbook", ["rolling_maintenance", "move_back"])
 @pytest.mark.parametrize("name", ["master_name", "redis_ha_master_name"])
-def test_a_playbook_for_all_masters_warns_of_the_name_of_one(playbook, name):
+def test_all_masters_playbook_warns_that_master_name_is_ignored(playbook, name):
     (warning,) = admitted(playbook, **{name: "m"}).warnings
     assert warning == f"The playbook {playbook} ignores {name}: it is not limited to one master."
     assert admitted(playbook, {name: "m"}).warnings == ()
@@ -201,7 +201,7 @@ def test_a_playbook_for_all_masters_warns_of_the_name_of_one(playbook, name):
         ({"avoid": []}, {"failover_avoid": "own"}, []),
     ],
 )
-def test_the_strongest_name_counts(extra, inventory, wanted):
+def test_extra_var_wins_over_inventory_and_unprefixed_inventory_name_over_prefixed(extra, inventory, wanted):
     assert options(inventory=inventory, **extra)["avoid"] == wanted
 
 
@@ -209,7 +209,7 @@ def in_own_play(inventory=None, role="failover", **extra):
     return admit(Plain(extra, inventory or {}), Asked(role))
 
 
-def test_a_short_name_counts_only_in_a_playbook_of_the_collection():
+def test_unprefixed_variables_are_ignored_in_custom_play():
     assert in_own_play({"avoid": "a"}).roles["options"]["avoid"] == []
     found = in_own_play(target="web", confirm="true")
     assert (found.roles["options"]["target"], found.roles["options"]["confirm"]) == ("", False)
@@ -219,7 +219,7 @@ def test_a_short_name_counts_only_in_a_playbook_of_the_collection():
 @pytest.mark.parametrize(
     ("role", "name"), [("failover", "avoid"), ("failover", "expected_master"), ("drain", "not_after")]
 )
-def test_a_guard_that_an_own_play_would_ignore_is_noted(role, name):
+def test_unprefixed_safety_option_in_custom_play_warns_with_correct_name(role, name):
     found = in_own_play({"drain_hosts": "a"}, role, **{name: "10m"})
     assert f"takes {role}_{name}" in found.ignored_guards[name]
     assert found.ignored_guards[name] in found.warnings[0]
@@ -236,11 +236,11 @@ def test_a_guard_that_an_own_play_would_ignore_is_noted(role, name):
     ],
     ids=["same value", "named in the template", "declared", "asks for nothing", "exported by a pre-check"],
 )
-def test_a_short_name_that_an_own_play_passes_on_or_does_not_mean_is_left_alone(inventory, extra):
+def test_unprefixed_variable_in_custom_play_does_not_warn_if_forwarded_or_harmless(inventory, extra):
     assert in_own_play(inventory, **extra).warnings == ()
 
 
-def test_the_packages_of_a_site_are_no_client_libraries():
+def test_unrelated_client_libraries_value_is_ignored_in_inventory_but_refused_as_extra_var():
     assert options(inventory={"client_libraries": ["libpq-dev"]})["client_libraries"] == []
     assert options(inventory={"client_libraries": ["ioredis"]})["client_libraries"] == ["ioredis"]
     assert "client_libraries='libpq-dev'" in refusal(client_libraries="libpq-dev")
@@ -251,11 +251,11 @@ def test_the_commands_of_a_drill_are_kept_without_the_password():
     assert found["start_command"] == "redis-cli -a ******** ping"
 
 
-def test_a_required_option_is_asked_for():
+def test_missing_required_option_is_refused_with_usage_hint():
     assert "drain_hosts is required: give it with -e drain_hosts=" in refusal("drain", drain_hosts=None)
 
 
-def test_only_a_master_name_for_this_run_limits_a_drain():
+def test_drain_is_limited_by_master_name_from_extra_vars_or_play_but_not_inventory():
     def masters(extra, inventory, play=None):
         variables = Plain({"drain_hosts": "a", **extra}, inventory, play)
         return admit(variables, Asked("drain", "drain")).roles["options"]["master_names"]
@@ -266,7 +266,7 @@ def test_only_a_master_name_for_this_run_limits_a_drain():
     assert "name different masters" in refusal("drain", drain_hosts="a", master_name="m", drain_master_names="n")
 
 
-def test_a_guard_whose_template_yields_null_gets_a_warning_and_a_literal_null_gets_none():
+def test_safety_option_warns_on_template_yielding_null_but_not_on_literal_null():
     (warning,) = admitted(inventory={"failover_expected_master": NULL}).warnings
     assert warning.startswith("The template of failover_expected_master yields null")
     (warning,) = admitted(inventory={"failover_avoid": ["a", NULL]}).warnings
@@ -274,13 +274,13 @@ def test_a_guard_whose_template_yields_null_gets_a_warning_and_a_literal_null_ge
     assert admitted(inventory={"failover_avoid": None, "failover_target": NULL}, target="a:1").warnings == ()
 
 
-def test_a_number_where_text_belongs_gets_a_warning_that_shows_no_secret():
+def test_number_given_for_string_option_warns_without_revealing_password():
     password, title = admitted(report_title=5349, redis_password=4711, not_after=600, min_sentinels=2).warnings
     assert title.startswith("report_title should be text, but Ansible has read it as a number, 5349.")
     assert password.startswith("redis_password should be text, but Ansible has read it as a number. ")
 
 
-def test_the_connection_has_what_is_set_and_in_a_playbook_the_switches_of_the_controller():
+def test_connection_uses_unprefixed_names_and_controller_tls_env_only_in_playbooks():
     variables = Plain({"sentinels": "a"}, {"redis_ha_sentinels": "b", "redis_ha_redis_password": 4711})
     assert Resolver(variables).connection({"REDIS_TLS": "yes"}) == {"sentinels": "b", "redis_password": "4711"}
     assert Resolver(variables, "failover").connection({"REDIS_TLS": "yes"}) == {
@@ -296,13 +296,13 @@ def test_the_connection_has_what_is_set_and_in_a_playbook_the_switches_of_the_co
     assert Resolver(everyone, "rolling_maintenance").connection({})["sentinels"] == ["a", "b"]
 
 
-def test_unchecked_certificates_of_the_inventory_get_a_warning():
+def test_validate_certs_false_warns_only_if_set_in_inventory():
     (warning,) = admitted(inventory={"validate_certs": False}).warnings
     assert warning.startswith("Certificates are not checked")
     assert admitted(inventory={"validate_certs": True}).warnings == admitted(validate_certs=False).warnings == ()
 
 
-def test_one_line_says_what_was_understood():
+def test_effective_options_are_summarized_in_one_line():
     defaults = options(master_name="mymaster")
     assert (
         understood(defaults, defaults) == "Options for mymaster: target not set; avoid not set; expected_master not set"
@@ -319,7 +319,7 @@ def test_one_line_says_what_was_understood():
     assert understood(drain, options("drain", drain_hosts="a")) == "Options for the drain: hosts b, a; targets m=c:1"
 
 
-def test_only_the_playbook_recover_minds_the_name_nodes():
+def test_nodes_variable_is_used_by_recover_and_ignored_by_failover():
     assert options("recover", nodes="redis")["nodes"] == ["redis"]
     assert admitted(master_name="cache", nodes="a,b", notes="by hand").warnings == ()
 
@@ -327,21 +327,21 @@ def test_only_the_playbook_recover_minds_the_name_nodes():
 @pytest.mark.parametrize(
     ("playbook", "asked"), [("cordon", {"cordon_hosts": "a"}), ("forget", {"forget_servers": "a"})]
 )
-def test_only_an_explicit_name_narrows_a_cordon_or_a_forgetting(playbook, asked):
+def test_cordon_and_forget_ignore_generic_master_name_from_inventory(playbook, asked):
     inventory = {"redis_ha_master_name": "m", "master_name": "m"}
     assert options(playbook, inventory, **asked)["master_name"] == ""
     assert options(playbook, inventory, **asked, master_name="n")["master_name"] == "n"
     assert options(playbook, {**inventory, f"{playbook}_master_name": "o"}, **asked)["master_name"] == "o"
 
 
-def test_an_option_of_cordon_or_forget_without_its_prefix_is_refused_only_there():
+def test_unprefixed_state_and_servers_are_refused_only_by_cordon_and_forget():
     assert "which has cordon_state" in refusal("cordon", cordon_hosts="a", state="absent")
     assert "which has forget_servers" in refusal("forget", servers="a")
     assert not admitted(master_name="m", state="absent", servers="a").warnings
     assert options("forget", forget_servers="a b:1 [::1]:2")["servers"] == ["a", "b:1", "[::1]:2"]
 
 
-def test_a_pasted_command_asks_for_the_variables_that_it_has_withheld():
+def test_run_is_refused_unless_required_variables_are_given_as_extra_vars():
     given = {"redis_ha_required_variables": "env,ticket", "ticket": "1"}
     refused = refusal(inventory={"env": "production"}, **given)
     assert (refused.split()[0], "-e env=" in refused, "-e ticket=" in refused) == ("option_invalid", True, False)
@@ -359,16 +359,16 @@ def test_a_pasted_command_asks_for_the_variables_that_it_has_withheld():
         "drain_host",
     ],
 )
-def test_a_name_of_the_site_does_not_stop_a_failover(name):
+def test_unrelated_variable_with_similar_name_does_not_block_failover(name):
     assert options(inventory={name: "x"}) == options(**{name: "x"}) == options()
 
 
-def test_a_near_miss_counts_for_the_role_that_runs():
+def test_misspelled_variable_of_running_role_is_refused():
     assert refusal("recover", {"recovery_target": "x"}).startswith("name_unknown")
     assert refusal("failover", {"precheck_waiver": "x"}).startswith("name_unknown")
 
 
-def test_a_failback_node_undoes_the_earlier_move_whatever_the_workflow_was_told():
+def test_workflow_failback_targets_previous_master_and_ignores_survey_target():
     answers = {"target": "b:1", "master_name": "m"}
     moved = {"redis_ha_failover": {"master_name": "m", "old_master": "a:1"}}
     found = admitted("move_back", **answers, **moved)
@@ -385,7 +385,7 @@ def test_a_failback_node_undoes_the_earlier_move_whatever_the_workflow_was_told(
         ({"postcheck_marker_ttl": 0, "postcheck_marker": True}, {"postcheck_marker": False}, "from 1 to 3600"),
     ],
 )
-def test_a_value_that_would_fail_after_the_move_is_refused_before_it(given, unused, remedy):
+def test_invalid_report_or_postcheck_option_is_refused_before_switchover(given, unused, remedy):
     said = refusal(master_name="m", **given)
     assert said.startswith(f"option_invalid No server was contacted: {next(iter(given))}=")
     assert remedy in said
@@ -393,5 +393,5 @@ def test_a_value_that_would_fail_after_the_move_is_refused_before_it(given, unus
 
 
 @pytest.mark.parametrize("formats", ["html, markdown", ["markdown"], [], UNDEFINED])
-def test_report_formats_that_may_work_are_admitted(formats):
+def test_valid_empty_or_undefined_report_formats_are_accepted(formats):
     assert options(inventory={"report_formats": formats}, master_name="m")["master_name"] == "m"

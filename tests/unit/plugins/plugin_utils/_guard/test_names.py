@@ -49,14 +49,14 @@ def errors_in(names: frozenset[str]) -> list[tuple[str, str]]:
     return sorted({(typed, name) for name in names for typed in typing_errors(name) if typed not in right})
 
 
-def test_every_typing_error_in_an_option_of_the_playbooks_is_refused_among_the_extra_variables() -> None:
+def test_every_single_typo_of_playbook_option_is_refused_in_extra_vars() -> None:
     cases = errors_in(PLAIN)
     assert len(cases) >= 300
     accepted = untraced(lambda: [typed for typed, _name in cases if not examine([], {typed}, KNOWN).refused])
     assert not accepted
 
 
-def test_every_typing_error_in_a_variable_of_the_roles_is_refused_wherever_it_stands() -> None:
+def test_typos_of_role_variables_are_refused_even_outside_extra_vars() -> None:
     cases = errors_in(ROLE_NAMES)
     assert len(cases) >= 300
     known = Known(ROLE_NAMES)
@@ -64,7 +64,7 @@ def test_every_typing_error_in_a_variable_of_the_roles_is_refused_wherever_it_st
     assert not accepted
 
 
-def test_the_name_that_was_meant_is_named() -> None:
+def test_typo_error_suggests_intended_variable_name() -> None:
     for typed, meant in (
         ("avoidd", "avoid"),
         ("tagret", "target"),
@@ -88,39 +88,39 @@ def test_the_name_that_was_meant_is_named() -> None:
         *("redis_ha_failover", "redis_ha_precheck", "redis_ha_status"),
     ],
 )
-def test_what_is_somebody_elses_or_handed_on_is_left_alone(name: str) -> None:
+def test_unrelated_variables_and_workflow_artifacts_are_accepted_without_warning(name: str) -> None:
     found = examine({name}, {name}, KNOWN)
     assert not found.refused
     assert not found.warnings
 
 
 @pytest.mark.parametrize("name", sorted(ROLE_NAMES | PLAIN))
-def test_every_right_name_is_accepted(name: str) -> None:
+def test_every_valid_variable_name_is_accepted(name: str) -> None:
     assert not examine({name}, {name}, KNOWN).refused
 
 
-def test_a_misspelt_plain_name_that_is_not_given_for_the_run_is_only_a_warning() -> None:
+def test_typo_of_unprefixed_option_outside_extra_vars_only_warns() -> None:
     found = examine({"tagret"}, [], KNOWN)
     assert not found.refused
     assert found.warnings == ("The variable tagret is not used. If target is meant, correct it.",)
     assert examine({"tagret"}, {"tagret"}, Known(ROLE_NAMES)) == examine([], [], KNOWN), "a play of somebody else"
 
 
-def test_options_that_a_role_would_not_use_are_named_with_the_variables_that_it_uses() -> None:
+def test_ignored_module_defaults_error_names_role_variables_to_set() -> None:
     said = refusal_of_module_defaults({"tls", "sentinels"})
     assert "module_defaults of the play set sentinels, tls, which" in said
     assert said.endswith("Set redis_ha_sentinels, redis_ha_tls, too.")
 
 
 @pytest.mark.parametrize("name", ["report_recipient", "failover_of_the_database", "drain_pipe", "redis_ha_enabled"])
-def test_variables_of_others_that_begin_like_ours_get_a_warning_at_most(name: str) -> None:
+def test_unrelated_variable_with_role_prefix_only_warns(name: str) -> None:
     for extra in ((), (name,)):
         found = examine({name}, extra, Known(ROLE_NAMES))
         assert not found.refused
         assert found.warnings[0].startswith(f"The variable {name} is not used. If it belongs to something else, put")
 
 
-def test_a_declared_name_is_left_alone() -> None:
+def test_variable_declared_as_unrelated_is_not_refused_as_typo() -> None:
     others = Known(ROLE_NAMES, PLAIN, frozenset({"failover_timeout_ms", "targets"}))
     assert not examine({"failover_timeout_ms"}, {"targets"}, others).refused
     assert examine({"failover_timeout_ms"}, {"targets"}, KNOWN).refused == (
@@ -130,13 +130,13 @@ def test_a_declared_name_is_left_alone() -> None:
 
 
 @pytest.mark.parametrize("name", [*sorted(ROLE_RESULTS), "__failover_ask", "__report_time", "__precheck_waivers"])
-def test_what_the_roles_leave_cannot_be_given_and_is_no_error_where_they_have_left_it(name: str) -> None:
+def test_role_result_variable_is_refused_only_as_extra_var(name: str) -> None:
     assert examine([], {name}, KNOWN).refused == (f"{name} is a result of the roles and cannot be set",)
     assert not examine({name}, [], KNOWN).refused
 
 
 @pytest.mark.parametrize(("name", "meant"), sorted(RESERVED_BY_ANSIBLE.items()))
-def test_words_that_ansible_keeps_are_refused_for_they_would_be_ignored(name: str, meant: str) -> None:
+def test_ansible_reserved_name_as_extra_var_is_refused_with_alternative(name: str, meant: str) -> None:
     assert examine([], {name}, KNOWN).refused == (f"{name} is reserved by Ansible; use {meant}",)
     assert not examine({name}, [], KNOWN).refused
 
@@ -155,16 +155,16 @@ def test_words_that_ansible_keeps_are_refused_for_they_would_be_ignored(name: st
         ("ab", "ba", True),
     ],
 )
-def test_one_typo_whichever_of_the_two_is_the_wrong_one(typed: str, meant: str, expected: bool) -> None:
+def test_single_typo_detection_is_symmetric(typed: str, meant: str, expected: bool) -> None:
     assert {is_one_typo(*pair) for pair in itertools.permutations((typed, meant))} == {expected}
 
 
-def test_nothing_is_near_where_nothing_is() -> None:
+def test_no_name_is_suggested_without_close_match() -> None:
     assert nearest("veto", PLAIN) == ""
     assert nearest("tagret", []) == ""
 
 
-def test_waivers_that_no_check_has_are_refused() -> None:
+def test_waiver_of_unknown_check_is_refused() -> None:
     assert unknown_waivers(["known_replicas", "no_tilt"]) == ()
     assert unknown_waivers(["known_replica"]) == (
         "the waiver known_replica is not the name of a check; did you mean known_replicas?",
@@ -178,10 +178,10 @@ def test_waivers_that_no_check_has_are_refused() -> None:
     ("value", "expected"),
     [(["a", " b "], ("a", "b")), ("a, b,,", ("a", "b")), ("", ()), (None, ()), ([], ()), (["", "a"], ("a",))],
 )
-def test_a_list_may_be_a_text(value: object, expected: tuple[str, ...]) -> None:
+def test_list_option_accepts_comma_separated_string(value: object, expected: tuple[str, ...]) -> None:
     assert listed(value) == expected
 
 
-def test_the_refusal_says_that_nothing_was_asked_and_what_to_do() -> None:
+def test_unknown_variable_error_says_no_server_was_contacted() -> None:
     said = refusal(["avoidd is unknown; did you mean avoid?"])
     assert said.startswith("No server was contacted: avoidd is unknown; did you mean avoid? If a name belongs to")

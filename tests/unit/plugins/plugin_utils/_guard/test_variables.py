@@ -38,7 +38,7 @@ def variables(monkeypatch, inventory, play, extra, error=None):
     return Variables(SimpleNamespace(template=template), given), manager
 
 
-def test_the_inventory_is_found_behind_a_blank_answer_a_null_and_the_playbook(monkeypatch):
+def test_inventory_value_is_used_when_shadowed_by_blank_null_or_playbook_placeholder(monkeypatch):
     inventory = {"sentinels": "a", "failover_avoid": "b", "failover_target": "c", "failover_prefer": "hidden"}
     play = {"failover_avoid": stand_in("failover_avoid"), "failover_target": None, "failover_prefer": "d"}
     extra = {"sentinels": "", "of_others": "", "redis_ha_playbook": "failover"}
@@ -62,7 +62,7 @@ def test_the_inventory_is_found_behind_a_blank_answer_a_null_and_the_playbook(mo
         ("redis_password", AnsibleError("in {{ 'secret' | y }}"), "cannot be evaluated"),
     ],
 )
-def test_the_error_has_the_variable_and_the_cause_and_no_secret(monkeypatch, name, error, ending):
+def test_template_error_names_variable_and_cause_without_leaking_secret(monkeypatch, name, error, ending):
     found, _manager = variables(monkeypatch, {name: "{{ x }}"}, {}, {}, error)
     with pytest.raises(OptionError, match=f"^{name} is set, but ") as raised:
         found.value(name)

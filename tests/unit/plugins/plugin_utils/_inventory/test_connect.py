@@ -33,7 +33,7 @@ def refusal(**values: Any) -> str:
     return str(caught.value)
 
 
-def test_what_is_not_given_comes_from_the_environment_or_is_the_default(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unset_connection_options_fall_back_to_environment_or_default(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("REDIS_PASSWORD", "hidden")
     with open_connection_pool({"sentinels": ["192.0.2.11"], "redis_username": "ops", "redis_password": None}) as pool:
         assert pool.options.sentinels == (Address("192.0.2.11", 26379),)
@@ -41,7 +41,7 @@ def test_what_is_not_given_comes_from_the_environment_or_is_the_default(monkeypa
         assert pool.options.connect_timeout_s == 3.0
 
 
-def test_it_is_closed_at_the_end_whatever_happens(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_connection_pool_is_closed_on_success_and_on_exception(monkeypatch: pytest.MonkeyPatch) -> None:
     closed: list[ConnectionPool] = []
 
     def close(pool: ConnectionPool) -> None:
@@ -55,7 +55,7 @@ def test_it_is_closed_at_the_end_whatever_happens(monkeypatch: pytest.MonkeyPatc
     assert closed == [pool, other]
 
 
-def test_a_wrong_name_is_refused_with_the_right_ones() -> None:
+def test_unknown_connection_option_is_refused_with_list_of_valid_options() -> None:
     said = refusal(sentinel=["192.0.2.11"])
     assert said.startswith("There is no option sentinel. Those of the connection are sentinels, ")
     assert "renamed_commands" in said
@@ -71,11 +71,11 @@ def test_a_wrong_name_is_refused_with_the_right_ones() -> None:
     ],
     ids=["type", "without its key", "range", "address"],
 )
-def test_an_option_that_cannot_be_used_is_named(values: dict[str, Any], said: str) -> None:
+def test_invalid_connection_option_is_named_in_error(values: dict[str, Any], said: str) -> None:
     assert said in refusal(**values)
 
 
-def test_a_certificate_that_cannot_be_used_is_named(tmp_path: Path) -> None:
+def test_missing_ca_certs_file_is_named_in_error(tmp_path: Path) -> None:
     assert str(tmp_path / "ca.pem") in refusal(tls=True, ca_certs=str(tmp_path / "ca.pem"))
 
 
@@ -91,14 +91,14 @@ def test_a_certificate_that_cannot_be_used_is_named(tmp_path: Path) -> None:
     ],
     ids=["connection", "answer", "deployment"],
 )
-def test_what_goes_wrong_meanwhile_is_an_error_of_ansible(error: Exception, said: str) -> None:
+def test_connection_and_server_errors_become_ansible_error_without_chained_cause(error: Exception, said: str) -> None:
     with pytest.raises(AnsibleError) as caught, open_connection_pool({}):
         raise error
     assert said in str(caught.value)
     assert caught.value.__cause__ is None, "Ansible would print the cause, which is not masked"
 
 
-def test_without_redis_py_it_says_what_to_install_and_where(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_redis_py_fails_with_install_advice_for_controller(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_access, "REDIS_IMPORT_ERROR", "Traceback: No module named 'redis'")
     assert (
         refusal()
@@ -106,6 +106,6 @@ def test_without_redis_py_it_says_what_to_install_and_where(monkeypatch: pytest.
     )
 
 
-def test_a_redis_py_that_is_too_old_is_named_with_its_version(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_outdated_redis_py_fails_with_installed_and_required_version(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_access, "redis_py_version", lambda: (3, 4, 1))
     assert refusal().startswith(f"redis-py 3.4.1 is too old. Install redis-py {redis_py_to_install()} or later")

@@ -95,7 +95,7 @@ def test_one_host_for_each_machine_with_groups_by_role() -> None:
     )
 
 
-def test_variables_of_a_host_with_one_node() -> None:
+def test_single_node_host_gets_role_port_version_and_lag_variables() -> None:
     behind = replica_node(R, link={"applied_offset": 900})
     variables = dict(hosts(rows({NAME: healthy(nodes=[master_node(), behind, replica_node(S)])}))[R.host].variables)
     assert variables.keys() - {"ansible_host"} == INVENTORY_VARIABLES
@@ -131,7 +131,7 @@ def test_variables_of_a_host_with_one_node() -> None:
     }
 
 
-def test_a_machine_with_nodes_of_several_masters() -> None:
+def test_host_with_nodes_of_several_masters_lists_roles_per_master() -> None:
     found = hosts(rows({"alpha": healthy(), "beta": moved_by(1, "beta")}))
     variables = found[OM.host].variables
     assert (variables["redis_ha_master_of"], variables["redis_ha_replica_of"]) == (["alpha"], ["beta"])
@@ -146,7 +146,7 @@ def test_a_machine_with_nodes_of_several_masters() -> None:
     assert [server["role"] for server in variables["redis_ha_servers"]].count("sentinel") == 1
 
 
-def test_a_host_for_each_server() -> None:
+def test_host_for_server_creates_one_inventory_host_per_server_process() -> None:
     found = hosts(rows({"alpha": healthy(), "beta": moved_by(1, "beta")}), SERVER)
     assert found.keys() == {
         f"{address.host}_{address.port}"
@@ -161,13 +161,13 @@ def test_a_host_for_each_server() -> None:
     )
 
 
-def test_the_sentinels_say_who_is_master_whatever_a_node_says() -> None:
+def test_inventory_role_follows_sentinels_when_node_reports_different_role() -> None:
     returned = master_node(R)
     (node,) = (row for row in rows({NAME: healthy(nodes=[master_node(), returned])}) if row["address"] == str(R))
     assert (node["role"], node["role_reported"]) == ("replica", "master")
 
 
-def test_most_of_those_that_answer_are_enough() -> None:
+def test_majority_of_reachable_sentinels_determines_master() -> None:
     dead = SentinelView(L2, error="Connection refused", error_code="unreachable")
     found = rows({NAME: healthy(sentinels=[views()[0], dead])})
     assert [row["address"] for row in found if row["role"] == "master"] == [str(OM)]
@@ -175,7 +175,7 @@ def test_most_of_those_that_answer_are_enough() -> None:
     assert (gone["role"], gone["error"], gone["master_names"]) == ("sentinel", "Connection refused", [NAME])
 
 
-def test_without_agreement_nobody_is_master_or_replica_and_a_warning_says_why() -> None:
+def test_sentinel_disagreement_leaves_master_and_replica_groups_empty_and_warns() -> None:
     split = healthy(sentinels=[views()[0], replace(views()[1], current=R)])
     found = hosts(rows({NAME: split}))
     assert all(not {"redis_masters", "redis_replicas"} & set(host.groups) for host in found.values())
@@ -186,7 +186,7 @@ def test_without_agreement_nobody_is_master_or_replica_and_a_warning_says_why() 
     assert warning.endswith("None of its nodes is in redis_masters.")
 
 
-def test_who_cannot_be_asked_is_there_and_warned_of_in_one_line() -> None:
+def test_unreachable_nodes_stay_in_inventory_with_single_warning() -> None:
     gone = [NodeView(address, error="Connection refused", error_code="unreachable") for address in (R, S)]
     shown = healthy(nodes=[master_node(), *gone])
     variables = hosts(rows({NAME: shown}))[R.host].variables
@@ -198,17 +198,17 @@ def test_who_cannot_be_asked_is_there_and_warned_of_in_one_line() -> None:
     assert warnings({NAME: shown}) == [f"2 of 3 nodes cannot be queried. {R}: Connection refused."]
 
 
-def test_a_healthy_deployment_is_worth_no_warning() -> None:
+def test_healthy_deployment_produces_no_warning() -> None:
     assert warnings({NAME: healthy()}) == []
 
 
-def test_a_sentinel_that_answers_and_does_not_know_the_master_has_no_part_in_it() -> None:
+def test_sentinel_is_not_assigned_to_unmonitored_master() -> None:
     stranger = replace(views()[2], master=None, current=None)
     (row,) = (row for row in rows({NAME: healthy(sentinels=[*views()[:2], stranger])}) if row["address"] == str(L2))
     assert row["master_names"] == []
 
 
-def test_a_name_is_a_better_host_name_than_an_address() -> None:
+def test_inventory_hostname_prefers_dns_name_over_ip_address() -> None:
     named = Address("db-1", L0.port)
     found = hosts(
         rows(
@@ -225,7 +225,7 @@ def test_a_name_is_a_better_host_name_than_an_address() -> None:
     assert {server["address"] for server in found["db-1"].variables["redis_ha_servers"]} == {str(OM), str(named)}
 
 
-def test_an_address_map_says_where_a_host_is_reached() -> None:
+def test_address_map_determines_ansible_host() -> None:
     options = ConnectionOptions(
         (L0,), address_map={OM.host: "192.0.2.1", str(R): "192.0.2.2:16379", str(L1): "192.0.2.2:36379"}
     )
@@ -243,7 +243,7 @@ def test_an_address_map_says_where_a_host_is_reached() -> None:
     }
 
 
-def test_containers_behind_one_address_are_hosts_of_their_own() -> None:
+def test_containers_mapped_to_one_address_stay_separate_hosts() -> None:
     options = ConnectionOptions((L0,), address_map=dict.fromkeys((OM.host, R.host, S.host), "127.0.0.1"))
     everything = {address: Address("127.0.0.1", address.port) for address in (OM, R, S, L0, L1, L2)}
     assert hosts(rows({NAME: healthy(identities=everything)}, options=options)).keys() == {OM.host, R.host, S.host}
@@ -261,7 +261,7 @@ def test_several_deployments_have_groups_of_their_own() -> None:
     assert host.variables["redis_ha_deployments"] == ["search", "shop"]
 
 
-def test_inner_networks_that_use_the_same_addresses_do_not_become_one_host() -> None:
+def test_same_private_ip_in_two_deployments_gives_separate_hosts() -> None:
     found: list[ServerRow] = []
     for deployment, outer in (("one", "192.0.2.1"), ("two", "198.51.100.1")):
         options = ConnectionOptions((L0,), address_map={OM.host: outer})
@@ -278,12 +278,12 @@ def test_inner_networks_that_use_the_same_addresses_do_not_become_one_host() -> 
 
 
 @pytest.mark.parametrize("names", [("a-b", "a_b"), ("x", "master_of_x"), ("masters", "x")])
-def test_one_group_is_for_one_thing(names: tuple[str, str]) -> None:
+def test_colliding_group_names_raise_error(names: tuple[str, str]) -> None:
     with pytest.raises(GroupNameTakenError, match="The group redis_"):
         hosts(rows({name: moved_by(offset, name) for offset, name in enumerate(names)}))
 
 
-def test_a_prefix_of_ones_own() -> None:
+def test_custom_group_prefix_applies_only_to_per_master_groups() -> None:
     groups = {group for host in hosts(rows({"masters": healthy()}), prefix="ha-").values() for group in host.groups}
     assert groups == {
         "redis_masters", "redis_replicas", "redis_sentinels",
@@ -291,7 +291,7 @@ def test_a_prefix_of_ones_own() -> None:
     }  # fmt: skip
 
 
-def test_a_node_of_another_deployment_is_left_out_and_said() -> None:
+def test_node_of_another_deployment_is_omitted_with_warning() -> None:
     stranger = Address("10.0.0.66", 6379)
     apart = master_node(stranger, link={"replid": "f" * 40}, run_id="f" * 40, info={"loading": "0", "db0": "keys=1"})
     shown = healthy(nodes=[master_node(), replica_node(R), replica_node(S), apart])
@@ -301,7 +301,7 @@ def test_a_node_of_another_deployment_is_left_out_and_said() -> None:
     ]
 
 
-def test_a_sentinel_that_was_asked_at_another_address_is_on_the_machine_that_the_others_know() -> None:
+def test_sentinel_queried_via_loopback_is_assigned_to_host_known_to_peers() -> None:
     here = Address("127.0.0.1", L0.port)
     peers = (peer_entry(L0, run_id="a" * 40),)
     asked = [sentinel_view(here, run_id="a" * 40), sentinel_view(L1, peers=peers), sentinel_view(L2, peers=peers)]
@@ -312,7 +312,7 @@ def test_a_sentinel_that_was_asked_at_another_address_is_on_the_machine_that_the
 
 
 @pytest.mark.parametrize("host_for", [MACHINE, SERVER])
-def test_no_server_can_put_a_template_into_the_name_of_a_host(host_for: str) -> None:
+def test_jinja_syntax_in_announced_host_name_is_sanitized(host_for: str) -> None:
     announced = dict.fromkeys(("host", "reached_host"), "x{{7*7}}")
     rows = [{**row, **announced} for row in server_rows("", {NAME: healthy()}, REACHED)]
     names = [host.name for host in inventory_of(rows, host_for, "redis_").hosts]

@@ -67,24 +67,26 @@ def vote(*views: SentinelView) -> Agreement:
         "nobody",
     ],
 )
-def test_a_majority_of_all_that_are_known(views: list[SentinelView], master: Address | None) -> None:
+def test_master_needs_majority_of_its_sentinels_including_unreachable_sentinels(
+    views: list[SentinelView], master: Address | None
+) -> None:
     assert vote(*views).master == master
 
 
-def test_the_reason_says_what_each_of_them_said() -> None:
+def test_no_majority_message_lists_reply_of_each_sentinel() -> None:
     assert vote(naming(L0, OM), naming(L1, R), dead(L2)).reason == (
         f"No majority of the Sentinels reports one master of {NAME}: at most 1 of 3 name the same, 2 are needed. "
         f"Sentinel {L0}: {OM}; Sentinel {L1}: {R}; Sentinel {L2}: Connection refused."
     )
 
 
-def test_the_reason_where_nobody_knows_the_master() -> None:
+def test_message_says_when_no_sentinel_knows_master_name() -> None:
     assert vote(ignorant(L0), dead(L1)).reason == (
         f"No Sentinel knows a master called {NAME}. Sentinel {L0}: no such master; Sentinel {L1}: Connection refused."
     )
 
 
-def test_the_reason_where_nobody_answers() -> None:
+def test_message_says_when_all_sentinels_are_unreachable() -> None:
     assert vote(dead(L0), dead(L1)).reason == (
         f"No Sentinel can be asked for the master of {NAME}. Sentinel {L0}: Connection refused; Sentinel {L1}: Connection refused."
     )

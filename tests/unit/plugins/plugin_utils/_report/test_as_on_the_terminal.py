@@ -14,7 +14,7 @@ MOVED = {"outcome": "switched", "old_master": {"host": "a", "port": 1}, "new_mas
 MADE_AT = "2026-10-05T03:12:45Z"
 
 
-def test_checks_are_counted_and_named_as_on_the_terminal() -> None:
+def test_report_and_terminal_show_same_check_count_and_names() -> None:
     checks = [{"name": it, "status": "ok", "detail": "", "remedy": ""} for it in ("replica", "replica", "no_tilt")]
     page = report(MOVED, {"checks": checks}, {}, made_at=MADE_AT)["html"]
     assert "2 checks: replica, no_tilt" in check_lines(checks)[0]
@@ -22,12 +22,12 @@ def test_checks_are_counted_and_named_as_on_the_terminal() -> None:
 
 
 @pytest.mark.parametrize("failure", ["", "the tasks afterwards have failed"])
-def test_the_sentence_of_a_good_move_changes_nothing(failure: str) -> None:
+def test_msg_field_of_successful_switchover_does_not_affect_report(failure: str) -> None:
     without, told = (report(it, {}, {}, made_at=MADE_AT, failure=failure) for it in (MOVED, {**MOVED, "msg": "Moved."}))
     assert told == without
 
 
-def test_no_label_of_the_axis_sticks_out() -> None:
+def test_time_axis_labels_do_not_overflow_right_edge() -> None:
     for end_ms in range(100, 130_000, 137):
         ticks = _ticks(0.0, end_ms, 0.0, 336.0, 0.0)
         assert all(tick.label_x + len(tick.label) * CHARACTER_PX / 2 <= 336.001 for tick in ticks)

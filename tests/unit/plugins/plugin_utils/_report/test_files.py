@@ -27,18 +27,18 @@ MADE_AT = datetime(2026, 11, 27, 3, 15, 9, tzinfo=UTC)
         ("x" * 500, "orders", "x" * LONGEST_NAME),
     ],
 )
-def test_a_name_stays_in_its_folder(wanted: str, master_name: str, name: str) -> None:
+def test_report_file_name_is_sanitized_and_cannot_escape_directory(wanted: str, master_name: str, name: str) -> None:
     assert file_name(wanted, master_name, MADE_AT) == name
 
 
-def test_each_format_is_a_file_of_its_own_that_everybody_may_read(tmp_path: Path) -> None:
+def test_each_report_format_is_written_to_world_readable_file(tmp_path: Path) -> None:
     files = write(tmp_path / "made" / "here", "run", {"html": "<p>ä</p>", "markdown": "ä"})
     assert files == {"html": str(tmp_path / "made/here/run.html"), "markdown": str(tmp_path / "made/here/run.md")}
     assert Path(files["html"]).read_text(encoding="utf-8") == "<p>ä</p>"
     assert {oct(path.stat().st_mode & 0o777) for path in (tmp_path / "made" / "here").iterdir()} == {"0o644"}
 
 
-def test_another_report_may_make_the_folder_at_the_same_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_report_write_tolerates_concurrent_directory_creation(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     is_dir = Path.is_dir
 
     def made_just_after(path: Path) -> bool:
@@ -50,7 +50,7 @@ def test_another_report_may_make_the_folder_at_the_same_time(tmp_path: Path, mon
     assert Path(write(tmp_path / "made", "run", {"html": "text"})["html"]).read_text() == "text"
 
 
-def test_a_file_that_was_there_is_replaced_as_a_whole(tmp_path: Path) -> None:
+def test_existing_report_file_is_replaced_atomically(tmp_path: Path) -> None:
     write(tmp_path, "run", {"html": "first"})
     with (tmp_path / "run.html").open() as begun:
         write(tmp_path, "run", {"html": "second"})
@@ -58,7 +58,7 @@ def test_a_file_that_was_there_is_replaced_as_a_whole(tmp_path: Path) -> None:
     assert [path.read_text() for path in tmp_path.iterdir()] == ["second"]
 
 
-def test_where_it_cannot_be_written_nothing_is_left(tmp_path: Path) -> None:
+def test_failed_report_write_leaves_no_temporary_file(tmp_path: Path) -> None:
     (tmp_path / "run.html").mkdir()
     with pytest.raises(OSError, match="directory"):
         write(tmp_path, "run", {"html": "text"})

@@ -52,7 +52,7 @@ def row(**changes: Any) -> dict[str, Any]:
     }
 
 
-def test_a_failover_a_drain_and_a_check_hand_on_rows_of_one_form() -> None:
+def test_failover_drain_and_precheck_export_same_fleet_row_format() -> None:
     files = {"markdown": "/srv/a.md", "html": "/srv/a.html"}
     assert told(failover=switched(), report_files=files) == {
         "deployment": "shop",
@@ -75,7 +75,7 @@ def test_a_failover_a_drain_and_a_check_hand_on_rows_of_one_form() -> None:
     assert told(role="precheck", precheck=health)["masters"][0]["outcome"] == "fit"
 
 
-def test_a_check_that_was_waived_is_no_reason_why_a_master_is_not_fit() -> None:
+def test_fleet_row_omits_waived_checks_from_failure_reason() -> None:
     checks = [
         {"name": name, "status": "critical", "detail": "none", "remedy": f"Fix {name}."}
         for name in ("modules", "quorum")
@@ -85,18 +85,18 @@ def test_a_check_that_was_waived_is_no_reason_why_a_master_is_not_fit() -> None:
 
 
 @pytest.mark.parametrize("role", ["failover", "drain", "precheck"])
-def test_a_role_that_failed_before_it_asked_has_a_failure_and_no_row(role: str) -> None:
+def test_role_failing_without_result_exports_failure_and_no_master_rows(role: str) -> None:
     found = told(role=role, failure="no Sentinel answers")
     assert (found["failure"], found["masters"]) == ("no Sentinel answers", [])
 
 
-def test_what_servers_wrote_is_no_template_in_the_next_job() -> None:
+def test_exported_messages_contain_no_jinja_delimiters() -> None:
     found = told(failover={**REFUSED, "msg": "said {{ lookup('pipe', 'id') }} {% x %} {# y #}"}, failure="{{ x }}")
     assert not re.search(r"\{[{%#]", str(found["masters"][0]["msg"]) + found["failure"])
 
 
 @pytest.mark.parametrize("names", [("mail-1", "mail_1"), ("shop.example", "shop_example"), ("müll", "m_ll")])
-def test_each_hands_on_under_a_name_of_its_own_that_a_variable_may_have(names: tuple[str, str]) -> None:
+def test_deployment_artifact_names_are_distinct_valid_variable_names(names: tuple[str, str]) -> None:
     found = {artifact_name(name) for name in names}
     assert len(found) == 2
     assert all(re.fullmatch(r"redis_ha_fleet_of_\w+", name, re.ASCII) for name in found)
@@ -152,7 +152,7 @@ SAID: dict[str, tuple[list[dict[str, Any]], list[str], str, str]] = {
 
 
 @pytest.mark.parametrize("case", SAID)
-def test_what_is_said_of_all(case: str) -> None:
+def test_fleet_headline_summarizes_outcomes_data_loss_and_longest_write_pause(case: str) -> None:
     entries, expected, tone, headline = SAID[case]
     summary = summarize(read(entries, expected))
     assert (summary.tone, summary.headline) == (tone, headline)
@@ -161,7 +161,7 @@ def test_what_is_said_of_all(case: str) -> None:
     assert headline.partition(".")[0] in made["html"]
 
 
-def test_each_master_and_each_failure_has_its_line() -> None:
+def test_fleet_summary_has_one_line_per_master_or_failed_deployment() -> None:
     entries = [
         told(failover=switched()),
         told("mail", failover=REFUSED, failure="refused"),
@@ -177,7 +177,7 @@ def test_each_master_and_each_failure_has_its_line() -> None:
     ]
 
 
-def test_the_pages_have_a_row_for_each_a_link_to_its_report_and_escape_what_they_show() -> None:
+def test_fleet_report_lists_deployments_with_report_links_and_escaped_text() -> None:
     entries = [
         told("<b>shop", failover=switched(), report_files={"html": "/srv/reports/a b.html"}),
         told("mail", failover=REFUSED, failure="refused"),
@@ -195,7 +195,7 @@ def test_the_pages_have_a_row_for_each_a_link_to_its_report_and_escape_what_they
     assert "| mail | mymaster | refused |" in made["markdown"]
 
 
-def test_what_is_no_entry_is_left_out() -> None:
+def test_malformed_fleet_entries_are_skipped_or_defaulted() -> None:
     assert read([None, "x", {}, {"deployment": ""}]) == []
     (found,) = read([{"deployment": "shop", "masters": [{"name": 7, "write_gap_ms": "x"}, None], "failure": ["x"]}])
     assert (found.failure, found.masters[0].outcome, found.masters[0].write_gap_ms) == ("", "unknown", None)

@@ -40,7 +40,7 @@ def states(traced: Trace, address: Address) -> list[str]:
 
 
 @pytest.mark.parametrize("promotion", ["program", "sentinel"])
-def test_a_move_shows_who_was_what_and_when_writes_stood_still(promotion: str) -> None:
+def test_switchover_report_shows_role_changes_and_write_pause(promotion: str) -> None:
     world = World(1)
     told, traced = reported(world, promotion=promotion)
     assert states(traced, OM)[0] == MASTER
@@ -54,7 +54,7 @@ def test_a_move_shows_who_was_what_and_when_writes_stood_still(promotion: str) -
     assert sequence_diagram(told, traced).messages
 
 
-def test_a_failover_that_is_rolled_back_ends_with_the_old_master() -> None:
+def test_report_of_rolled_back_failover_shows_aborted_without_promotion() -> None:
     world = World(1)
     world.faults.append(Fault("refuse", f"SENTINEL FAILOVER {NAME}", times=9, error="NOGOODSLAVE none"))
     told, traced = reported(world)
@@ -65,7 +65,7 @@ def test_a_failover_that_is_rolled_back_ends_with_the_old_master() -> None:
     assert told.outcome == "aborted"
 
 
-def test_a_fence_that_is_lifted_ends_the_stop_and_moves_nothing() -> None:
+def test_report_of_catch_up_timeout_shows_ended_write_pause_and_no_switchover() -> None:
     world = World(1)
     world.faults.append(Fault("run", "CLIENT PAUSE 1250", OM, action=lambda: setattr(world.nodes[R], "stuck", True)))
     told, traced = reported(world, catch_up_timeout_s=0.5)
@@ -86,7 +86,7 @@ def rival_begins(world: World) -> None:
 
 
 @pytest.mark.parametrize("disturb", [leader_dies, rival_begins])
-def test_whatever_goes_wrong_the_pages_are_drawn_and_say_the_outcome(disturb: Callable[[World], None]) -> None:
+def test_report_renders_after_leader_sentinel_crash_or_concurrent_failover(disturb: Callable[[World], None]) -> None:
     world = World(1)
     disturb(world)
     told, _traced = reported(world)
@@ -96,7 +96,7 @@ def test_whatever_goes_wrong_the_pages_are_drawn_and_say_the_outcome(disturb: Ca
     assert str(OM) in pages.markdown
 
 
-def test_a_hello_that_no_promotion_followed_is_no_move() -> None:
+def test_announcement_without_promotion_is_not_reported_as_switchover() -> None:
     world = World(1)
     world.faults.append(Fault("refuse", "REPLICAOF NO ONE", R, alone=True, times=9))
     result = run(world, target=R)

@@ -43,17 +43,17 @@ NONSENSE: tuple[Any, ...] = (None, [], {}, "x", 1e400, True)
         (["a"], ""),
     ],
 )
-def test_text_is_one_visible_line(raw: object, shown: str) -> None:
+def test_report_text_is_reduced_to_one_line_of_printable_characters(raw: object, shown: str) -> None:
     assert clean(raw) == shown
 
 
-def test_text_is_not_endless() -> None:
+def test_long_report_text_is_truncated_with_ellipsis() -> None:
     shown = clean("x" * 10_000)
     assert len(shown) == MAX_TEXT_LENGTH
     assert shown.endswith("…")
 
 
-def test_fields_of_a_switch() -> None:
+def test_switchover_result_is_parsed_into_report_fields() -> None:
     run = read_run(SWITCHED, checks(), checks("quorum"))
     assert (run.outcome, run.moved, run.lossless) == ("switched", True, True)
     assert (run.old_master, run.master_after, run.name) == (OLD, NEW, "orders")
@@ -65,20 +65,20 @@ def test_fields_of_a_switch() -> None:
     assert [check.name for check in run.after.problems] == ["quorum"]
 
 
-def test_the_name_of_the_master_is_found() -> None:
+def test_master_name_comes_from_result_unless_given_explicitly() -> None:
     assert read_run(SWITCHED).name == "orders"
     assert read_run(SWITCHED, master_name="payments").name == "payments"
     assert read_run({"outcome": "refused"}).name == ""
 
 
-def test_a_run_that_lost_nothing_but_its_name_of_the_outcome_is_unknown() -> None:
+def test_result_without_valid_outcome_is_parsed_as_unknown_or_not_run() -> None:
     assert read_run({"failed": True, "msg": "MODULE FAILURE"}).outcome == "unknown"
     assert read_run({"outcome": "marvellous"}).outcome == "unknown"
     assert read_run({"skipped": True, "changed": False}).outcome == "not_run"
     assert read_run({}).outcome == "not_run"
 
 
-def test_whether_it_was_moved() -> None:
+def test_moved_flag_is_true_only_for_results_where_master_changed() -> None:
     assert {kind: read_run(result).moved for kind, result in EVERY_KIND.items()} == {
         "switched": True,
         "plain": True,
@@ -98,18 +98,18 @@ def test_whether_it_was_moved() -> None:
     }
 
 
-def test_something_left_to_do_does_not_mean_that_it_was_moved() -> None:
+def test_incomplete_repair_does_not_count_as_switchover() -> None:
     not_put_back = {**INCOMPLETE, "error": "repair_failed", "timeline": []}
     assert not read_run(not_put_back).moved
 
 
-def test_health_that_nobody_asked_and_health_that_failed() -> None:
+def test_skipped_health_check_is_distinguished_from_health_check_error() -> None:
     assert read_run({}, None, {}).before == NOT_CHECKED
     assert read_run({}, {"skipped": True}).before == NOT_CHECKED
     assert read_run({}, {"failed": True, "msg": "no Sentinel answers"}).before.why_unchecked == "no Sentinel answers"
 
 
-def test_a_long_timeline_loses_its_middle_and_says_so() -> None:
+def test_long_timeline_is_truncated_in_middle_with_notice() -> None:
     line = {"at_ms": 0.0, "who": "program", "kind": EntryKind.NOT_SETTLED, "detail": "again"}
     timeline = [{**line, "at_ms": float(number)} for number in range(MAX_ENTRIES + 100)]
     run = read_run({**SWITCHED, "timeline": timeline})
@@ -139,7 +139,7 @@ def replaced(value: Any, path: tuple[Any, ...], new: Any) -> Any:
 
 
 @pytest.mark.parametrize("kind", ["switched", "refused"])
-def test_what_is_missing_or_of_another_type_is_no_error(kind: str) -> None:
+def test_report_renders_despite_null_or_wrongly_typed_result_fields(kind: str) -> None:
     # Every seventh entry of the timeline is enough.
     result = {**EVERY_KIND[kind], "timeline": EVERY_KIND[kind]["timeline"][::7]}
     paths = list(leaves(result))
@@ -159,7 +159,7 @@ def test_what_is_missing_or_of_another_type_is_no_error(kind: str) -> None:
             attempt()
 
 
-def test_no_secret_beside_the_named_fields_is_shown() -> None:
+def test_secrets_in_extra_result_fields_never_appear_in_report() -> None:
     """Whatever a module, a plugin or a later version adds to a result stays out of the report."""
 
     def with_secrets(value: Any) -> Any:
@@ -178,12 +178,12 @@ def test_no_secret_beside_the_named_fields_is_shown() -> None:
     assert SECRET not in pages.html + pages.markdown + pages.headline
 
 
-def test_a_timeline_without_kinds_is_no_timeline() -> None:
+def test_timeline_entries_without_kind_are_dropped() -> None:
     entry = {"at_ms": 1.0, "who": "program", "what": "fence", "detail": "x acknowledges no more writes"}
     assert read_run({**SWITCHED, "timeline": [entry]}).timeline == ()
 
 
-def test_no_word_of_a_detail_is_read() -> None:
+def test_report_summary_does_not_depend_on_wording_of_timeline_details() -> None:
     """If the module used other sentences, the report would differ only in these sentences."""
     other = [{**it, "detail": "z"} if it["who"] == "program" and it["detail"] else it for it in SWITCHED["timeline"]]
     told, silent = (

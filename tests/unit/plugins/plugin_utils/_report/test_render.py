@@ -48,7 +48,7 @@ def pages(result: Result, **more: Any) -> Pages:
 
 
 @pytest.mark.parametrize("kind", EVERY_KIND)
-def test_a_page_says_what_happened_first(kind: str) -> None:
+def test_headline_is_in_html_report_and_at_top_of_markdown_report(kind: str) -> None:
     made = pages(EVERY_KIND[kind])
     seen = Elements(made.html)
     assert made.headline in " ".join(seen.text.split())
@@ -59,7 +59,7 @@ def test_a_page_says_what_happened_first(kind: str) -> None:
 
 
 @pytest.mark.parametrize("kind", EVERY_KIND)
-def test_a_page_needs_nothing_else(kind: str) -> None:
+def test_html_report_has_no_scripts_or_external_resources(kind: str) -> None:
     page = pages(EVERY_KIND[kind]).html
     seen = Elements(page)
     assert not {"script", "iframe", "object", "embed", "img", "form", "base"} & set(seen.tags)
@@ -73,7 +73,7 @@ def test_a_page_needs_nothing_else(kind: str) -> None:
     ]
 
 
-def test_the_policy_allows_this_style_sheet_and_nothing_else() -> None:
+def test_content_security_policy_allows_only_embedded_stylesheet_and_data_images() -> None:
     page = pages(SWITCHED).html
     policy = dict(Elements(page).attributes)
     style = re.findall(r"<style>(.*?)</style>", page, re.DOTALL)
@@ -87,13 +87,13 @@ def test_the_policy_allows_this_style_sheet_and_nothing_else() -> None:
     assert len(style) == 1
 
 
-def test_ids_are_there_once() -> None:
+def test_html_element_ids_are_unique() -> None:
     ids = Counter(value for name, value in Elements(pages(SWITCHED).html).attributes if name == "id")
     assert set(ids.values()) == {1}
 
 
 @pytest.mark.parametrize("kind", ["switched", "incomplete", "planned", "refused", "rolled_back"])
-def test_hostile_text_stays_text_in_html(kind: str) -> None:
+def test_injected_markup_is_escaped_in_html_report(kind: str) -> None:
     result, tame = hostile(EVERY_KIND[kind]), EVERY_KIND[kind]
     bad = hostile(checks(warned=("quorum",)))
     page = render(read_run(result, bad, bad, HOSTILE, HOSTILE), HOSTILE, HOSTILE).html
@@ -106,7 +106,7 @@ def test_hostile_text_stays_text_in_html(kind: str) -> None:
 
 
 @pytest.mark.parametrize("kind", ["switched", "incomplete", "planned", "refused", "rolled_back"])
-def test_hostile_text_stays_text_in_markdown(kind: str) -> None:
+def test_injected_markup_is_escaped_in_markdown_report(kind: str) -> None:
     result, tame = hostile(EVERY_KIND[kind]), EVERY_KIND[kind]
     bad = hostile(checks(warned=("quorum",)))
     page = render(read_run(result, bad, bad, HOSTILE, HOSTILE), HOSTILE, HOSTILE).markdown
@@ -146,11 +146,11 @@ def test_markdown_is_escaped(raw: object, escaped: str) -> None:
 @pytest.mark.parametrize(
     ("raw", "shown"), [("a", "`a`"), ("a`b", "`` a`b ``"), ("``", "``` `` ```"), ("a|b", "`a¦b`"), ("", "")]
 )
-def test_code_is_fenced(raw: str, shown: str) -> None:
+def test_markdown_inline_code_handles_backticks_and_pipes(raw: str, shown: str) -> None:
     assert code(raw) == shown
 
 
-def test_mermaid_sees_no_sign_of_the_data() -> None:
+def test_special_characters_are_escaped_in_mermaid_diagrams() -> None:
     page = render(read_run(hostile(SWITCHED), None, None, HOSTILE)).markdown
     diagrams = re.findall(r"^```mermaid\n(.*?)^```$", page, re.DOTALL | re.MULTILINE)
     assert len(diagrams) == 2
@@ -159,7 +159,7 @@ def test_mermaid_sees_no_sign_of_the_data() -> None:
             assert not set(re.sub(r"#\d+;|<br/>|\[\*\]", "", line)) & set("<&`%@;#'*|[]"), line
 
 
-def test_the_filter() -> None:
+def test_report_filter_returns_headline_html_and_markdown() -> None:
     made = report(SWITCHED, checks(), checks(), title="CHG0031337")
     assert made["master_name"] == "orders"
     assert made["headline"].startswith(f"orders was moved from {OLD} to {NEW}")
@@ -168,19 +168,19 @@ def test_the_filter() -> None:
     assert FilterModule().filters()["report"] is report
 
 
-def test_the_filter_refuses_what_is_no_result() -> None:
+def test_report_filter_rejects_non_dictionary_input() -> None:
     with pytest.raises(AnsibleFilterError, match="is a dictionary, not list"):
         report([])
 
 
-def test_names_of_checks_and_options_have_no_backslash() -> None:
+def test_underscores_in_check_and_option_names_are_not_escaped_in_markdown() -> None:
     page = render(read_run(run("switched", request={"expected_master": OLD}), checks("replica_fit"), None)).markdown
     assert "`replica_fit`" in page
     assert "expected_master" in page
     assert "\\_" not in page
 
 
-def test_when_by_whom_with_what_and_how_to_go_back() -> None:
+def test_report_shows_timestamps_operator_options_and_failback_command() -> None:
     made = render(read_run(SWITCHED, operator="mara", job="4711 Move a master"))
     for shown in (
         "2026-11-27 01:02:03.456 UTC",
@@ -199,7 +199,7 @@ def test_when_by_whom_with_what_and_how_to_go_back() -> None:
     assert f"```shell\n{WAY_BACK}\n```" in made.markdown
 
 
-def test_an_old_result_has_a_report_too() -> None:
+def test_report_renders_result_of_older_release_without_newer_fields() -> None:
     """Fields that later versions added may be missing."""
     added = {
         *("started_at", "fenced_at", "ended_at", "promotion", "promotion_reason", "server_versions", "request"),
@@ -215,19 +215,19 @@ def test_a_full_resynchronization_after_a_loss_is_discarded_history(made: str) -
     assert made.count("its own history was discarded") == 2
 
 
-def test_a_plan_has_no_section_without_content() -> None:
+def test_dry_run_report_has_no_empty_sections() -> None:
     page = pages(PLANNED).html
     assert re.findall(r"<h2>(.*?)</h2>", page) == ["Plan", "Checks before", "Checks after", "About this run"]
 
 
-def test_markdown_tells_the_milliseconds_of_each_step() -> None:
+def test_markdown_report_shows_time_offset_of_each_step() -> None:
     assert (
         "fence 0, catch up +0.8 ms, demote +1.7 ms, trigger +2.9 ms, promote +3.8 ms, announce +7.0 ms, agree +12 ms"
         in Elements(MARKDOWN.render(pages(SWITCHED).markdown)).text
     )
 
 
-def test_both_pages_have_the_table_of_clients_as_text() -> None:
+def test_html_and_markdown_reports_show_client_table_with_escaped_cells() -> None:
     library = "<b>a|b</b>[x](y)"
     clients = [{"host": "10.7.0.1", "user": "app", "library": library, "connections": 3, "reached_new_master": True}]
     made = pages({**SWITCHED, "clients": clients})

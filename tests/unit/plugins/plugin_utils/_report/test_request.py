@@ -33,20 +33,20 @@ def said(names=NO_NAMES, **options):
         ({"expected_master": "a:6379"}, ". The master was expected at a:6379."),
     ],
 )
-def test_only_what_differs_from_the_defaults_is_named(options, rest):
+def test_request_summary_mentions_only_non_default_options(options, rest):
     assert said(**options) == f"You asked to move mymaster{rest}"
 
 
-def test_every_option_with_an_effect_can_be_said():
+def test_request_summary_has_phrase_for_every_effective_failover_option():
     assert set(FAILOVER) - set(PHRASES) == {"master_name", "expected_master", "align"}
 
 
-def test_hosts_have_their_names_from_the_inventory():
+def test_request_summary_adds_inventory_names_to_addresses():
     names = HostNames({"redis-1": ["192.0.2.21"], "redis-2": ["192.0.2.22"]})
     assert said(names, target="192.0.2.22:6379", avoid=["192.0.2.21"]) == (
         "You asked to move mymaster to 192.0.2.22:6379 (redis-2), away from 192.0.2.21 (redis-1)."
     )
 
 
-def test_without_a_request_nothing_is_made_up():
+def test_request_summary_is_empty_without_recorded_options():
     assert not request_sentence(read_run({"outcome": "refused", "request": {}}, master_name="mymaster"), NO_NAMES)

@@ -94,19 +94,19 @@ HEADLINES = {
 
 
 @pytest.mark.parametrize("kind", EVERY_KIND)
-def test_every_kind_has_its_headline(kind: str) -> None:
+def test_every_outcome_has_expected_headline_and_severity(kind: str) -> None:
     said = summary(EVERY_KIND[kind])
     assert (said.tone, said.headline) == HEADLINES[kind]
 
 
-def test_shapes_differ_where_colours_do() -> None:
+def test_success_icon_is_not_used_after_data_loss_or_failed_postcheck() -> None:
     """A reader who does not see colours still sees whether a switch went well."""
     assert summary(SWITCHED).symbol == "switched"
     assert summary(PLAIN).symbol != "switched"
     assert summary(SWITCHED, None, checks("quorum")).symbol != "switched"
 
 
-def test_no_headline_praises_what_the_checks_afterwards_found_wrong() -> None:
+def test_failed_postcheck_turns_success_headline_into_warning() -> None:
     said = summary(SWITCHED, checks(), checks("replica_fit", "quorum"))
     assert said.tone == "attention"
     assert said.headline.endswith("The post-check found 2 problems.")
@@ -120,20 +120,20 @@ def test_a_check_that_was_waived_is_no_problem_and_is_counted_as_waived() -> Non
     assert ("Checks after", "1 waived", "5 of 6 passed") in [(it.label, it.value, it.explanation) for it in said.facts]
 
 
-def test_checks_afterwards_that_could_not_be_made_are_no_good_news() -> None:
+def test_postcheck_that_could_not_run_turns_headline_into_warning() -> None:
     said = summary(SWITCHED, checks(), {"failed": True, "msg": "no Sentinel answers"})
     assert said.tone == "attention"
     assert "could not run" in said.headline
     assert "no Sentinel answers" in said.todos[0].what
 
 
-def test_checks_afterwards_can_be_better_news_than_the_run() -> None:
+def test_passed_postcheck_lowers_severity_of_incomplete_switchover() -> None:
     said = summary(INCOMPLETE, checks(), checks())
     assert (said.tone, said.word) == ("attention", "Incomplete")
     assert said.headline.endswith("The post-check found nothing wrong.")
 
 
-def test_a_loss_is_said_first_and_in_red() -> None:
+def test_possible_data_loss_leads_headline_with_highest_severity() -> None:
     for result in (PLAIN, JOINED, {**SWITCHED, "lossless": False}, {**SWITCHED, "lossless": None}):
         said = summary(result, checks(), checks())
         assert (said.tone, said.word) == ("bad", "Switched, writes may be lost")
@@ -141,13 +141,13 @@ def test_a_loss_is_said_first_and_in_red() -> None:
         assert fact(said, "Acknowledged writes lost").tone == "bad"
 
 
-def test_a_loss_is_said_of_what_is_incomplete_too() -> None:
+def test_possible_data_loss_also_leads_headline_of_incomplete_switchover() -> None:
     said = summary({**INCOMPLETE, "lossless": False}, checks(), checks())
     assert said.tone == "bad"
     assert said.headline.startswith("Acknowledged writes may be lost. orders was moved")
 
 
-def test_full_resynchronizations_are_discarded_history_where_a_healthy_master_was_left() -> None:
+def test_full_resyncs_count_as_discarded_writes_only_if_old_master_was_alive() -> None:
     assert summary(PLAIN).writes_discarded
     assert (
         fact(summary(PLAIN), "Replicas").explanation
@@ -158,12 +158,12 @@ def test_full_resynchronizations_are_discarded_history_where_a_healthy_master_wa
     assert not summary(dead).writes_discarded
 
 
-def test_coordinated_claims_no_proof() -> None:
+def test_coordinated_strategy_is_reported_as_loss_not_ruled_out() -> None:
     assert fact(summary(COORDINATED), "Acknowledged writes lost").value == "not ruled out"
     assert summary(COORDINATED).word == "Switched, loss not ruled out"
 
 
-def test_a_repair_without_a_fence_has_no_figure_for_writes() -> None:
+def test_headline_omits_write_pause_when_not_measured() -> None:
     finished = {**SWITCHED, "write_gap_ms": None, "plan": plan(action="finish")}
     assert summary(finished).headline.endswith("No acknowledged write was lost.")
 
@@ -178,33 +178,33 @@ def test_a_repair_without_a_fence_has_no_figure_for_writes() -> None:
         (no_plan("nothing", repairs=["x"]), "neutral", "would only make repairs"),
     ],
 )
-def test_plans(the_plan: dict[str, Any], tone: str, said: str) -> None:
+def test_dry_run_headline_describes_planned_action(the_plan: dict[str, Any], tone: str, said: str) -> None:
     planned = summary({**PLANNED, "plan": the_plan})
     assert planned.tone == tone
     assert said in planned.headline
     assert planned.headline.startswith("Dry run, nothing was changed.")
 
 
-def test_several_reasons_are_counted_and_all_listed() -> None:
+def test_multiple_refusal_reasons_are_counted_in_headline_and_get_own_remedies() -> None:
     reasons = REFUSED["seen"]["reasons"] + [{"name": "tilt", "detail": "in TILT", "remedy": "Wait 30 s."}]
     said = summary({**REFUSED, "seen": {"reasons": reasons}})
     assert said.headline == "orders was not moved; nothing was tried, for 2 reasons."
     assert [todo.remedy for todo in said.todos][1] == "Wait 30 s."
 
 
-def test_a_plan_that_only_saves_the_roles_is_not_nothing() -> None:
+def test_dry_run_headline_says_when_only_roles_would_be_saved() -> None:
     said = summary(
         {**UNCHANGED, "changed": True, "notes": [f"{OLD} would be told to save its role with CONFIG REWRITE"]}
     )
     assert said.headline == "Dry run, nothing was changed. A run would only save the roles of orders."
 
 
-def test_a_refusal_after_a_repair_is_not_nothing() -> None:
+def test_refusal_headline_mentions_settings_restored_beforehand() -> None:
     said = summary({**REFUSED, "repaired": ["put back on x: replica-priority 100"]})
     assert said.headline == "orders was not moved. Only repairs were made."
 
 
-def test_where_nothing_was_run_the_checks_before_say_why() -> None:
+def test_headline_of_skipped_failover_gives_precheck_or_task_failure_as_reason() -> None:
     said = summary(NOT_RUN, checks("quorum"), master_name="orders")
     assert said.headline == "orders was not touched: the pre-check found 1 problem."
     assert [todo.remedy for todo in said.todos] == ["Fix quorum."]
@@ -212,7 +212,7 @@ def test_where_nothing_was_run_the_checks_before_say_why() -> None:
     assert vetoed.headline == "orders was not touched: the freeze has begun."
 
 
-def test_what_the_role_failover_makes_of_checks_that_fail_before() -> None:
+def test_failed_precheck_is_summarized_as_not_attempted_with_remedies() -> None:
     told = "orders is not ready for a switchover: 1 of 6 checks failed. quorum: Fix quorum."
     stopped = {**REFUSED, "error": "precheck_failed", "msg": told, "seen": {}, "remedy": "Fix what has failed."}
     said = summary(stopped, checks("quorum"), failure=told)
@@ -221,7 +221,7 @@ def test_what_the_role_failover_makes_of_checks_that_fail_before() -> None:
     assert [todo.remedy for todo in said.todos] == ["Fix quorum.", "Fix what has failed."]
 
 
-def test_what_the_role_failover_makes_of_a_veto() -> None:
+def test_hook_veto_reason_appears_in_headline_unless_too_long() -> None:
     vetoed = {**REFUSED, "error": "vetoed", "msg": "the freeze has begun", "seen": {}, "remedy": "Run it again."}
     said = summary(vetoed, checks("quorum"), failure="the freeze has begun")
     assert said.headline == "orders was not moved; nothing was tried: the freeze has begun."
@@ -230,7 +230,7 @@ def test_what_the_role_failover_makes_of_a_veto() -> None:
     assert long.why.startswith("the freeze has begun the freeze")
 
 
-def test_what_the_role_failover_makes_of_checks_that_fail_afterwards() -> None:
+def test_failed_postcheck_is_summarized_with_problem_count_and_remedies() -> None:
     told = "2 checks failed: one, and the other"
     unsettled = {**INCOMPLETE, "error": "postcheck_failed", "msg": told, "remedy": "Run the checks again."}
     said = summary(unsettled, checks(), checks("quorum"), failure=told)
@@ -243,14 +243,14 @@ def test_what_the_role_failover_makes_of_checks_that_fail_afterwards() -> None:
     assert unchanged.headline.endswith("The post-check found 1 problem.")
 
 
-def test_what_fails_around_a_good_run_is_said() -> None:
+def test_hook_failure_after_successful_switchover_appears_in_headline() -> None:
     said = summary(SWITCHED, failure="the monitoring could not be told")
     assert said.tone == "attention"
     assert said.headline.endswith("A hook task failed.")
     assert said.why == "the monitoring could not be told"
 
 
-def test_the_master_after() -> None:
+def test_summary_shows_resulting_master_not_moved_or_unknown_by_outcome() -> None:
     after = {kind: summary(result).master_after for kind, result in EVERY_KIND.items()}
     assert after["switched"] == after["incomplete"] == after["planned"] == NEW
     assert after["unchanged"] == after["repaired"] == OLD
@@ -258,7 +258,7 @@ def test_the_master_after() -> None:
     assert after["in_doubt"] == after["module_broke"] == "not known"
 
 
-def test_why_and_what_to_do() -> None:
+def test_aborted_and_incomplete_runs_list_next_steps_but_successful_runs_do_not() -> None:
     aborted = summary(ABORTED)
     assert aborted.why == f"not caught up within 1000 ms: {OTHER}: the reply timed out."
     assert aborted.todos[0].remedy.startswith("Nothing was moved")
@@ -267,7 +267,7 @@ def test_why_and_what_to_do() -> None:
     assert summary(SWITCHED).todos == summary(UNCHANGED).todos == ()
 
 
-def test_facts_of_a_switch() -> None:
+def test_switchover_summary_lists_data_loss_write_pause_replicas_and_checks() -> None:
     said = summary(SWITCHED, checks(warned=("quorum",)), checks())
     assert [(it.label, it.value, it.tone) for it in said.facts] == [
         ("Acknowledged writes lost", "none", "good"),
@@ -282,12 +282,12 @@ def test_facts_of_a_switch() -> None:
     )
 
 
-def test_how_long_there_were_two_masters_is_how_much_was_lost() -> None:
+def test_lost_writes_are_quantified_by_split_brain_duration() -> None:
     for result in (PLAIN, JOINED):
         assert fact(summary(result), "Acknowledged writes lost").value == "all that the old master took in 10.1 s"
 
 
-def test_steps_have_the_words_of_the_table() -> None:
+def test_report_step_descriptions_match_step_definitions() -> None:
     named = {step.name.replace("_", " "): step for step in STEPS}
     taken = summary(SWITCHED).steps
     assert [step.name for step in taken] == [name.replace("_", " ") for name in SWITCHED["phases_ms"]]
@@ -297,18 +297,18 @@ def test_steps_have_the_words_of_the_table() -> None:
     assert all(not step.clients for step in summary({**SWITCHED, "strategy": "plain"}).steps)
 
 
-def test_servers_of_several_versions_are_named() -> None:
+def test_summary_groups_servers_by_version_when_versions_differ() -> None:
     details = {detail.label: detail.value for detail in summary(COORDINATED).about}
     assert details["Servers"].startswith(f"valkey 9.1.1: {OTHER}; valkey 9.1.2: {OLD}, {NEW}")
     assert details["Promoted by"] == "Sentinel: the strategy is coordinated"
 
 
-def test_a_write_stop_in_vain_is_told() -> None:
+def test_write_pause_is_reported_for_aborted_switchover() -> None:
     assert fact(summary(ABORTED), "Write pause").value == "1.00 s"
     assert fact(summary(EVERY_KIND["in_doubt"]), "Write pause").value == "not known"
 
 
-def test_a_replica_that_was_down_before_is_not_passed_over() -> None:
+def test_replica_down_before_switchover_is_flagged_in_summary() -> None:
     down = {**SWITCHED, "replicas": [replica(OTHER, "unknown", following=False, excused=True), replica(OLD)]}
     told = fact(summary(down), "Replicas")
     assert (told.value, told.explanation, told.tone) == (
@@ -333,18 +333,18 @@ def test_a_replica_that_was_down_before_is_not_passed_over() -> None:
         (None, "not known"),
     ],
 )
-def test_durations(ms: float | None, text: str) -> None:
+def test_durations_are_formatted_in_milliseconds_seconds_or_minutes(ms: float | None, text: str) -> None:
     assert duration(ms) == text
 
 
 @pytest.mark.parametrize(("if_killed_ms", "longest"), [(35_000, "up to 35.0 s"), (None, "until the next run")])
-def test_a_plan_says_what_a_killed_run_would_cost(if_killed_ms: int | None, longest: str) -> None:
+def test_dry_run_summary_shows_worst_case_write_pause_if_run_is_killed(if_killed_ms: int | None, longest: str) -> None:
     planned = {**PLANNED, "plan": {**PLANNED["plan"], "write_stop_if_killed_ms": if_killed_ms}}
     told = fact(summary(planned), "Expected write pause")
     assert told.explanation.endswith(f"; {longest} if the run is killed at the worst moment")
 
 
-def test_saving_the_last_copy_comes_before_what_the_checks_have_found() -> None:
+def test_save_advice_after_new_master_restart_precedes_postcheck_remedies() -> None:
     result = {**INCOMPLETE, "error": "new_master_restarted", "remedy": "Send SAVE."}
     said = summary(result, after=checks("quorum"))
     assert [todo.remedy for todo in said.todos] == ["Send SAVE.", "Fix quorum."]

@@ -63,11 +63,11 @@ TRIED = (
 )
 
 
-def test_every_kind_of_entry_has_a_message():
+def test_every_timeline_entry_kind_has_sequence_diagram_message():
     assert set(MESSAGES) == set(ENTRY_KINDS)
 
 
-def test_every_step_belongs_to_a_stage() -> None:
+def test_every_switchover_step_maps_to_timeline_stage() -> None:
     assert set(STAGES) == {step.name for step in STEPS}
 
 
@@ -97,12 +97,12 @@ def lines(result: Result) -> list[str]:
 
 
 @pytest.mark.parametrize("kind", SHAPES)
-def test_only_what_was_tried_has_a_timeline(kind: str) -> None:
+def test_timeline_is_drawn_only_for_attempted_switchovers(kind: str) -> None:
     assert (trace(read_run(SHAPES[kind])) is not None) is (kind in TRIED)
 
 
 @pytest.mark.parametrize("kind", TRIED)
-def test_lanes_have_no_holes(kind: str) -> None:
+def test_timeline_lanes_have_no_gaps_between_segments(kind: str) -> None:
     found = traced(SHAPES[kind])
     for lane in found.lanes:
         assert lane.segments[-1].end_ms == found.end_ms
@@ -111,7 +111,7 @@ def test_lanes_have_no_holes(kind: str) -> None:
             assert one.state != other.state
 
 
-def test_a_fenced_switch() -> None:
+def test_timeline_of_fenced_switchover_shows_server_states_and_write_pause() -> None:
     assert states(SWITCHED, OLD) == [("master", 0.0), ("stopped", 1036.4), ("replica", 1038.1)]
     assert states(SWITCHED, NEW) == [("replica", 0.0), ("promoting", 1039.3), ("master", 1040.2)]
     assert states(SWITCHED, OTHER) == [("replica", 0.0), ("redirected", 1050.1)]
@@ -133,14 +133,14 @@ def test_a_fenced_switch() -> None:
     ]
 
 
-def test_a_sentinel_that_does_not_listen_goes_on_naming_the_old_master() -> None:
+def test_timeline_shows_sentinel_that_missed_announcement_still_on_old_master() -> None:
     unheard = SHAPES["unheard"]
     assert [state for state, _at_ms in states(unheard, SECOND)] == ["names_old", "names_new"]
     assert [state for state, _at_ms in states(unheard, THIRD)] == ["names_old"]
     assert traced(unheard).stops == (WriteStop(1036.4, None),)
 
 
-def test_there_is_never_a_second_master_under_a_fence() -> None:
+def test_timeline_of_fenced_switchover_never_shows_split_brain() -> None:
     for result in (SWITCHED, INCOMPLETE, ABORTED, ROLLED_BACK_RUN):
         masters = [
             segment
@@ -154,29 +154,29 @@ def test_there_is_never_a_second_master_under_a_fence() -> None:
             )
 
 
-def test_a_plain_switch_has_two_masters() -> None:
+def test_timeline_of_plain_sentinel_failover_shows_split_brain() -> None:
     assert states(PLAIN, OLD) == [("master", 0.0), ("stray", 227.1), ("replica", 10315.3)]
     assert traced(PLAIN).stops == ()
 
 
-def test_a_joined_failover_is_told_by_the_sentinels_alone() -> None:
+def test_timeline_of_externally_started_failover_is_built_from_sentinel_events() -> None:
     assert states(JOINED, NEW) == [("replica", 0.0), ("master", 421.7)]
     assert traced(JOINED).zero_means == "the run begins"
 
 
-def test_writes_go_on_where_it_was_given_up() -> None:
+def test_timeline_shows_write_pause_ending_after_abort_or_rollback() -> None:
     assert states(ABORTED, OLD)[-1] == ("stopped", 10057.6)
     assert traced(ABORTED).stops == (WriteStop(10057.6, 11062.6),)
     assert states(ABORTED, OTHER) == [("replica", 0.0), ("down", 6202.2)]
     assert traced(ROLLED_BACK_RUN).stops == (WriteStop(20.3, 24.0),)
 
 
-def test_what_the_run_did_not_see_is_not_made_up() -> None:
+def test_timeline_of_unknown_outcome_shows_no_promotion_or_end_of_write_pause() -> None:
     assert traced(IN_DOUBT).stops == (WriteStop(20.3, None),)
     assert traced(IN_DOUBT).promoted_ms is None
 
 
-def test_another_replica_than_planned_may_win() -> None:
+def test_timeline_handles_promotion_of_unplanned_replica() -> None:
     other = Script().begin(0.5, TRIGGER).say(1, EntryKind.TRIGGERED, LEADER).say(9, EntryKind.PROMOTED, OTHER).result()
     result = {**PLAIN, "timeline": other, "new_master": {"host": "192.0.2.23", "port": 6379}}
     assert [state for state, _at_ms in states(result, NEW)] == ["replica", "promoting"]
@@ -184,7 +184,7 @@ def test_another_replica_than_planned_may_win() -> None:
     assert found.promoted_ms == 9.0
 
 
-def test_replicas_that_were_down_before_are_shown_so() -> None:
+def test_timeline_shows_already_down_replica_as_down_from_start() -> None:
     result = {**SWITCHED, "replicas": [replica(OTHER, following=False, excused=True)]}
     assert states(result, OTHER)[0] == ("down", 0.0)
 
@@ -194,7 +194,7 @@ def test_replicas_that_were_down_before_are_shown_so() -> None:
 
 @pytest.mark.parametrize("style", [WIDE, NARROW], ids=lambda style: style.name)
 @pytest.mark.parametrize("kind", TRIED)
-def test_everything_is_inside_the_svg(kind: str, style: Style) -> None:
+def test_timeline_elements_stay_within_svg_bounds(kind: str, style: Style) -> None:
     svg = draw(traced(SHAPES[kind]), style)
     bars = [each for row in svg.rows for each in row.bars]
     assert bars
@@ -216,7 +216,7 @@ def test_everything_is_inside_the_svg(kind: str, style: Style) -> None:
 
 @pytest.mark.parametrize("style", [WIDE, NARROW], ids=lambda style: style.name)
 @pytest.mark.parametrize("kind", TRIED)
-def test_no_name_of_a_moment_meets_another_or_its_line(kind: str, style: Style) -> None:
+def test_step_labels_do_not_overlap_other_labels_or_marker_lines(kind: str, style: Style) -> None:
     flags = draw(traced(SHAPES[kind]), style).flags
     for one, other in combinations(flags, 2):
         if one.y == other.y:
@@ -226,7 +226,7 @@ def test_no_name_of_a_moment_meets_another_or_its_line(kind: str, style: Style) 
 
 
 @pytest.mark.parametrize("style", [WIDE, NARROW], ids=lambda style: style.name)
-def test_the_close_up_shows_milliseconds_and_each_step_of_the_move(style: Style) -> None:
+def test_zoomed_panel_labels_each_switchover_step_in_milliseconds(style: Style) -> None:
     svg = draw(traced(SWITCHED), style)
     assert [flag.label for flag in svg.flags] == [
         *("fence 0", "catch up +0.8 ms", "demote +1.7 ms", "trigger +2.9 ms", "promote +3.8 ms"),
@@ -237,7 +237,7 @@ def test_the_close_up_shows_milliseconds_and_each_step_of_the_move(style: Style)
     assert all(after.x - before.x > 8 for before, after in pairwise(svg.flags))
 
 
-def test_the_milliseconds_that_count_get_the_room() -> None:
+def test_short_write_pause_is_zoomed_to_over_one_third_of_svg_width() -> None:
     """The write stop is a ninetieth of the run, and more than a third of the SVG."""
     svg = draw(traced(SWITCHED), WIDE)
     assert [panel.close_up for panel in svg.panels] == [False, True, False]
@@ -247,16 +247,16 @@ def test_the_milliseconds_that_count_get_the_room() -> None:
     assert svg.stop.label == "write pause: 12 ms"
 
 
-def test_a_short_run_needs_no_close_up() -> None:
+def test_timeline_of_short_run_has_at_most_two_panels() -> None:
     assert len(draw(traced(ROLLED_BACK_RUN), WIDE).panels) <= 2
 
 
-def test_the_legend_has_what_is_shown() -> None:
+def test_legend_lists_exactly_states_drawn_in_timeline() -> None:
     shown = {each.state for row in draw(traced(PLAIN), WIDE).rows if row.kind != "program" for each in row.bars}
     assert {item.state for item in draw(traced(PLAIN), WIDE).legend} == shown
 
 
-def test_names_are_short_as_long_as_they_differ() -> None:
+def test_host_labels_drop_domain_unless_ambiguous() -> None:
     nodes = ["a1.x.example.com:6379", "a2.x.example.com:6379", "a2.x.example.com:26379", "[2001:db8::1]:6379"]
     assert list(short_names(nodes).values()) == ["a1:6379", "a2:6379", "a2:26379", "[2001:db8::1]:6379"]
     same = ["redis.eu.example.com:6379", "redis.us.example.com:6379"]
@@ -266,14 +266,14 @@ def test_names_are_short_as_long_as_they_differ() -> None:
 
 
 @pytest.mark.parametrize(("ms", "text"), [(0, "0"), (-9630.0, "\u22129.63 s"), (1.94, "+1.9 ms"), (0.01, "0")])
-def test_moments(ms: float, text: str) -> None:
+def test_time_offsets_are_formatted_with_sign_and_unit(ms: float, text: str) -> None:
     assert moment(ms) == text
 
 
 # ---- messages and states ---------------------------------------------------------------------------------------------
 
 
-def test_messages_of_a_fenced_switch_in_their_order() -> None:
+def test_sequence_diagram_lists_fenced_switchover_messages_in_order() -> None:
     assert lines(SWITCHED) == [
         "this run → replica: CONFIG SET replica-priority: not to be chosen",
         "this run → master before: CLIENT PAUSE … WRITE",
@@ -298,13 +298,13 @@ def test_messages_of_a_fenced_switch_in_their_order() -> None:
     ]
 
 
-def test_the_old_fence_has_its_own_words() -> None:
+def test_sequence_diagram_shows_min_replicas_to_write_fence_as_refused_writes() -> None:
     told = lines({**SWITCHED, "plan": plan(fence="min_replicas")})
     assert "this run → master before: CONFIG SET min-replicas-to-write" in told
     assert "master before → clients: writes are refused" in told
 
 
-def test_a_failover_that_was_given_up() -> None:
+def test_sequence_diagram_of_aborted_failover_ends_with_rollback_or_unpause() -> None:
     told = lines(ROLLED_BACK_RUN)
     assert any(line.startswith("Sentinel, leads → this run: refused: ") for line in told)
     assert told[-2] == "this run → master before: REPLICAOF NO ONE: the master again"
@@ -314,11 +314,11 @@ def test_a_failover_that_was_given_up() -> None:
     ]
 
 
-def test_sentinels_that_demote_the_old_master_themselves() -> None:
+def test_sequence_diagram_shows_sentinel_demoting_old_master_in_plain_failover() -> None:
     assert f"Sentinel {SECOND} → master before: SLAVEOF the new master" in lines(PLAIN)
 
 
-def test_up_again_is_only_said_of_what_was_down() -> None:
+def test_sequence_diagram_shows_reachable_again_only_after_sdown() -> None:
     up = (
         Script()
         .begin(0.5, TRIGGER)
@@ -348,7 +348,7 @@ def many(replicas: int, sentinels: int) -> Result:
     return {**SWITCHED, "timeline": timeline, "replicas": [replica(it) for it in more]}
 
 
-def test_many_servers_share_columns() -> None:
+def test_sequence_diagram_merges_many_servers_into_shared_columns() -> None:
     sequence = said(many(9, 7))
     assert len(sequence.participants) <= 9
     assert [it.name for it in sequence.participants if it.key in ("replicas", "Sentinels")] == ["10 more", "9 more"]
@@ -356,7 +356,7 @@ def test_many_servers_share_columns() -> None:
     assert "CONFIG SET replica-priority: not to be chosen (9 times)" in merged
 
 
-def test_a_long_sequence_is_cut_and_says_so() -> None:
+def test_long_sequence_diagram_is_truncated_with_count_of_omitted_messages() -> None:
     script = Script().begin(0.0, SETTLE)
     for number in range(100):
         script.say(float(number), EntryKind.NOT_SETTLED, OTHER, f"number {number}")
@@ -367,7 +367,7 @@ def test_a_long_sequence_is_cut_and_says_so() -> None:
 
 
 @pytest.mark.parametrize("kind", TRIED)
-def test_every_message_is_inside_the_diagram(kind: str) -> None:
+def test_sequence_arrows_stay_within_diagram_bounds(kind: str) -> None:
     diagram = draw_sequence(said(SHAPES[kind]))
     places = [column.x for column in diagram.columns]
     assert places == sorted(places)
@@ -381,7 +381,7 @@ def test_every_message_is_inside_the_diagram(kind: str) -> None:
     assert all(below - above >= 20 for above, below in pairwise(heights))
 
 
-def test_the_course_of_a_switch() -> None:
+def test_state_diagram_shows_switchover_states_in_order() -> None:
     gone = state_diagram(read_run(SWITCHED), traced(SWITCHED))
     assert [state.key for state in gone.outer_states] == ["Ready", "ReadyAgain"]
     assert [state.key for state in gone.inner_states] == ["WritesWait", "Demoted", "Triggered", "Promoted"]
@@ -390,7 +390,7 @@ def test_the_course_of_a_switch() -> None:
     assert gone.steps[-1].text == "after 12 ms"
 
 
-def test_the_course_ends_where_the_run_did() -> None:
+def test_state_diagram_ends_in_state_matching_outcome() -> None:
     ends = {
         kind: state_diagram(read_run(SHAPES[kind]), traced(SHAPES[kind])).states[-1]
         for kind in TRIED

@@ -37,7 +37,7 @@ def errors(found):
     return {name: refusal["error"] for name, refusal in found["refusals"].items()}
 
 
-def test_hosts_to_leave_are_joined_and_the_earliest_deadline_counts():
+def test_play_hosts_merge_avoid_lists_and_use_earliest_deadline():
     found = plan(a=host(avoid=["a", "x"], not_after="T2"), b=host(avoid=["b", "x"], not_after="T1"), c=host())
     assert found["joined"] == {
         "a": {
@@ -50,7 +50,7 @@ def test_hosts_to_leave_are_joined_and_the_earliest_deadline_counts():
     assert (found["leaders"], found["stops_others"]) == (dict.fromkeys("abc", "a"), False)
 
 
-def test_another_difference_is_refused_with_hosts_and_variable():
+def test_conflicting_targets_of_play_hosts_are_refused_naming_hosts_and_variable():
     found = plan(a=host(target="x"), b=host(target="y"))
     assert (errors(found), found["joined"]) == (dict.fromkeys("ab", "hosts_disagree"), {})
     assert "a and b belong to one deployment, but differ in failover_target" in found["refusals"]["b"]["msg"]
@@ -66,7 +66,7 @@ def test_another_difference_is_refused_with_hosts_and_variable():
         ({"master_names": []}, {"master_names": ["m"]}, {}, True),
     ],
 )
-def test_a_difference_that_risks_nothing_is_joined_or_gets_a_warning(first, second, options, warns):
+def test_harmless_option_difference_between_play_hosts_is_merged_or_warned_about(first, second, options, warns):
     found = plan(a=host(**first), b=host(**second))
     assert (errors(found), joined(found), bool(found["joined"]["a"]["warnings"])) == ({}, options, warns)
 
@@ -80,11 +80,11 @@ def test_a_difference_that_risks_nothing_is_joined_or_gets_a_warning(first, seco
         ("state", "absent", "present"),
     ],
 )
-def test_the_first_host_takes_no_risk_for_the_others(name, first, second):
+def test_run_is_refused_if_first_play_host_has_riskier_option_than_other_hosts(name, first, second):
     assert errors(plan(a=host(**{name: first}), b=host(**{name: second}))) == dict.fromkeys("ab", "hosts_disagree")
 
 
-def test_a_check_of_a_role_gets_the_longest_time_limit():
+def test_longest_postcheck_timeout_among_play_hosts_is_used():
     hosts = {"a": host(), "b": host()}
     for variables, limit in zip(hosts.values(), (5, 9), strict=True):
         variables["__failover_guard"]["member"]["settings"]["postcheck_timeout"] = limit
@@ -94,14 +94,14 @@ def test_a_check_of_a_role_gets_the_longest_time_limit():
 @pytest.mark.parametrize(
     ("ids", "refused"), [("12", {}), ("34", {"web": "option_invalid"})], ids=["same Sentinels", "others"]
 )
-def test_a_host_without_a_master_name_goes_with_the_deployment_of_its_sentinels(ids, refused):
+def test_host_without_master_name_is_grouped_by_shared_sentinels_or_refused(ids, refused):
     web = host(route="w", ids=ids, names="mn", master_name="")
     web["__failover_guard"]["nameless"] = "set a name"
     found = plan(web=web, a=host(ids="12"))
     assert (errors(found), list(found["joined"]), "web" in found["leaders"]) == (refused, ["a"], not refused)
 
 
-def test_a_check_runs_for_each_deployment_and_each_wish():
+def test_precheck_runs_once_per_deployment_and_option_set():
     hosts = {
         "a": host("precheck", ids="1"),
         "b": host("precheck", target="x"),
@@ -123,7 +123,7 @@ def test_a_check_runs_for_each_deployment_and_each_wish():
     ],
     ids=["shared server", "other servers", "other masters", "silent, on a known host", "silent elsewhere"],
 )
-def test_two_routes_lead_to_one_deployment_only_if_the_servers_show_it(second, is_same):
+def test_hosts_with_different_connections_are_grouped_only_if_servers_overlap(second, is_same):
     found = plan(b=host(route="b", **second), a=host(ids="12"))
     assert errors(found) == ({} if is_same else dict.fromkeys("ab", "several_deployments"))
     each = plan(b=host(route="b", run_once=False, **second), a=host(ids="12", run_once=False))
@@ -132,7 +132,7 @@ def test_two_routes_lead_to_one_deployment_only_if_the_servers_show_it(second, i
 
 @pytest.mark.parametrize("error", ["sentinel_auth", "sentinel_tls", "sentinel_not_permitted"])
 @pytest.mark.parametrize(("named", "leader"), [("h2:1", "a"), ("h2:2", "b"), ("h9:1", "b")])
-def test_a_host_whose_login_fails_goes_only_with_the_deployment_of_the_sentinels_that_it_names(error, named, leader):
+def test_host_with_failed_sentinel_login_is_grouped_only_by_configured_sentinel_address(error, named, leader):
     rejected = {
         **host(route="b", address="h2", sentinels=[named], run_once=False),
         "__window_topology": {"error": error},
@@ -140,7 +140,7 @@ def test_a_host_whose_login_fails_goes_only_with_the_deployment_of_the_sentinels
     assert plan(b=rejected, a=host(ids="12", run_once=False))["leaders"] == {"a": "a", "b": leader}
 
 
-def test_a_host_without_sentinels_follows_and_is_left_too():
+def test_host_without_sentinels_joins_deployment_and_contributes_avoid_list():
     found = plan(web=host(route="w", names_sentinels=False, avoid=["web"]), a=host(target="x", avoid=["a"]))
     assert (found["leaders"], joined(found)) == ({"a": "a", "web": "a"}, {"avoid": ["a", "web"], "target": "x"})
 
@@ -154,14 +154,14 @@ def test_a_host_that_has_skipped_the_role_does_not_count_but_is_stopped_by_its_f
     )
 
 
-def test_the_results_of_this_role_reach_the_others():
+def test_role_results_are_copied_from_executing_host_to_other_play_hosts():
     found = plan(a=host(before_tasks="x"), b=host(before_tasks="x"))
     variables = {"failover_result": 1, "precheck_result": 2, "drain_result": 3, "other": 4}
     assert (batch.result_source_host(found, "b"), found["has_hooks"]) == ("a", True)
     assert batch.results(found, variables) == {"failover_result": 1, "precheck_result": 2}
 
 
-def test_a_failure_or_the_loss_of_the_leader_reaches_the_others():
+def test_failure_or_loss_of_executing_host_propagates_to_other_play_hosts():
     hosts = {"a": host(), "b": host(), "c": {"__failover_guard": {"task": "t", "refusal": {"error": "option_invalid"}}}}
     found = plan(**hosts)
     hosts["a"]["__window_failure"] = {"task": "old", "cause": {"msg": "bad", "error": "timeout"}}

@@ -39,7 +39,7 @@ def window(role, plan, options=None, **approval):
 
 
 @pytest.mark.parametrize("role", STORED)
-def test_each_change_needs_its_approval(role):
+def test_change_missing_from_approved_plan_is_refused(role):
     plan, changes = STORED[role]
     assert planned_changes(window(role, plan)) == changes
     for approved in (None, changes, [*changes, "forget z:1"]):
@@ -50,7 +50,7 @@ def test_each_change_needs_its_approval(role):
         assert change in review(window(role, plan), {"changes": others})["refusal"]
 
 
-def test_another_maintenance_of_the_same_hosts_is_refused():
+def test_reboot_is_refused_when_only_restart_was_approved():
     plan = {"order": ["one"]}
     approved = planned_changes(window("rolling", plan, {"maintenance_tasks": "restart"}))
     assert "reboot" in review(window("rolling", plan, {"maintenance_tasks": "reboot"}, changes=approved), {})["refusal"]
@@ -60,12 +60,12 @@ def test_another_maintenance_of_the_same_hosts_is_refused():
     ("masters", "is_refused"),
     [({"m": "a:1"}, False), ({"m": "a:2"}, True), ({}, True), ({"m": "a:1", "stays": "a:3"}, True)],
 )
-def test_a_drain_moves_exactly_the_approved_masters(masters, is_refused):
+def test_drain_is_refused_unless_masters_match_approved_plan(masters, is_refused):
     reviewed = review(window("drain", DRAIN, masters=masters), {})
     assert (bool(reviewed["refusal"]), reviewed["error"]) == (is_refused, "expected_master_mismatch")
 
 
-def test_only_a_fenced_move_is_pinned_to_its_replica():
+def test_planned_target_is_pinned_for_fenced_but_not_plain_strategy():
     assert pinned_moves(DRAIN) == {"masters": {"m": "a:1"}, "targets": {"m": "b:1"}}
     assert pinned_moves({**MOVE, "strategy": "plain"}) == {"masters": {"m": "a:1"}, "targets": {}}
     assert pinned_moves({**MOVE, "planned_master": "a:1"}) == {"masters": {}, "targets": {}}
@@ -74,7 +74,7 @@ def test_only_a_fenced_move_is_pinned_to_its_replica():
 @pytest.mark.parametrize(
     ("growing", "later_count", "is_refused"), [([], 5, False), ([], 6, True), (["c:1"], 5005, False)]
 )
-def test_a_recovery_loses_more_than_planned_only_if_the_plan_said_that_the_loss_grows(growing, later_count, is_refused):
+def test_recovery_losing_more_writes_than_approved_is_refused_unless_plan_warned(growing, later_count, is_refused):
     def plan(count, growing):
         (master,) = STORED["recover"][0]["planned"]
         return {"planned": [{**master, "nodes": [{"address": "c:1", "write_count": count}], "growing": growing}]}

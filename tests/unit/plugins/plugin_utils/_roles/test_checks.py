@@ -16,13 +16,13 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks im
         ("ok", "m is ready for a switchover."),
     ],
 )
-def test_it_names_a_waiver_only_if_the_check_has_failed(status, line):
+def test_precheck_summary_mentions_waiver_only_if_waived_check_failed(status, line):
     checks = [{"name": "quorum", "status": status, "detail": "2 of 3 answer", "remedy": ""}]
     assert precheck({"checks": checks}, {"waivers": ["quorum"], "master_name": "m"})["lines"][-1] == line
 
 
 @pytest.mark.parametrize(("name", "label"), [("persistence", "waived"), ("clocks", "warning")])
-def test_only_the_warning_of_what_may_be_deliberate_is_waived(name, label):
+def test_persistence_warning_can_be_waived_but_clock_warning_cannot(name, label):
     checks = [{"name": name, "status": "warning", "detail": "so it is", "remedy": ""}]
     found = precheck({"checks": checks}, {"waivers": [name], "master_name": "m"})
     assert (found["failure"], found["lines"][0].split()[:2]) == ("", [label, f"{name}:"])

@@ -34,14 +34,14 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles import co
     ],
     ids=repr,
 )
-def test_an_extra_variable_survives_the_shell_and_ansible(value):
+def test_extra_var_in_printed_command_survives_shell_and_ansible_parsing(value):
     *_command, option, text = shlex.split(playbook_command("site.yml", {"name": value}))
     read = DataLoader().load(text) if text.startswith("{") else parse_kv(text)
     assert (option, read) == ("-e", {"name": value})
     assert ("!unsafe" in text) is ("{{" in value)
 
 
-def test_the_failback_of_the_module_has_what_the_move_needed_and_accepts_no_loss():
+def test_failback_command_keeps_switchover_options_except_avoid_and_accept_loss():
     request = Request("shop", avoid=("a",), min_sentinels=2, accept_loss=True, waivers=("clocks", "modules"))
     connection = {"sentinels": [Address("s", 1)], "tls": "true", "redis_password": ""}
     text = failback(request, Address("a", 1), Address("b", 1), connection)
@@ -51,7 +51,7 @@ def test_the_failback_of_the_module_has_what_the_move_needed_and_accepts_no_loss
 
 
 @pytest.mark.parametrize(("strategy", "is_unchecked"), [("fenced", True), ("plain", False)])
-def test_the_way_back_to_a_dead_master_has_its_checks_again(strategy, is_unchecked):
+def test_failback_after_plain_failover_does_not_inherit_disabled_precheck(strategy, is_unchecked):
     spellings = {name: (name,) for name in ("master_name", "target", "expected_master")} | {
         "precheck": ("failover_precheck",)
     }
@@ -75,5 +75,5 @@ def test_the_way_back_to_a_dead_master_has_its_checks_again(strategy, is_uncheck
         ("redis_ha.sentinel.recover -e master_name=shop", "In AWX, launch the workflow Sentinel recovery."),
     ],
 )
-def test_a_command_for_an_outage_has_a_workflow(command, advice):
+def test_recover_and_plain_failover_commands_point_to_awx_recovery_workflow(command, advice):
     assert commands.workflow_advice([f"ansible-playbook {command}"]) == advice

@@ -50,7 +50,7 @@ def result(*masters: dict[str, Any], **changes: Any) -> dict[str, Any]:
 REFUSED = master("b", "refused", msg="It lags. Wait.", remedy="Wait.")
 
 
-def test_each_that_was_moved_and_each_that_was_not_has_its_line() -> None:
+def test_drain_output_lists_switched_and_refused_masters() -> None:
     assert drain_lines(
         parse(Drain, result(master("a", "switched"), REFUSED, master("c", "unchanged"), unknown_hosts=["db-9"]))
     ) == [
@@ -64,7 +64,7 @@ def test_each_that_was_moved_and_each_that_was_not_has_its_line() -> None:
     ]
 
 
-def test_the_masters_of_a_host_are_counted_where_its_address_is_an_ipv6_one() -> None:
+def test_drain_output_counts_masters_on_ipv6_hosts() -> None:
     moved = master("a", "switched", old_master="[FD00::1]:6379", new_master="[fd00::2]:6379")
     hosts = [
         {"host": "FD00::1", "masters": 1, "masters_planned": 0},
@@ -76,7 +76,7 @@ def test_the_masters_of_a_host_are_counted_where_its_address_is_an_ipv6_one() ->
     ]
 
 
-def test_a_plan_says_who_would_go_where() -> None:
+def test_drain_plan_shows_target_of_each_master() -> None:
     assert drain_lines(parse(Drain, result(master("a", "planned"), master("b", "planned")))) == [
         f"Masters on {A}: told.",
         f"a  {A}:6379 -> {B}:6379",
@@ -86,7 +86,7 @@ def test_a_plan_says_who_would_go_where() -> None:
     ]
 
 
-def test_a_plan_without_a_new_master_says_what_would_be_done() -> None:
+def test_drain_plan_shows_wait_or_repair_action_for_master_without_target() -> None:
     joined, repaired = (master(name, "planned", planned_master=None) for name in ("a", "b"))
     rows = [{"name": "a", "action": "join"}, {"name": "b", "action": "repair"}]
     assert drain_lines(parse(Drain, result(joined, repaired, plan=rows)))[1:3] == [
@@ -95,18 +95,18 @@ def test_a_plan_without_a_new_master_says_what_would_be_done() -> None:
     ]
 
 
-def test_a_loss_is_not_hidden() -> None:
+def test_drain_output_flags_possible_data_loss() -> None:
     lost = master("a", "switched", lossless=False, lossless_reason="it was down", write_gap_ms=None)
     assert f"a  {A}:6379 -> {B}:6379  LOSS POSSIBLE: it was down" in drain_lines(parse(Drain, result(lost)))
 
 
-def test_what_was_put_back_is_told() -> None:
+def test_drain_output_lists_restored_settings() -> None:
     assert "a: restored: a priority" in drain_lines(
         parse(Drain, result(master("a", "unchanged", repaired=["a priority"])))
     )
 
 
-def test_an_error_of_the_whole_is_its_message() -> None:
+def test_drain_output_without_master_results_is_only_error_message() -> None:
     assert drain_lines(parse(Drain, {"msg": "No server is on x. Name it."})) == ["No server is on x. Name it."]
 
 
@@ -121,7 +121,7 @@ NOTHING_LEFT = result(master("a", "unchanged"))
     ("plan", "stop_on_failure", "stop"),
     [(PLANNED, True, False), (ONE_REFUSED, False, False), (ONE_REFUSED, True, True), (BROKEN, False, True)],
 )
-def test_it_stops_where_nothing_can_be_planned_or_where_that_was_asked(
+def test_drain_stops_on_planning_error_or_on_refusal_with_stop_on_failure(
     plan: dict[str, Any], stop_on_failure: bool, stop: bool
 ) -> None:
     assert flow(plan, stop_on_failure=stop_on_failure)["stop"] is stop
@@ -164,13 +164,13 @@ RUN_AGAIN = "Run it again: the run finishes what was begun, and moves the rest."
         (PLANNED, MOVED, BROKEN, "The post-check failed: Nobody is there."),
     ],
 )
-def test_it_fails_where_a_master_is_left(
+def test_drain_fails_unless_all_masters_are_confirmed_off_drained_hosts(
     plan: dict[str, Any], moved: dict[str, Any], after: dict[str, Any], failure: str
 ) -> None:
     assert flow(plan, moved, after)["failure"] == failure
 
 
-def test_the_next_node_of_a_workflow_gets_who_was_moved_and_who_was_not() -> None:
+def test_drain_artifact_lists_switched_and_remaining_masters() -> None:
     result_keys = result(
         master("a", "switched"), REFUSED, changed=True, counts={"switched": 1, "refused": 1}, error="masters_left"
     )
@@ -184,12 +184,12 @@ def test_the_next_node_of_a_workflow_gets_who_was_moved_and_who_was_not() -> Non
     }
 
 
-def test_the_masters_that_a_limited_drain_leaves_on_the_hosts_are_named() -> None:
+def test_partial_drain_lists_unselected_masters_remaining_on_hosts() -> None:
     everything = result(master("a", "planned"), master("b", "refused"), master("c", "unchanged"))
     assert flow(result(master("a", "planned")), all_masters=everything)["summary"]["not_asked_for"] == ["b"]
 
 
-def test_each_move_has_its_line_as_soon_as_it_has_ended() -> None:
+def test_drain_progress_line_shows_time_counter_and_switchover_result() -> None:
     formatter = DrainFormatter()
     entries = [
         {"at_ms": 812.3, "count": 1, "of": 2, "master": master("a", "switched")},
@@ -202,11 +202,11 @@ def test_each_move_has_its_line_as_soon_as_it_has_ended() -> None:
     assert formatter.step == "2 of 2"
 
 
-def test_a_drain_that_is_not_approved_exports_the_error():
+def test_drain_differing_from_approved_plan_exports_error_code():
     found = flow({"masters": []}, cause="Not the plan.", error="expected_master_mismatch")
     assert (found["failure"], found["summary"]["error"]) == ("Not the plan.", "expected_master_mismatch")
 
 
-def test_the_failure_gives_each_cause_without_the_remedy_that_stands_above_it() -> None:
+def test_drain_failure_message_lists_causes_without_per_master_remedies() -> None:
     left = result(master("a", "switched"), REFUSED, msg="1 refused. b: It lags. Wait.", error="masters_left")
     assert flow(PLANNED, {**left, "remedy": "Run again."})["failure"] == "1 refused. b: It lags. Run again."

@@ -86,20 +86,22 @@ BACK = {
         ({"hosts": {}, "host": "redis-1"}, ""),
     ],
 )
-def test_what_speaks_against_it(more: dict[str, Any], reason: str) -> None:
+def test_drill_is_refused_without_opt_in_matching_expected_master_or_known_host(
+    more: dict[str, Any], reason: str
+) -> None:
     found = refusal(parse(DrillRun, seen(**more)))
     assert reason in found
     assert bool(found) is bool(reason)
 
 
-def test_the_plan_names_the_host_both_commands_and_how_long_writes_stand_still() -> None:
+def test_drill_plan_shows_host_stop_and_start_commands_and_expected_downtime() -> None:
     told = "\n".join(plan_lines(parse(DrillRun, seen())))
     assert f"{OLD}, on redis-1: stop it" in told
     assert "start it, whatever happens" in told
     assert "some 6 to 9 s" in told
 
 
-def test_the_figures_stand_beside_those_of_the_move_back() -> None:
+def test_drill_result_compares_automatic_failover_with_failback_write_pause() -> None:
     result = conclude(parse(DrillRun, seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, back=BACK)))
     assert (result["proven"], result["given_back"], result["error"], result["msg"]) == (True, True, None, "")
     assert result["planned"] == {"what": "the move back", "write_gap_ms": 12.1, "lossless": True}
@@ -110,7 +112,7 @@ def test_the_figures_stand_beside_those_of_the_move_back() -> None:
     assert told[-1].strip() == f"the master is on {OLD} again"
 
 
-def test_without_a_move_back_the_newest_move_of_the_history_stands_beside_it() -> None:
+def test_drill_without_failback_compares_with_latest_switchover_in_history() -> None:
     moves = [
         {"master_name": "shop", "outcome": "switched", "write_gap_ms": 9, "ended_at": "Monday"},
         {"master_name": "shop", "outcome": "switched", "write_gap_ms": 11, "ended_at": "Tuesday", "new_master": OLD},
@@ -126,7 +128,7 @@ def test_without_a_move_back_the_newest_move_of_the_history_stands_beside_it() -
     assert flow(seen())["result"]["planned"] is None
 
 
-def test_loss_is_said_with_its_size() -> None:
+def test_drill_output_shows_lost_replication_bytes() -> None:
     told = "\n".join(drill_lines(parse(Drill, conclude(parse(DrillRun, seen(watch=watched(missing_bytes=812)))))))
     assert "at least 812 bytes of the replication stream" in told
 
@@ -137,7 +139,7 @@ def test_loss_is_said_with_its_size() -> None:
     [({"rc": 0}, False), ({"failed": True}, True), ({"unreachable": True}, True), ({}, True)],
     ids=["started", "could not be started", "host could not be reached", "not come to"],
 )
-def test_a_master_that_may_still_be_stopped_is_said_to_be(start: dict[str, Any], left: bool) -> None:
+def test_failed_drill_shows_start_command_if_master_may_still_be_stopped(start: dict[str, Any], left: bool) -> None:
     result = conclude(
         parse(DrillRun, seen(failed=True, cause={"msg": "the watch failed."}, stop={"rc": 0}, start=start))
     )
@@ -156,7 +158,7 @@ def test_a_master_that_may_still_be_stopped_is_said_to_be(start: dict[str, Any],
         ({"skipped": True}, {"unreachable": True}, False),
     ],
 )
-def test_a_master_that_was_stopped_and_not_watched_may_have_moved(stop, watch, in_doubt):
+def test_drill_warns_master_may_have_moved_if_monitoring_was_lost_after_stop(stop, watch, in_doubt):
     run = seen(failed=True, cause={"msg": "no route to host."}, stop=stop, start={"rc": 0}, watch=watch)
     assert ("may have moved" in conclude(parse(DrillRun, run))["msg"]) is in_doubt
 
@@ -172,7 +174,7 @@ def test_a_master_that_was_stopped_and_not_watched_may_have_moved(stop, watch, i
         ({"watch": {"failed": True}, "other_steps": [{"failed": True, "msg": "timeout"}]}, "timeout"),
     ],
 )
-def test_a_lost_host_is_the_cause_and_else_what_the_watch_has_seen(steps, cause):
+def test_drill_failure_cause_prefers_unreachable_host_then_watch_failover_error(steps, cause):
     assert flow(seen(**steps))["step_failure"] == cause
 
 
@@ -187,7 +189,7 @@ def test_a_drill_that_failed_without_a_cause_still_has_a_message():
     assert flow(seen(failed=True))["window"]["failure"]
 
 
-def test_a_host_that_could_not_be_reached_is_told_once_beside_any_other_cause() -> None:
+def test_drill_failure_message_mentions_unreachable_host_exactly_once() -> None:
     lost = {"unreachable": True, "msg": "no route to host"}
     for cause in ({}, lost, {"msg": "the check failed."}):
         assert (
@@ -208,14 +210,14 @@ def test_a_host_that_could_not_be_reached_is_told_once_beside_any_other_cause() 
     ],
     ids=["the check afterwards failed", "not to be moved back", "never moved", "the move back says it itself"],
 )
-def test_a_master_that_was_not_moved_back_is_named(more: dict[str, Any], said: bool) -> None:
+def test_failed_drill_names_current_master_if_failback_was_skipped(more: dict[str, Any], said: bool) -> None:
     given = seen(failed=True, cause={"msg": "1 check failed."}, stop={"rc": 0}, start={"rc": 0}, give_back=True)
     message = conclude(parse(DrillRun, {**given, "watch": watched(), **more}))["msg"]
     assert message.startswith("1 check failed.")
     assert (f"The master is on {NEW} and was not moved back." in message) is said
 
 
-def test_of_two_hosts_with_the_address_of_the_master_one_must_be_named() -> None:
+def test_drill_host_is_required_if_two_inventory_hosts_share_master_address() -> None:
     hosts = {"redis-1": ["192.0.2.21", "redis-1"], "cache-1": ["192.0.2.21", "cache-1"]}
     assert refusal(parse(DrillRun, seen(hosts=hosts))) == (
         f"In the inventory redis-1 and cache-1 have the address of {OLD}. Name the right one in drill_host. Nothing was done."
@@ -223,12 +225,12 @@ def test_of_two_hosts_with_the_address_of_the_master_one_must_be_named() -> None
     assert refusal(parse(DrillRun, seen(hosts=hosts, host="cache-1"))) == ""
 
 
-def test_a_drill_that_was_refused_has_stopped_nothing() -> None:
+def test_refused_drill_reports_unchanged() -> None:
     result = flow(seen(allowed=False, failed=True, cause={"msg": "no"}))["result"]
     assert (result["changed"], result["proven"], result["msg"]) == (False, False, "no")
 
 
-def test_a_host_is_found_by_its_name_its_address_or_what_sentinel_shows() -> None:
+def test_server_is_matched_by_inventory_name_ansible_host_or_redis_ha_address() -> None:
     hosts = host_addresses(
         {
             "redis-1": {"ansible_host": "192.0.2.21"},
@@ -263,7 +265,7 @@ def parts(page: DrillPage) -> dict[str, tuple[str, str]]:
     return {part.label: (part.automatic, part.planned) for part in page.parts}
 
 
-def test_in_the_report_each_part_stands_beside_that_of_the_planned_move() -> None:
+def test_drill_report_compares_each_failover_phase_with_planned_switchover() -> None:
     page = read_drill(drilled(), read_run(SWITCHED, master_name="orders"))
     assert (page.tone, page.word) == ("good", "Proven")
     assert page.headline == f"Sentinel moved orders by itself from {OLD} to {NEW}. The write pause was 6.40 s."
@@ -282,7 +284,7 @@ def test_in_the_report_each_part_stands_beside_that_of_the_planned_move() -> Non
     ]
 
 
-def test_without_a_move_back_the_move_of_the_history_stands_beside_it_with_what_is_known_of_it() -> None:
+def test_drill_report_without_failback_uses_write_pause_from_history() -> None:
     move = {"master_name": "shop", "outcome": "switched", "write_gap_ms": 11, "lossless": True, "ended_at": "Tuesday"}
     result = conclude(parse(DrillRun, seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, history=json.dumps(move))))
     page = read_drill(result, read_run({}, master_name="shop"))
@@ -291,7 +293,7 @@ def test_without_a_move_back_the_move_of_the_history_stands_beside_it_with_what_
     assert parts(page)["clients can write again"] == ("6.40 s", "11 ms")
 
 
-def test_a_drill_that_failed_says_so_first_and_what_to_do() -> None:
+def test_report_of_failed_drill_shows_not_proven_and_next_step() -> None:
     result = conclude(
         parse(DrillRun, seen(failed=True, cause={"msg": "the watch failed."}, stop={"rc": 0}, start={"failed": True}))
     )
@@ -305,7 +307,7 @@ def test_a_drill_that_failed_says_so_first_and_what_to_do() -> None:
 
 @pytest.mark.parametrize("result", [{}, SWITCHED, {"outcome": "refused"}])
 @pytest.mark.parametrize("drill", [drilled(), {"proven": "yes", "timeline": 7, "planned": [], "figures_ms": []}])
-def test_the_pages_of_a_drill_are_made_of_whatever_is_known_and_escape_it(drill: dict[str, Any], result: Any) -> None:
+def test_drill_report_renders_from_incomplete_data_and_escapes_markup(drill: dict[str, Any], result: Any) -> None:
     health = {"checks": [{"name": "quorum", "status": "critical", "detail": "<i>", "remedy": "Fix | it."}]}
     made = report(result, health, health, "<shop>", drill=drill)
     assert "<title>" in made["html"]

@@ -121,7 +121,9 @@ def second_request(**seen: Any) -> dict[str, Any]:
         ({"first": KILLED, "move": REFUSED_MOVE}, []),
     ],
 )
-def test_stages_after(seen: dict[str, Any], stages: list[str]) -> None:
+def test_switchover_outcome_decides_whether_wait_snapshot_and_postcheck_run(
+    seen: dict[str, Any], stages: list[str]
+) -> None:
     found = run(**seen)
     files = {"wait": "wait_for_replicas", "see": "snapshot_after", "afterwards": "postcheck"}
     assert [step for step in files.values() if found[step]] == [files[stage] for stage in stages]
@@ -129,7 +131,7 @@ def test_stages_after(seen: dict[str, Any], stages: list[str]) -> None:
 
 
 @pytest.mark.parametrize(("move", "expected"), [(LATE, True), (SWITCHED, False), (REFUSED, False)])
-def test_what_late_replicas_carry_is_put_back(move: dict[str, Any], expected: bool) -> None:
+def test_settings_restore_step_runs_only_if_replicas_were_late_to_follow(move: dict[str, Any], expected: bool) -> None:
     assert run(move=move)["restores"] is expected
 
 
@@ -143,7 +145,7 @@ def test_what_late_replicas_carry_is_put_back(move: dict[str, Any], expected: bo
     ],
     ids=["not moved", "no Sentinel answers", "not moved, target", "moved"],
 )
-def test_the_second_run_never_moves_the_master_a_second_time(
+def test_retry_after_killed_module_pins_master_to_prevent_second_switchover(
     request_: dict[str, Any], now: str, expected: dict[str, Any]
 ) -> None:
     assert second_request(request=request_, look_now={"snapshot": {"master": now}}) == expected
@@ -160,7 +162,7 @@ def test_the_second_run_never_moves_the_master_a_second_time(
     ],
     ids=["target", "avoid", "anywhere", "not moved", "no Sentinel answers"],
 )
-def test_the_place_of_the_master_is_checked_if_the_second_run_was_not_told_of_it(
+def test_retry_verifies_target_and_avoid_if_killed_module_already_switched_master(
     request_: dict[str, Any], now: str, expected: bool
 ) -> None:
     calls = run(first=KILLED, move=SWITCHED, request=request_, look_now={"snapshot": {"master": now}})["calls"]
@@ -183,7 +185,7 @@ WOULD_MOVE = {**PLANNED, "plan": {"action": "move"}}
     ],
     ids=["target", "avoid", "both", "late replicas", "refused", "host lost"],
 )
-def test_after_an_interruption_a_master_in_another_place_is_no_success(
+def test_interrupted_switchover_is_incomplete_unless_master_is_confirmed_as_requested(
     request_: dict[str, Any], second: dict[str, Any], place: dict[str, Any], told: str
 ) -> None:
     found = run(first=KILLED, move=second, place=place, request=request_)
@@ -195,12 +197,12 @@ def test_after_an_interruption_a_master_in_another_place_is_no_success(
 
 
 @pytest.mark.parametrize("action", [_plan.Action.NOTHING, _plan.Action.REPAIR])
-def test_after_an_interruption_a_master_in_its_place_is_a_success(action: str) -> None:
+def test_interrupted_switchover_succeeds_if_master_is_on_requested_target(action: str) -> None:
     found = run(first=KILLED, move=UNCHANGED, place={**PLANNED, "plan": {"action": action}}, request={"target": "a:1"})
     assert (found["result"]["outcome"], found["result"]["failed"]) == ("switched", False)
 
 
-def test_the_place_of_the_master_does_not_hide_a_worse_end_of_the_second_run() -> None:
+def test_unknown_outcome_of_retry_takes_precedence_over_wrong_target_error() -> None:
     found = run(first=KILLED, move=UNKNOWN, place=WOULD_MOVE, request={"target": "a:1"})["result"]
     assert (found["outcome"], found["error"]) == ("unknown", "outcome_unknown")
 
@@ -230,14 +232,14 @@ def masked(master_id: str, **other: Any) -> dict[str, Any]:
     ],
     ids=["not moved", "moved", "to one that is not masked", "half done"],
 )
-def test_where_ansible_masks_addresses_the_second_run_goes_by_run_ids(
+def test_retry_identifies_master_by_run_id_if_ansible_masks_addresses(
     now: dict[str, Any], expected: dict[str, Any]
 ) -> None:
     assert second_request(precheck=masked(RUN_ID), request={"target": ""}, look_now=now) == expected
 
 
 @pytest.mark.parametrize("asked", ["", f"{OTHER_ID}:6379"], ids=["not moved", "moved"])
-def test_what_the_first_run_moved_is_told_where_addresses_are_masked(asked: str) -> None:
+def test_switchover_by_killed_module_is_reported_despite_masked_addresses(asked: str) -> None:
     nowhere = {"host": "********", "port": 6379}
     second = {**SWITCHED, "outcome": "unchanged", "new_master": nowhere, "request": {"target": asked}}
     found = run(precheck=masked(RUN_ID), first=KILLED, move=second)
@@ -245,19 +247,19 @@ def test_what_the_first_run_moved_is_told_where_addresses_are_masked(asked: str)
     assert found["result"]["old_master"] == (nowhere if asked else OLD)
 
 
-def test_nothing_is_put_back_where_the_master_cannot_be_named() -> None:
+def test_settings_restore_is_skipped_if_new_master_address_is_masked() -> None:
     late = {**LATE, "new_master": {"host": "********", "port": 6379}}
     assert run(move=late, wait={"settled": True})["restores"] is False
 
 
-def test_a_way_back_that_is_masked_is_not_shown() -> None:
+def test_failback_command_with_masked_address_is_omitted() -> None:
     found = run(move={**SWITCHED, "way_back": f"ansible localhost -a target={MASK}"})["result"]
     assert found["way_back"] is None
     assert "failback" in found["notes"][-1]
     assert run(move={**SWITCHED, "way_back": "ansible"})["result"]["way_back"] == "ansible"
 
 
-def test_the_second_run_goes_by_the_expected_master_where_nobody_has_looked_before() -> None:
+def test_retry_without_precheck_pins_given_expected_master_or_current_master() -> None:
     found = second_request(precheck={}, request={"target": "", "expected_master": OLD_TEXT}, look_now={})
     assert found["expected_master"] == OLD_TEXT
     assert second_request(precheck={}, look_now={"snapshot": {"master": NEW_TEXT}}) == {
@@ -267,7 +269,7 @@ def test_the_second_run_goes_by_the_expected_master_where_nobody_has_looked_befo
     }
 
 
-def test_a_failed_postcheck_fails_the_run_with_its_checks() -> None:
+def test_failed_postcheck_fails_run_and_lists_failed_checks() -> None:
     checks = [{"name": "no_pause", "status": "critical", "detail": "paused", "remedy": "Wait."}]
     seen = {"move": SWITCHED, "master_name": "shop", "postcheck": {"checks": checks}, "marker": {"error": None}}
     found = run(**seen)
@@ -277,7 +279,7 @@ def test_a_failed_postcheck_fails_the_run_with_its_checks() -> None:
     assert "The post-check did not run: Failed to connect" in run(move=SWITCHED, postcheck=LOST)["window"]["failure"]
 
 
-def test_a_hook_that_fails_after_a_failure_does_not_hide_it() -> None:
+def test_failing_failure_hook_does_not_hide_original_error() -> None:
     found = run(move=REFUSED, hook_error={"hook": "failure_tasks", "cause": {"msg": "no pager"}})
     assert found["result"]["error"] == "target_lagging"
     assert found["hook_failure"] == "Besides, failover_failure_tasks have failed: no pager"
@@ -388,7 +390,9 @@ CAUSE = {"msg": "it is bad"}
         ({"move": LOST, "check_mode": True}, "unknown", "module_failed", "failover", LOST["msg"]),
     ],
 )
-def test_what_a_failure_makes_of_it(seen: dict[str, Any], outcome: str, error: str, stage: str, told: str) -> None:
+def test_failure_at_each_stage_sets_matching_outcome_error_and_message(
+    seen: dict[str, Any], outcome: str, error: str, stage: str, told: str
+) -> None:
     result = run(**seen)["result"]
     assert (result["outcome"], result["error"], result["failure"]["stage"]) == (outcome, error, stage)
     assert result["failure"]["msg"] == told
@@ -397,14 +401,14 @@ def test_what_a_failure_makes_of_it(seen: dict[str, Any], outcome: str, error: s
     assert result["changed"] is (stage in ("failover", "postcheck", "after") and outcome != "refused")
 
 
-def test_what_went_well_has_no_failure() -> None:
+def test_switched_unchanged_and_planned_results_have_no_failure() -> None:
     for move in (SWITCHED, {**SWITCHED, "outcome": "unchanged"}):
         result = run(move=move)["result"]
         assert (result["failure"], result["failed"], result["outcome"]) == ({}, False, move["outcome"])
     assert run(move=PLANNED, check_mode=True)["result"]["failure"] == {}
 
 
-def test_replicas_that_came_late_have_come() -> None:
+def test_incomplete_switchover_becomes_switched_once_late_replicas_follow() -> None:
     found = run(move=LATE, wait={"settled": True}, postcheck={"checks": []}, finish={"repaired": ["put back"]})
     result = found["result"]
     assert (result["outcome"], result["error"], result["failure"]) == ("switched", None, {})
@@ -431,7 +435,7 @@ def late_with_waivers(move: dict[str, Any], unsettled: str, postcheck: dict[str,
     return result
 
 
-def test_a_waiver_does_not_make_a_replica_follow() -> None:
+def test_stuck_replica_is_reported_as_not_following_despite_waiver() -> None:
     stuck = LATE["replicas"][0]
     move = {**LATE, "replicas": [stuck, {**stuck, "port": 6380}, {**stuck, "port": 6381, "following": True}]}
     nodes = [{"address": "192.0.2.23:6379", "in_sync": False}, {"address": "192.0.2.23:6380", "in_sync": True}]
@@ -445,13 +449,13 @@ def test_a_waiver_does_not_make_a_replica_follow() -> None:
     assert result["notes"][-1].startswith("warning: ")
 
 
-def test_a_sentinel_that_is_waived_is_not_told_as_done() -> None:
+def test_result_notes_when_success_depends_on_sentinel_agrees_waiver() -> None:
     result = late_with_waivers(LATE, "sentinel_agrees", {"checks": []})
     assert result["replicas"][0]["following"] is True
     assert result["notes"][-1].endswith("only because of the waiver of sentinel_agrees")
 
 
-def test_the_second_run_has_the_last_word_and_a_note() -> None:
+def test_retry_result_replaces_killed_module_result_with_note() -> None:
     result = run(first=KILLED, move=SWITCHED, wait={"settled": True}, postcheck={"checks": []})["result"]
     assert (result["outcome"], result["lossless"], result["failure"]) == ("switched", True, {})
     assert result["notes"] == [
@@ -459,13 +463,13 @@ def test_the_second_run_has_the_last_word_and_a_note() -> None:
     ]
 
 
-def test_the_second_run_does_not_hide_a_loss_that_the_first_one_has_seen() -> None:
+def test_retry_result_keeps_data_loss_reported_by_first_attempt() -> None:
     first = {**SWITCHED, "failed": True, "outcome": "unknown", "lossless": False, "lossless_reason": "it was copied"}
     result = run(first=first, move=SWITCHED, wait={"settled": True}, postcheck={"checks": []})["result"]
     assert (result["outcome"], result["lossless"], result["lossless_reason"]) == ("switched", False, "it was copied")
 
 
-def test_a_master_that_the_killed_run_had_moved_already_is_switched_without_proof() -> None:
+def test_switchover_completed_by_killed_module_is_not_reported_as_lossless() -> None:
     unchanged = {**SWITCHED, "changed": False, "outcome": "unchanged", "old_master": NEW, "lossless": None}
     result = run(first=KILLED, move=unchanged, wait={"settled": True}, postcheck={"checks": []})["result"]
     assert (result["outcome"], result["changed"], result["lossless"]) == ("switched", True, False)
@@ -473,7 +477,7 @@ def test_a_master_that_the_killed_run_had_moved_already_is_switched_without_proo
     assert "left no proof" in result["lossless_reason"]
 
 
-def test_a_role_that_the_killed_run_has_changed_must_be_saved() -> None:
+def test_switchover_by_killed_module_is_incomplete_if_config_is_unwritable() -> None:
     seen = {"unwritable": [OLD_TEXT]}
     unchanged = {**SWITCHED, "changed": False, "outcome": "unchanged", "old_master": NEW, "seen": seen}
     result = run(first=KILLED, move=unchanged)["result"]
@@ -482,11 +486,13 @@ def test_a_role_that_the_killed_run_has_changed_must_be_saved() -> None:
 
 
 @pytest.mark.parametrize(("move", "compares"), [(SWITCHED, True), (LATE, True), (REFUSED, False)])
-def test_the_check_afterwards_compares_only_where_the_master_moved(move: dict[str, Any], compares: bool) -> None:
+def test_postcheck_baseline_comparison_is_enabled_only_after_master_changed(
+    move: dict[str, Any], compares: bool
+) -> None:
     assert run(move=move)["has_moved"] is compares
 
 
-def test_a_task_that_was_skipped_has_seen_nothing() -> None:
+def test_skipped_postcheck_yields_empty_health_result() -> None:
     found = run(move=SWITCHED, finish=SKIPPED, wait=SKIPPED, postcheck=SKIPPED)
     assert found["window"]["before"] == BEFORE
     assert found["window"]["after"] == {}
@@ -509,7 +515,7 @@ def test_a_check_that_was_waived_is_shown_as_that_and_not_as_failed() -> None:
 # ---- what is said and exported ----------------------------------------------------------------------------------------
 
 
-def test_the_summary_is_flat() -> None:
+def test_exported_summary_has_only_scalar_values_except_report_files() -> None:
     handed = summary(read_move({**EMPTY_RESULT, **SWITCHED, "write_gap_ms": 11.5}, "mymaster"), {"html": "/r.html"})
     assert (handed["old_master"], handed["new_master"]) == (OLD_TEXT, NEW_TEXT)
     assert handed["write_gap_ms"] == 11.5
@@ -517,7 +523,7 @@ def test_the_summary_is_flat() -> None:
     assert summary(read_move(EMPTY_RESULT, "mymaster"), {})["new_master"] is None
 
 
-def test_the_headline_comes_first_and_loss_before_all_else() -> None:
+def test_output_starts_with_headline_followed_by_data_loss_warning() -> None:
     result = {
         **EMPTY_RESULT,
         **SWITCHED,
@@ -541,7 +547,7 @@ def test_the_headline_comes_first_and_loss_before_all_else() -> None:
     )
 
 
-def test_a_plan_shows_its_steps_and_the_longest_write_stop() -> None:
+def test_plan_output_shows_steps_and_worst_case_write_pause() -> None:
     plan = {"steps": ["fence", "demote the old master"], "worst_case_write_stop_ms": 1100.0}
     lines = failover_lines(parse(Switchover, {**EMPTY_RESULT, **PLANNED, "plan": plan}), "mymaster", "A plan.")
     assert lines == [

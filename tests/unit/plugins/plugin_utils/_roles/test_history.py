@@ -32,7 +32,7 @@ MOVE = {
 }
 
 
-def test_the_newest_move_comes_first_and_what_is_not_known_is_a_dash() -> None:
+def test_history_table_lists_newest_first_with_dash_for_missing_values() -> None:
     refused = {"ended_at": "2026-10-06T03:12:45Z", "master_name": "carts", "outcome": "refused", "lossless": None}
     lost = {**MOVE, "lossless": False}
     lines = table("\n".join(json.dumps(move) for move in (MOVE, lost, refused)) + "\n\n")
@@ -71,7 +71,7 @@ def test_the_newest_move_comes_first_and_what_is_not_known_is_a_dash() -> None:
     ]
 
 
-def test_no_move_is_said() -> None:
+def test_empty_history_says_no_switchover_was_recorded() -> None:
     assert table("") == ["No switchover was recorded."]
     assert table(json.dumps(MOVE), "carts") == ["No switchover was recorded."]
 
@@ -80,24 +80,24 @@ LINE = json.dumps(MOVE)
 
 
 @pytest.mark.parametrize("line", ["{", "[]", "7", '{"other": 1}', "\0\0\0", "[" * 100_000], ids=lambda line: line[:12])
-def test_a_line_that_is_no_move_is_named_and_the_others_are_shown(line: str) -> None:
+def test_invalid_history_line_gets_warning_and_valid_lines_are_shown(line: str) -> None:
     *shown, warning = table(f"{LINE}\n{line}\n{LINE}\n")
     assert shown == table(f"{LINE}\n{LINE}")
     assert warning == "Warning: line 2 is truncated, or not a record of a move. The table may lack a move."
 
 
-def test_a_record_right_behind_a_torn_one_is_found_wherever_that_was_cut() -> None:
+def test_record_appended_directly_after_truncated_record_is_recovered() -> None:
     torn = json.dumps({**MOVE, "report_files": {"html": "a"}, "by": "bob"})
     for length in range(1, len(torn)):
         found = read_history(torn[:length] + LINE)
         assert (found.moves, len(found.damage)) == ([MOVE], 1), length
 
 
-def test_many_warnings_are_counted() -> None:
+def test_excess_warnings_about_corrupt_lines_are_summarized_as_count() -> None:
     assert table(LINE + "\nx" * 25)[-1].startswith("Warning: 15 more lines cannot be read")
 
 
-def test_a_file_of_something_else_is_refused(tmp_path: Path) -> None:
+def test_file_without_any_history_record_is_refused(tmp_path: Path) -> None:
     (tmp_path / "other").write_text("root:x:0:0\n")
     with pytest.raises(AnsibleFilterError, match="no line is the record of a move"):
         history_lines(str(tmp_path / "other"))
@@ -113,21 +113,21 @@ def test_a_file_of_something_else_is_refused(tmp_path: Path) -> None:
         json.dumps({**MOVE, "format": "1"}),
     ],
 )
-def test_another_spelling_gives_the_same_table(text: str) -> None:
+def test_history_parser_tolerates_bom_whitespace_key_case_and_string_values(text: str) -> None:
     assert table(text, "orders") == table(LINE)
 
 
 @pytest.mark.parametrize(("written", "shown"), [("false", "NO PROOF"), ("No", "NO PROOF"), ("perhaps", "perhaps")])
-def test_a_text_is_not_taken_for_a_proof(written: str, shown: str) -> None:
+def test_false_or_unknown_string_in_lossless_field_is_not_shown_as_yes(written: str, shown: str) -> None:
     assert table(json.dumps({**MOVE, "lossless": written}))[1].split()[7:-1] == shown.split()
 
 
-def test_a_name_cannot_steer_the_terminal() -> None:
+def test_control_characters_in_master_name_are_escaped() -> None:
     assert "  a\\x1b[2J\\nb  " in table(json.dumps({**MOVE, "master_name": "a\x1b[2J\nb"}))[1]
 
 
 @pytest.mark.parametrize(("before", "warnings"), [(None, 0), ("", 0), (f"{LINE}\n", 0), (LINE, 0), (LINE[:40], 1)])
-def test_a_record_gets_a_line_of_its_own(before: str | None, warnings: int, tmp_path: Path) -> None:
+def test_appended_history_record_always_starts_on_new_line(before: str | None, warnings: int, tmp_path: Path) -> None:
     path = tmp_path / "moves.jsonl"
     if before is not None:
         path.write_text(before)
@@ -154,6 +154,6 @@ def test_a_file_that_cannot_be_read_is_refused_with_the_cause(
         history_lines(name)
 
 
-def test_bytes_that_are_no_text_spoil_only_their_line(tmp_path: Path) -> None:
+def test_invalid_utf8_line_does_not_hide_other_history_records(tmp_path: Path) -> None:
     (tmp_path / "moves").write_bytes(b"\xc3\n" + LINE.encode())
     assert history_lines(str(tmp_path / "moves"))[:2] == table(LINE)

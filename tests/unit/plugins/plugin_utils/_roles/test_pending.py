@@ -20,7 +20,7 @@ SERVERS = ("a:1", "b:1", "c:1")
     [("a:1", 11, []), ("b:1", 11, ["b:1"]), ("a:1", 9, ["c:1"]), ("other:1", 11, ["c:1"])],
     ids=["not moved", "moved", "an earlier move", "another deployment"],
 )
-def test_the_next_recorded_move_tells_where_the_master_was_left(tmp_path, old_master, hour, credited):
+def test_outcome_of_interrupted_switchover_is_inferred_from_next_history_record(tmp_path, old_master, hour, credited):
     line = {
         "format": 1,
         "master_name": "m",

@@ -22,12 +22,12 @@ def loop(**results):
     return {"results": [{"item": name, **result} for name, result in results.items()]}
 
 
-def test_without_a_name_every_master_with_a_finding_is_looked_at():
+def test_recover_without_master_name_selects_all_unhealthy_masters():
     assert of(status=STATUS)["names"] == ["cart", "shop"]
     assert of("jobs", status={"skipped": True})["names"] == ["jobs"]
 
 
-def test_a_target_is_for_one_master():
+def test_recover_target_requires_master_name_if_there_are_several_masters():
     assert "needs master_name" in of(target="a:1", status=STATUS)["refusal"]
     alone = of(target="a:1", status={"masters": {"jobs": {"status": "ok"}}})
     assert (alone["refusal"], alone["names"]) == ("", ["jobs"])
@@ -45,7 +45,7 @@ def test_a_refused_master_fails_the_window_and_the_others_are_recovered():
     ]
 
 
-def test_a_module_without_a_result_and_a_missing_confirmation_fail_the_window():
+def test_module_crash_or_missing_confirmation_fails_recovery():
     assert of(plans=loop(cart={"msg": "MODULE FAILURE"}))["window"]["failure"] == "cart: MODULE FAILURE"
     unconfirmed = of(plans=loop(cart=PLANNED), failure={"msg": "Not confirmed."})
     assert unconfirmed["window"]["failure"] == "Not confirmed."
@@ -55,7 +55,7 @@ def healthy(*names):
     return {"masters": {name: {"status": "ok"} for name in names}}
 
 
-def test_a_named_node_is_never_ignored_silently():
+def test_nodes_option_is_never_ignored_without_note_or_refusal():
     alone = of(nodes=["b:1"], status=healthy("jobs"))
     assert (alone["names"], alone["only_examines"]) == (["jobs"], False)
     assert "cart, shop" in of(nodes=["b:1"], status=STATUS)["window"]["notes"][0]
@@ -66,7 +66,7 @@ def test_a_named_node_is_never_ignored_silently():
     assert "mail" in of(nodes=["b:1"], status=healthy("jobs", "mail"), plans=loop(jobs=quiet, mail=PLANNED))["refusal"]
 
 
-def test_a_plan_shows_its_loss_and_its_holds_and_binds_the_module():
+def test_recovery_plan_shows_data_loss_and_held_nodes_and_pins_approved_nodes():
     plans = loop(
         cart={**PLANNED, "changed": True, "held": ["b:1"], "discarded": ["c:1"], "lossless_reason": "c:1 goes"}
     )
@@ -79,7 +79,7 @@ def test_a_plan_shows_its_loss_and_its_holds_and_binds_the_module():
     assert (done["window"]["planned_loss"], done["holds"]) == ("", "")
 
 
-def test_without_a_sentinel_and_a_name_the_failure_asks_for_the_name():
+def test_recover_asks_for_master_name_if_sentinels_are_unreachable():
     status = {"error": "sentinel_unreachable", "msg": "Silence."}
     assert "master_name" in of(nodes=["b:1"], status=status, failure=status)["window"]["failure"]
 
@@ -102,12 +102,12 @@ def test_the_remedy_of_a_refused_master_is_printed_once():
         ("switched", None, "1 move."),
     ],
 )
-def test_a_recovery_that_keeps_the_master_is_not_counted_as_a_move(outcome, old_master, count):
+def test_recovery_keeping_same_master_is_not_counted_as_switchover(outcome, old_master, count):
     window = of(runs=loop(cart={**PLANNED, "outcome": outcome, "old_master": old_master}))["window"]
     assert count in judge(read_window({**window, "role": "recover"}, check_mode=outcome == "planned")).headline
 
 
-def test_a_plan_that_has_ended_a_hold_does_not_say_that_nothing_was_changed():
+def test_recovery_plan_shows_hold_notice_if_planning_changed_servers():
     assert [bool(of(plans=loop(cart={**PLANNED, "changed": changed}))["holds"]) for changed in (False, True)] == [
         False,
         True,
@@ -115,7 +115,7 @@ def test_a_plan_that_has_ended_a_hold_does_not_say_that_nothing_was_changed():
 
 
 @pytest.mark.parametrize("is_job", [False, True])
-def test_a_recovery_that_has_kept_a_node_shows_the_way_on(is_job):
+def test_recovery_leaving_diverged_node_held_prints_follow_up_command(is_job):
     command = "ansible-playbook redis_ha.sentinel.recover -e target=b:1 -e accept_loss=true"
     msg = f"b:1 is the only master. Held with their own data: a:1. Then this overwrites them: {command}"
     kept = {
@@ -135,7 +135,7 @@ def test_a_recovery_that_has_kept_a_node_shows_the_way_on(is_job):
 
 
 @pytest.mark.parametrize(("answer", "warns"), [("accept_loss=true", True), ("target=b:1", True), ("timeout=60", False)])
-def test_a_refused_job_warns_before_answers_that_give_up_writes(answer, warns):
+def test_refused_awx_recovery_warns_before_suggesting_options_that_lose_writes(answer, warns):
     command = f"ansible-playbook redis_ha.sentinel.recover -e {answer}"
     refused = {"outcome": "refused", "error": "master_heard", "msg": "It may be alive.", "remedy_commands": [command]}
     before, _advice = of(plans=loop(shop=refused), is_job=True)["window"]["failure"].split("In AWX, launch")

@@ -40,21 +40,21 @@ def summed(hook="stop.yml", check_mode=False, **results):
     return found, judge(read_window({**found["window"], "role": "replace_host"}, check_mode=check_mode))
 
 
-def test_all_done():
+def test_host_is_reported_replaced_when_all_steps_succeed():
     found, end = summed(**UNTIL_DETACHED, forgotten={"changed": True, "msg": "forgotten"})
     assert end.headline == "a is replaced by d. 1 move. No acknowledged write was lost."
     assert (end.outcome, end.window.is_one_way, found["window"]["artifact"]["replaced"]) == ("done", True, True)
     assert list(end.window.steps)[2:] == ["drained", "detached", "forgotten"]
 
 
-def test_a_sentinel_that_still_runs_is_not_called_replaced():
+def test_host_is_not_reported_replaced_while_old_sentinel_still_runs():
     found, end = summed(hook="", **UNTIL_DETACHED, forgotten={"skipped": True})
     assert "its Sentinel a:2 still runs" in end.headline
     assert (end.outcome, found["window"]["artifact"]["replaced"]) == ("stopped", False)
     assert found["window"]["artifact"]["sentinels_left"] == ["a:2"]
 
 
-def test_a_failure_before_the_detachment_leaves_a_failback():
+def test_failback_stays_possible_if_detaching_old_node_fails():
     failed = {"failed": True, "msg": "too few", "error": "too_few_replicas"}
     found, end = summed(**UNTIL_DRAINED, detached=failed, failure=failed)
     assert (end.outcome, end.window.failure, found["window"]["artifact"]["error"]) == (
@@ -66,7 +66,7 @@ def test_a_failure_before_the_detachment_leaves_a_failback():
     assert "too few" not in list(end.window.steps)
 
 
-def test_a_refusal_a_plan_and_nothing_to_do():
+def test_host_replacement_reports_refused_planned_and_unchanged_outcomes():
     refused = {"failed": True, "msg": "no", "error": "replica_not_empty"}
     assert summed(plan=refused, failure=refused)[1].outcome == "refused"
     found, end = summed(check_mode=True, plan={**PLAN, "avoid": ["d"]})

@@ -112,11 +112,11 @@ def test_hosts_without_a_master_come_first_then_those_with_the_fewest() -> None:
     )
 
 
-def test_every_sentinel_is_handed_on_since_the_named_one_may_stand_on_the_host_that_is_away() -> None:
+def test_plan_includes_addresses_of_all_discovered_sentinels() -> None:
     assert plan(asked(MIXED))["sentinels"] == ["192.0.2.1:26379", "192.0.2.2:26379", "192.0.2.3:26379"]
 
 
-def test_two_hosts_with_nodes_of_one_master_never_go_together() -> None:
+def test_hosts_with_nodes_of_same_master_never_share_batch() -> None:
     # Seven Sentinels run on other hosts, so only the data nodes keep hosts apart here.
     elsewhere = tuple(range(11, 18))
     masters = {
@@ -131,7 +131,7 @@ def test_two_hosts_with_nodes_of_one_master_never_go_together() -> None:
             assert len(on_batch) <= 1
 
 
-def test_two_hosts_with_sentinels_go_together_only_where_enough_are_left() -> None:
+def test_sentinel_hosts_share_batch_only_if_quorum_remains() -> None:
     apart = {"shop": master(6379, (4, 5), (1, 2, 3), 2)}
     assert plan(asked(apart, serial=3, min_replicas=0, wanted="redis-1,redis-2"))["serial"] == [1, 1]
     five = {"shop": master(6379, (4, 5), (1, 2, 3, 11, 12), 3)}
@@ -216,7 +216,7 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
 
 
 @pytest.mark.parametrize("case", REFUSED)
-def test_what_is_refused(case: str) -> None:
+def test_unsafe_or_misconfigured_maintenance_is_refused_with_reason(case: str) -> None:
     seen, reason = REFUSED[case]
     found = plan(seen)
     assert reason in found["refusal"]
@@ -224,12 +224,12 @@ def test_what_is_refused(case: str) -> None:
     assert found["order"] == []
 
 
-def test_what_a_waiver_names_is_not_refused() -> None:
+def test_waived_critical_check_does_not_block_maintenance() -> None:
     health = [{"item": "shop", "checks": [{"name": "modules", "status": "critical", "detail": "x"}]}]
     assert plan(asked(MIXED, health=health, waivers="modules"))["refusal"] == ""
 
 
-def test_a_machine_with_two_names_is_maintained_under_the_one_that_was_named() -> None:
+def test_machine_with_two_inventory_names_is_maintained_under_requested_name() -> None:
     hosts = {"cache-2": ["192.0.2.2", "cache-2"], **HOSTS}
     found = plan(asked(MIXED, hosts=hosts, wanted="redis"))
     assert (found["refusal"], set(found["order"])) == ("", set(HOSTS))
@@ -248,7 +248,9 @@ def with_shared_address(wanted: str, **hostvars: Mapping[str, str]) -> tuple[dic
 
 @pytest.mark.parametrize("wanted", ["r", ""])
 @pytest.mark.parametrize(("ssh", "announced"), [("192.0.2.1", "192.0.2.11"), ("192.0.2.11", "192.0.2.1")])
-def test_the_master_leaves_every_name_of_a_machine_with_two_addresses(wanted: str, ssh: str, announced: str) -> None:
+def test_machine_with_two_addresses_is_drained_under_either_inventory_name(
+    wanted: str, ssh: str, announced: str
+) -> None:
     hostvars = {"web": {"ansible_host": ssh}, "r": {"ansible_host": ssh, "redis_ha_address": announced}}
     inputs, batch = with_shared_address(wanted, **hostvars)
     found = plan(inputs)
@@ -259,14 +261,14 @@ def test_the_master_leaves_every_name_of_a_machine_with_two_addresses(wanted: st
         assert step["avoid"] == ["192.0.2.1"]
 
 
-def test_a_node_on_the_shared_address_of_the_only_named_host_counts_as_down() -> None:
+def test_node_on_ssh_address_of_maintained_host_counts_as_down() -> None:
     hostvars = {"web": {"ansible_host": "192.0.2.1"}}
     hostvars["r"] = {"ansible_host": "192.0.2.1", "redis_ha_address": "192.0.2.11"}
     inputs, _batch = with_shared_address("r", **hostvars)
     assert "1 replica of shop in sync would be left" in plan({**inputs, "min_replicas": 2})["refusal"]
 
 
-def test_the_master_also_leaves_what_may_be_a_port_forward_but_that_node_is_not_cordoned() -> None:
+def test_node_on_shared_ssh_address_is_drained_but_not_cordoned() -> None:
     hostvars = {"redis-1": {"ansible_host": "192.0.2.1"}}
     hostvars["redis-2"] = {"ansible_host": "192.0.2.1", "redis_ha_address": "192.0.2.2"}
     inputs, batch = with_shared_address("", **hostvars)
@@ -277,7 +279,7 @@ def test_the_master_also_leaves_what_may_be_a_port_forward_but_that_node_is_not_
     assert (step["leave"], step["avoid"]) == (["192.0.2.2"], ["192.0.2.1", "192.0.2.2"])
 
 
-def test_the_master_leaves_both_instances_of_a_machine_that_is_reached_on_a_third_address() -> None:
+def test_drain_avoids_both_inventory_hosts_that_share_ssh_address() -> None:
     hostvars = {f"redis-{n}": {"ansible_host": "198.51.100.1", "redis_ha_address": f"192.0.2.{n}"} for n in (1, 2)}
     inputs, batch = with_shared_address("", **hostvars)
     assert plan(inputs)["order"][0] == "redis-3"
@@ -297,7 +299,7 @@ def test_the_master_leaves_both_instances_of_a_machine_that_is_reached_on_a_thir
         ({}, {"ansible_port": 22}, ["shop"]),
     ],
 )
-def test_a_host_with_an_ssh_port_of_its_own_is_another_machine(login, first, second, moved) -> None:
+def test_same_ssh_address_with_different_port_counts_as_separate_machine(login, first, second, moved) -> None:
     hostvars = {
         f"redis-{n}": {"ansible_host": login, "redis_ha_address": f"192.0.2.{n}", **port}
         for n, port in enumerate((first, second), 1)
@@ -337,7 +339,7 @@ def test_only_a_restart_moves_the_master_within_a_shared_machine(maintenance, lo
         assert ("shop cannot be on redis-2 while redis-1 is maintained" in text) is is_stuck
 
 
-def test_hosts_that_may_have_nodes_of_one_master_never_go_together() -> None:
+def test_hosts_possibly_running_nodes_of_same_master_never_share_batch() -> None:
     hostvars = {f"redis-{n}": {"ansible_host": f"192.0.2.{n}"} for n in (1, 2)}
     hostvars |= {f"s{n}": {"ansible_host": f"192.0.2.{n}", "redis_ha_address": f"192.0.2.1{n}"} for n in (1, 2)}
     hosts = {"hosts": host_addresses(hostvars), "shared": host_addresses(hostvars, shared=True)}
@@ -345,7 +347,7 @@ def test_hosts_that_may_have_nodes_of_one_master_never_go_together() -> None:
     assert plan(asked(masters, serial=3, min_replicas=0, **hosts))["serial"] == [1, 1, 1, 1]
 
 
-def test_an_address_through_which_all_nodes_are_reached_is_a_gateway() -> None:
+def test_ssh_address_shared_by_all_nodes_is_treated_as_gateway() -> None:
     hostvars = {f"redis-{n}": {"ansible_host": "192.0.2.1", "redis_ha_address": f"192.0.2.{n}"} for n in (1, 2, 3)}
     inputs, _batch = with_shared_address("", **hostvars)
     assert [line.strip() for line in plan(inputs)["lines"]] == [
@@ -355,7 +357,7 @@ def test_an_address_through_which_all_nodes_are_reached_is_a_gateway() -> None:
     ]
 
 
-def test_one_replica_each_will_do_where_that_is_accepted() -> None:
+def test_min_replicas_0_allows_maintenance_with_single_replica() -> None:
     pair = {"shop": master(6379, (4, 5))}
     assert plan(asked(pair, min_replicas=0, wanted=["redis-4", "redis-5"]))["order"] == ["redis-5", "redis-4"]
 
@@ -369,7 +371,7 @@ def state(done: Sequence[str], hosts: Sequence[str] = tuple(HOSTS), ended_at: st
     return json.dumps(record.as_result())
 
 
-def test_a_second_run_goes_on_where_the_first_one_stopped_and_remembers_where_the_masters_were() -> None:
+def test_resumed_run_skips_finished_hosts_and_keeps_original_master_locations() -> None:
     found = plan(asked(MIXED, state=state(["redis-3", "redis-4"]), now=LATER))
     assert found["order"] == ["redis-5", "redis-2", "redis-1"]
     assert found["state"]["masters"] == {"shop": "192.0.2.1:6379"}
@@ -380,7 +382,7 @@ def test_a_second_run_goes_on_where_the_first_one_stopped_and_remembers_where_th
     ]
 
 
-def test_no_maintenance_begins_that_would_lift_the_cordon_of_somebody_else() -> None:
+def test_new_maintenance_refuses_to_lift_preexisting_cordon() -> None:
     masters = {**MIXED, "shop": master(6379, (1, 2, 3), cordoned=True)}
     assert "would lift the cordon that is on redis-3 already" in plan(asked(masters, cordon=True))["refusal"]
     assert plan(asked(masters))["refusal"] == ""
@@ -397,7 +399,7 @@ def resumed(masters: Mapping[str, Any], *health: Mapping[str, Any], cordon: bool
 
 
 @pytest.mark.parametrize(("at_first", "at_resume"), [(True, True), (True, False), (False, True)])
-def test_a_resumed_run_remembers_which_replica_was_blocked_before(at_first: bool, at_resume: bool) -> None:
+def test_resumed_run_remembers_replicas_ineligible_before_maintenance_began(at_first: bool, at_resume: bool) -> None:
     def health(is_blocked: bool) -> list[dict[str, Any]]:
         blockers = [{"address": "192.0.2.2:6379", "error": "target_too_small"}] * is_blocked
         return [{"item": "shop", "checks": [], "promotion_blockers": blockers}]
@@ -418,19 +420,19 @@ def test_its_own_cordon_on_the_only_replica_does_not_keep_a_maintenance_from_res
     assert "shop: fit_replicas" in resumed(masters, unfit("shop"))["refusal"]
 
 
-def test_the_host_that_a_stopped_run_has_left_cordoned_goes_first_even_with_a_master() -> None:
+def test_resumed_run_starts_with_host_left_cordoned() -> None:
     masters = {"shop": master(6379, (1, 2), cordoned=True), "cart": master(6380, (2, 1))}
     assert resumed(masters)["order"] == ["redis-2", "redis-3", "redis-1"]
 
 
-def test_a_maintenance_that_ended_is_begun_anew() -> None:
+def test_completed_state_file_starts_new_maintenance() -> None:
     found = plan(asked(MIXED, state=state(list(HOSTS), ended_at=NOW), now=LATER))
     assert len(found["order"]) == 5
     assert found["state"]["began_at"] == LATER
     assert found["state"]["masters"]["cart"] == "192.0.2.1:6380"
 
 
-def test_where_only_the_masters_are_left_to_be_given_back_no_host_is_maintained_again() -> None:
+def test_resumed_run_repeats_no_host_if_only_failback_remains() -> None:
     moved = {**MIXED, "shop": master(6379, (2, 1, 3))}
     found = plan(asked(moved, state=state(list(HOSTS)), now=LATER, give_back=True))
     assert (found["refusal"], found["order"]) == ("", [])
@@ -445,7 +447,7 @@ def test_a_file_of_other_hosts_that_is_not_done_is_refused() -> None:
     assert f"a maintenance of db-1, db-2 that was begun at {NOW}" in found["refusal"]
 
 
-def test_a_file_of_another_maintenance_that_is_not_done_is_refused() -> None:
+def test_unfinished_state_file_for_other_maintenance_tasks_is_refused() -> None:
     found = plan(asked(MIXED, maintenance="reboot", state=state(["redis-3"])))
     assert found["refusal"] == (
         f"rolling_state_file belongs to a maintenance of {', '.join(HOSTS)} that was begun at {NOW} with rolling_maintenance_tasks=restart "
@@ -505,14 +507,14 @@ def watched_by(numbers: Sequence[int], silent: int = 0, quorum: int = 2, **of_no
         "only one",
     ],
 )
-def test_a_host_stays_if_it_may_have_a_sentinel_that_is_needed(masters: Any, host: str, said: str) -> None:
+def test_host_possibly_running_sentinel_needed_for_quorum_is_refused(masters: Any, host: str, said: str) -> None:
     planned = plan(asked(masters, wanted=[host]))["refusal"]
     for refusal in (planned, flow(at([host], topology={"masters": masters}))["step"]["refusal"]):
         assert said in refusal
         assert bool(refusal) == bool(said)
 
 
-def test_a_run_resumes_at_a_host_on_which_it_has_stopped_a_sentinel_that_matches_no_host() -> None:
+def test_run_resumes_at_interrupted_host_despite_stopped_sentinel_missing_from_inventory() -> None:
     healthy, stopped = watched_by((11, 12, 13)), watched_by((11, 12, 13), 13, state="unreachable")
     first = json.dumps(plan(asked(healthy))["state"])
     begun = json.dumps(flow(at(["redis-3"], state=first, topology={"masters": healthy}))["begun"])
@@ -520,7 +522,7 @@ def test_a_run_resumes_at_a_host_on_which_it_has_stopped_a_sentinel_that_matches
     assert flow(at(["redis-3"], state=begun, topology={"masters": stopped}))["step"]["refusal"] == ""
 
 
-def test_a_master_goes_to_a_host_that_is_done_so_that_it_moves_once() -> None:
+def test_drain_prefers_already_maintained_hosts_as_targets() -> None:
     step = flow(at(["redis-1"], ["redis-3", "redis-4"]))["step"]
     assert step["leave"] == ["192.0.2.1"]
     assert step["master_names"] == ["shop", "cart"]
@@ -534,21 +536,23 @@ def test_a_master_goes_to_a_host_that_is_done_so_that_it_moves_once() -> None:
     [(0, "redis-3", [1, 2, 3]), (2, "redis-3", [1, 3]), (2, "redis-2", [1, 2, 3])],
     ids=["all must answer", "it was down before", "it is on the host that is maintained"],
 )
-def test_a_sentinel_that_may_be_down_is_not_waited_for(min_sentinels: int, batch: str, waited_for: list[int]) -> None:
+def test_wait_skips_already_down_sentinel_on_other_host_if_min_sentinels_allows(
+    min_sentinels: int, batch: str, waited_for: list[int]
+) -> None:
     sentinels = [sentinel(1, 2, 2), sentinel(2, 2, 2, error="refused"), sentinel(3, 2, 2)]
     look = {"masters": {"shop": {**MIXED["shop"], "sentinels": sentinels}}}
     step = flow(at([batch], topology=look, min_sentinels=min_sentinels))["step"]
     assert step["expected"]["shop"]["sentinels"] == [f"192.0.2.{number}:26379" for number in waited_for]
 
 
-def test_a_replica_that_was_out_of_sync_before_is_not_waited_for_unless_its_host_is_maintained() -> None:
+def test_wait_skips_already_unsynced_replica_unless_on_maintained_host() -> None:
     look = {"masters": {"shop": master(6379, (1, 2, 3, 4), state="dead")}}
     for host, waited_for in (("redis-3", [1, 2, 3]), ("redis-4", [1, 2, 3, 4])):
         step = flow(at([host], topology=look))["step"]
         assert step["expected"]["shop"]["nodes"] == [f"192.0.2.{number}:6379" for number in waited_for]
 
 
-def test_hosts_that_are_in_one_batch_by_mistake_are_not_taken_away_together() -> None:
+def test_batch_with_two_nodes_of_same_master_is_refused_at_run_time() -> None:
     """`--limit` leaves out hosts, and the next ones take their places in the batches."""
     found = flow(at(["redis-2", "redis-3"], min_replicas=0))
     assert (
@@ -557,13 +561,13 @@ def test_hosts_that_are_in_one_batch_by_mistake_are_not_taken_away_together() ->
     )
 
 
-def test_where_no_host_is_done_the_choice_is_left_to_the_drain() -> None:
+def test_drain_gets_no_explicit_targets_before_first_host_is_maintained() -> None:
     step = flow(at(["redis-1"]))["step"]
     assert step["master_names"] == ["shop", "cart"]
     assert step["targets"] == {}
 
 
-def test_a_target_is_one_that_sentinel_would_take_as_gladly() -> None:
+def test_replica_with_worse_priority_or_down_link_is_not_chosen_as_target() -> None:
     later = master(6379, (1, 2, 3), replication={"priority": 200})
     assert (
         targets(read_groups(parse(Topology, {"masters": {"shop": later}}).masters, HOSTS), ["redis-1"], ["redis-3"])
@@ -581,7 +585,7 @@ def test_a_target_is_one_that_sentinel_would_take_as_gladly() -> None:
     )
 
 
-def test_masters_that_leave_together_are_spread_over_the_hosts_that_are_done() -> None:
+def test_drained_masters_are_spread_evenly_over_maintained_hosts() -> None:
     masters = {f"m{number}": master(6400 + number, (1, 2, 3)) for number in range(4)}
     chosen = targets(
         read_groups(parse(Topology, {"masters": masters}).masters, HOSTS), ["redis-1"], ["redis-2", "redis-3"]
@@ -639,7 +643,7 @@ STOPPED: dict[str, tuple[dict[str, Any], str, str]] = {
 
 
 @pytest.mark.parametrize("case", STOPPED)
-def test_where_it_stops_is_said_with_host_and_reason_and_what_is_left(case: str) -> None:
+def test_stop_message_names_host_reason_and_remaining_hosts(case: str) -> None:
     more, stage, reason = STOPPED[case]
     found = flow(at(["redis-3"], ["redis-4"], **more))
     assert found["stop"]["stage"] == stage
@@ -651,7 +655,7 @@ def test_where_it_stops_is_said_with_host_and_reason_and_what_is_left(case: str)
     assert found["end"]["state"]["done"] == ["redis-4"], "a host that failed is not done"
 
 
-def test_a_host_that_went_well_is_done_and_the_last_one_ends_it() -> None:
+def test_successful_host_is_marked_done_and_maintenance_ends_only_after_all_hosts() -> None:
     drained = {"masters": [{"name": "shop", "outcome": "switched"}, {"name": "cart", "outcome": "unchanged"}]}
     found = flow(at(["redis-3"], ["redis-4"], drain=drained))
     assert found["stop"] == {"stage": "", "msg": ""}
@@ -663,7 +667,7 @@ def test_a_host_that_went_well_is_done_and_the_last_one_ends_it() -> None:
     assert end(state(["redis-1"]), NOW)["ended_at"] == "", "hosts are left"
 
 
-def test_a_check_afterwards_that_nobody_wanted_stops_nothing() -> None:
+def test_skipped_postcheck_does_not_stop_maintenance() -> None:
     left_out = [{"item": "shop", "skipped": True, "changed": False}]
     assert flow(at(["redis-3"], ["redis-4"], health=left_out))["stop"] == {"stage": "", "msg": ""}
 
@@ -684,7 +688,7 @@ def visit(stored: Any, run: str, **more: Any) -> dict[str, Any]:
     return flow(at(["redis-1"], state=stored, run=run, began_at=NOW, **more))
 
 
-def test_the_results_of_a_drain_replace_its_intents_once() -> None:
+def test_drain_results_replace_pending_switchovers_in_state_without_duplicates() -> None:
     begun = visit(state(["redis-3"]), "one")["begun"]
     assert (begun["in_hand"], [move["name"] for move in begun["pending"]]) == (["redis-1"], ["shop", "cart"])
     drain = {"masters": [row("shop", "switched", 1, 3), row("cart", "switched", 1, 4, 6380)]}
@@ -696,7 +700,7 @@ def test_the_results_of_a_drain_replace_its_intents_once() -> None:
     assert visit(begun, "one", drain={"rc": -9})["end"]["state"]["pending"] == begun["pending"], "a killed drain"
 
 
-def test_the_next_run_finishes_the_moves_that_have_no_result() -> None:
+def test_resumed_run_resolves_pending_switchovers_of_interrupted_run() -> None:
     begun = visit(state(["redis-3"]), "one")["begun"]
     planned = plan(asked(MIXED, state=begun, health=[unfit("shop", "no_fence")]))
     assert (planned["refusal"], planned["order"][0]) == ("", "redis-1")
@@ -712,7 +716,7 @@ def test_the_next_run_finishes_the_moves_that_have_no_result() -> None:
     assert [move["name"] for move in stopped["state"]["pending"]] == ["cart"], "its move may be half done"
 
 
-def test_a_host_whose_servers_are_stopped_is_named_and_comes_first() -> None:
+def test_resumed_run_starts_with_interrupted_host_whose_servers_are_down() -> None:
     sentinels = [sentinel(1, 2, 2, error="refused"), sentinel(2, 2, 2), sentinel(3, 2, 2)]
     masters = {"shop": {**master(6379, (2, 3, 1), state="dead"), "sentinels": sentinels}}
     begun = plan(asked({"shop": master(6379, (1, 2, 3))}, sentinels="192.0.2.1"))["state"]
@@ -754,12 +758,12 @@ def test_the_state_file_of_another_deployment_with_the_same_host_names_is_refuse
     ],
     ids=["all", "only the old master", "only the Sentinels", "another address of the host"],
 )
-def test_one_shared_server_is_enough_to_resume(more: dict[str, Any]) -> None:
+def test_one_server_in_common_with_state_file_is_enough_to_resume(more: dict[str, Any]) -> None:
     found = plan(asked({"shop": master(6379, (2, 1, 3))}, state=stopped_at_redis_3(**more)))
     assert (found["refusal"], found["order"]) == ("", ["redis-3", "redis-1"])
 
 
-def test_sentinels_that_are_named_alike_do_not_make_two_deployments_one() -> None:
+def test_state_file_of_other_deployment_is_refused_despite_same_sentinel_names() -> None:
     named = [f"{host}:26379" for host in OTHER_HOSTS]
     view = {**master(6379, (11, 12, 13)), "sentinels": [sentinel(1, 2, 2, address=address) for address in named]}
     stored = stopped_at_redis_3(asked_sentinels=named) | {"sentinels": named}
@@ -769,18 +773,18 @@ def test_sentinels_that_are_named_alike_do_not_make_two_deployments_one() -> Non
 
 
 @pytest.mark.parametrize("named", ["", "redis-1:26379", "127.0.0.1:26379"])
-def test_the_sentinels_of_another_deployment_are_not_asked(named: str) -> None:
+def test_sentinels_in_state_file_of_other_deployment_are_not_used(named: str) -> None:
     stored = stopped_at_redis_3(named)
     assert connection({"sentinels": named}, stored, OTHER_HOSTS) == {"sentinels": named}
     assert connection({"sentinels": named}, stored, HOSTS) == {"sentinels": stored["sentinels"]}
 
 
-def test_a_cause_that_masters_share_is_named_once() -> None:
+def test_precheck_failure_shared_by_several_masters_is_reported_once() -> None:
     refusal = plan(asked(MIXED, health=[unfit("shop"), unfit("cart")]))["refusal"]
     assert refusal == "The pre-check failed: shop, cart: fit_replicas: none. Nothing was done."
 
 
-def test_no_host_is_maintained_again_if_only_the_report_is_missing() -> None:
+def test_resumed_run_repeats_no_host_if_only_report_remains() -> None:
     stored = {**plan(asked(MIXED))["state"], "done": list(HOSTS)}
     assert plan(asked(MIXED, state=stored))["order"] == []
     assert len(plan(asked(MIXED, state=stored, maintenance="reboot"))["order"]) == 5
@@ -803,7 +807,7 @@ def test_an_interrupted_failback_is_completed() -> None:
 # ---- giving back ---------------------------------------------------------------------------------------------------
 
 
-def test_what_is_elsewhere_goes_back_and_the_rest_stays() -> None:
+def test_failback_plans_only_masters_away_from_original_node() -> None:
     result = json.loads(state([]))
     result["masters"] = {"shop": "192.0.2.2:6379", "cart": "192.0.2.1:6380"}
     found = plan_failback({"targets": {}, "state": json.dumps(result), "masters": MIXED})
@@ -812,7 +816,7 @@ def test_what_is_elsewhere_goes_back_and_the_rest_stays() -> None:
     assert found["lines"] == ["shop: 192.0.2.1:6379 to 192.0.2.2:6379"]
 
 
-def test_a_host_that_one_master_leaves_may_be_the_place_of_another() -> None:
+def test_failback_can_swap_two_masters_between_hosts() -> None:
     found = plan_failback({"targets": {"shop": "192.0.2.2:6379", "cart": "192.0.2.1:6380"}, "masters": CROSSED})
     assert found["drains"] == [
         {"host": "192.0.2.1", "targets": {"shop": "192.0.2.2:6379"}},
@@ -820,7 +824,7 @@ def test_a_host_that_one_master_leaves_may_be_the_place_of_another() -> None:
     ]
 
 
-def test_nothing_is_moved_where_every_master_is_in_its_place() -> None:
+def test_failback_does_nothing_if_all_masters_are_on_target() -> None:
     found = plan_failback({"targets": {"shop": "192.0.2.1:6379"}, "masters": MIXED})
     assert (found["refusal"], found["drains"]) == ("", [])
     assert found["lines"] == ["every master is already on its target"]
@@ -834,18 +838,18 @@ def test_nothing_is_moved_where_every_master_is_in_its_place() -> None:
         ({"shop": "192.0.2.5:6379"}, "shop has no node 192.0.2.5:6379"),
     ],
 )
-def test_a_place_that_nobody_knows_is_refused(wanted: dict[str, str], reason: str) -> None:
+def test_failback_refuses_missing_targets_unknown_master_or_unknown_node(wanted: dict[str, str], reason: str) -> None:
     found = plan_failback({"targets": wanted, "masters": MIXED})
     assert reason in found["refusal"]
     assert found["drains"] == []
 
 
-def test_the_state_file_is_understood_where_ansible_has_made_a_dictionary_of_its_text() -> None:
+def test_state_is_accepted_as_dictionary_or_json_text() -> None:
     state = Record("restart", ("redis-1",), ("redis-1",), {"shop": "192.0.2.1:6379"}, "then").as_result()
     assert end(state, "now") == end(json.dumps(state), "now") == {**state, "ended_at": "now"}
 
 
-def test_a_run_resumes_with_other_hosts_only_when_asked_to() -> None:
+def test_resume_with_changed_host_list_requires_resume_with_new_hosts() -> None:
     begun = Record("restart", tuple(HOSTS)[1:], ("redis-3", "redis-4"), {}, NOW, in_hand=("redis-5",))
     given = asked(MIXED, state=begun.as_result(), wanted="redis-1,redis-3")
     assert "set rolling_resume_with_new_hosts=true" in plan(given)["refusal"]
@@ -860,7 +864,7 @@ def test_a_run_resumes_with_other_hosts_only_when_asked_to() -> None:
     assert "redis-9, which is no longer in the inventory" in plan({**given, "state": gone})["refusal"]
 
 
-def test_an_old_state_file_needs_a_word_and_an_empty_one_is_named():
+def test_stale_state_file_requires_rolling_resume_and_empty_file_is_reported():
     half = {"state": state(["redis-3"]), "now": "2027-04-05T02:00:00Z"}
     assert "last worked on 182 days ago. To resume it, set rolling_resume=true" in plan(asked(MIXED, **half))["refusal"]
     assert plan(asked(MIXED, **half, resume=True))["order"]
@@ -871,14 +875,14 @@ def test_an_old_state_file_needs_a_word_and_an_empty_one_is_named():
 
 
 @pytest.mark.parametrize("name", ["module_arguments", "included_users"])
-def test_the_plan_warns_of_nodes_that_would_not_start_again(name: str) -> None:
+def test_plan_warns_about_nodes_that_would_fail_to_restart(name: str) -> None:
     health = [{"item": "shop", "checks": [{"name": name, "status": "warning", "detail": "A fails", "remedy": "Edit."}]}]
     planned = plan(asked(MIXED, health=health))
     assert (planned["refusal"], planned["lines"].count("Warning: A fails. Edit.")) == ("", 1)
     assert "A fails" not in str(plan(asked(MIXED, health=health, waivers=[name]))["lines"])
 
 
-def test_no_host_is_begun_after_the_window_and_the_one_in_hand_is_finished():
+def test_passed_deadline_blocks_next_host_but_lets_current_host_finish():
     assert "past not_after" in plan(asked(MIXED, not_after=NOW))["refusal"]
     late = flow(at(["redis-1"], began_at=NOW, not_after=NOW))["end"]
     assert (late["stage"], late["done"], "visits" in late["state"]) == ("late", [], False)
@@ -934,7 +938,7 @@ class Visit:
         return {"rc": -9} if self.fails(name) else {"masters": masters, "nodes": [], "settled": True, "checks": []}
 
 
-def test_the_steps_store_each_move_before_and_after_it_is_made() -> None:
+def test_state_file_is_saved_before_and_after_drain() -> None:
     done = Visit()
     assert (done.calls, done.stored.done, len(done.stored.moves)) == (ALL_CALLS, ("redis-1",), 2)
     assert (done.arguments["drain"]["timeout"], done.arguments["wait_for_servers"]["timeout"]) == (77, 5)
@@ -948,7 +952,7 @@ def test_the_steps_store_each_move_before_and_after_it_is_made() -> None:
         enumerate(["look", "look", "look", "", "cordon", "drain", "", "wait", "postcheck", "postcheck", "uncordon", ""])
     ),
 )
-def test_the_steps_end_at_the_first_failure(fails_at: int, stage: str) -> None:
+def test_host_maintenance_stops_at_first_failed_step(fails_at: int, stage: str) -> None:
     """Only the result of a drain is still stored, and a check still looks at the other master."""
     failed = Visit(fails_at)
     assert failed.calls == ALL_CALLS[: fails_at + 1 + (fails_at in (1, 5, 8))]
@@ -956,12 +960,12 @@ def test_the_steps_end_at_the_first_failure(fails_at: int, stage: str) -> None:
 
 
 @pytest.mark.parametrize(("stage", "calls"), [("before", 3), ("maintenance", 7), ("after", 10)])
-def test_no_step_follows_a_task_file_that_failed(stage: str, calls: int) -> None:
+def test_host_maintenance_stops_after_failed_hook_or_maintenance_tasks(stage: str, calls: int) -> None:
     failed = Visit(failed_stage=stage)
     assert (failed.calls, failed.stopped["stage"]) == (ALL_CALLS[:calls], stage)
 
 
-def test_the_steps_first_finish_the_moves_of_a_killed_drain() -> None:
+def test_resumed_host_maintenance_first_finishes_killed_drain() -> None:
     assert Visit(stored=Visit(ALL_CALLS.index("drain")).stored.as_result()).calls == ["drain", *ALL_CALLS]
 
 
@@ -1001,12 +1005,12 @@ def wait_for_aof(
         ("redis-1", [], (2, 3), "192.0.2.2:6379, 192.0.2.3"),
     ],
 )
-def test_the_run_waits_for_the_aof_of_nodes_that_it_stops_or_must_promote(host, done, numbers, awaited) -> None:
+def test_maintenance_waits_for_aof_rewrite_on_nodes_to_stop_or_promote(host, done, numbers, awaited) -> None:
     later = [{"failed": True}, rewriting(*numbers), rewriting(), rewriting()] if awaited else []
     assert wait_for_aof("check", host, [rewriting(*numbers), *later], done=done) == ([awaited] if awaited else [], {})
 
 
-def test_a_node_whose_aof_was_complete_is_waited_for_again_only_after_a_resync() -> None:
+def test_second_aof_rewrite_of_node_is_awaited_only_after_resync() -> None:
     in_turns = [rewriting(1), rewriting(2), rewriting(1)]
     assert wait_for_aof("check", "redis-1", in_turns, done=["redis-2"]) == (["192.0.2.1"], {})
     resyncing = rewriting(1)
@@ -1040,14 +1044,14 @@ def test_wait_for_aof_ends_once_one_rewrite_has_succeeded(polls) -> None:
     assert wait_for_aof("check", "redis-2", [*polls, polls[-1]]) == (["192.0.2.2"], {})
 
 
-def test_the_run_stops_before_the_host_if_the_wait_for_an_aof_outlasts_the_timeout_or_the_window() -> None:
+def test_maintenance_stops_if_aof_rewrite_outlasts_timeout_or_deadline() -> None:
     _nodes, stopped = wait_for_aof("check", "redis-2", [rewriting(2)], timeout=0)
     assert (stopped["stage"], "rolling_timeout" in stopped["msg"]) == ("look", True)
     _nodes, stopped = wait_for_aof("check", "redis-2", [rewriting(2), rewriting(), rewriting()], not_after=LATER)
     assert stopped["stage"] == "late"
 
 
-def test_the_run_waits_for_the_aof_of_a_former_master_unless_the_master_comes_back() -> None:
+def test_maintenance_waits_for_aof_rewrite_of_demoted_master_and_stops_if_repromoted() -> None:
     drain = {"masters": [{"name": "shop", "outcome": "switched"}]}
     writing, moved = rewriting(1, on=(2, 1, 3)), rewriting(on=(2, 1, 3))
     assert wait_for_aof("wait_for_aof", "redis-2", []) == ([], {})
@@ -1077,34 +1081,34 @@ def lacks_a_user(*numbers: int, replica: str = "missing") -> list[dict[str, Any]
         ([], lacks_a_user(2, 3, replica="off"), False),
     ],
 )
-def test_a_master_stays_if_it_would_leave_a_user_behind(done: list[str], takeover: Any, stops: bool) -> None:
+def test_maintenance_stops_if_all_replicas_lack_acl_user_of_master(done: list[str], takeover: Any, stops: bool) -> None:
     said = flow(at(["redis-1"], done, takeover=takeover))["stop"]["msg"]
     assert said.partition(". ")[0] == "shop would move to a node that lacks the ACL user app" * stops
 
 
 @pytest.mark.parametrize("done", [[], ["redis-2"], ["redis-2", "redis-3"]])
 @pytest.mark.parametrize(("lacks", "has"), [(2, 3), (3, 2)])
-def test_a_master_goes_to_the_replica_that_has_its_users(lacks: int, has: int, done: list[str]) -> None:
+def test_drain_targets_replica_that_has_all_acl_users_of_master(lacks: int, has: int, done: list[str]) -> None:
     step = flow(at(["redis-1"], done, takeover=lacks_a_user(lacks)))["step"]
     assert (step["refusal"], step["targets"]["shop"]) == ("", f"192.0.2.{has}:6379")
 
 
 @pytest.mark.parametrize(("done", "users"), [([], "user app, user web"), (["redis-3"], "user web")])
-def test_a_master_stays_if_each_replica_lacks_another_user(done: list[str], users: str) -> None:
+def test_maintenance_stops_if_each_replica_lacks_different_acl_user(done: list[str], users: str) -> None:
     takeover = lacks_a_user(2, 3)
     takeover[0]["checks"][1]["differences"] = [{"setting": "user web", "master": "on", "replica": "missing"}]
     said = flow(at(["redis-1"], done, takeover=takeover))["stop"]["msg"]
     assert said.partition(". ")[0] == f"shop would move to a node that lacks the ACL {users}"
 
 
-def test_a_master_that_passes_over_a_replica_goes_to_the_host_with_the_fewest_masters() -> None:
+def test_drain_targets_host_with_fewest_masters_if_preferred_replica_is_excluded() -> None:
     masters = {"shop": master(6379, (1, 2, 3, 4)), "cart": master(6380, (3, 4))}
     groups = read_groups(parse(Topology, {"masters": masters}).masters, HOSTS)
     assert targets(groups, ["redis-1"], ["redis-2"], {"192.0.2.2:6379"}) == {"shop": "192.0.2.4:6379"}
 
 
 @pytest.mark.parametrize(("new_master", "is_offered"), [("192.0.2.2:6379", True), ("192.0.2.3:6379", False)])
-def test_an_interrupted_move_has_no_failback_to_an_older_version(new_master: str, is_offered: bool) -> None:
+def test_interrupted_switchover_offers_no_failback_to_older_version(new_master: str, is_offered: bool) -> None:
     shop = master(6379, (1, 2, 3))
     for row, version in zip(shop["nodes"], ("7.0.1", "7.0.15", "8.0.2"), strict=True):
         row.update(product="redis", version=version)
@@ -1114,7 +1118,7 @@ def test_an_interrupted_move_has_no_failback_to_an_older_version(new_master: str
     assert (move.interrupted, move.is_reversible) == (True, is_offered)
 
 
-def test_a_note_that_compares_with_the_old_master_says_of_when_it_speaks() -> None:
+def test_config_difference_note_is_marked_as_predating_old_master_maintenance() -> None:
     notes = ("192.0.2.2:6379 differs from the master in maxmemory", "another note")
     moved = Move("shop", "switched", old_master="192.0.2.1:6379", new_master="192.0.2.2:6379", notes=notes)
     (stored,) = with_results(Record(), (), [moved], "a run", is_later=False).moves
@@ -1133,7 +1137,7 @@ def answer(host: str, stdout: str = "", **more: Any) -> dict[str, Any]:
     return {"item": {"host": host}, "rc": 0, "stdout": stdout, **more}
 
 
-def test_the_plan_asks_only_its_own_hosts_and_says_where_edits_are_kept() -> None:
+def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_kept() -> None:
     look = {"action": "look", "arguments": "look '/etc/my redis.conf' 7 ''"}
     assert plan(asked(with_files(), wanted="redis-2"))["calls"] == [{"host": "redis-2", **look}]
     answers = [
@@ -1153,7 +1157,7 @@ def test_the_plan_asks_only_its_own_hosts_and_says_where_edits_are_kept() -> Non
 
 
 @pytest.mark.parametrize(("wanted", "named"), [("redis-1,redis-2", ["redis-3"]), ("redis-2", []), ("", [])])
-def test_the_plan_names_the_hosts_that_it_leaves_out_and_a_move_rewrites(wanted: str, named: list[str]) -> None:
+def test_plan_warns_that_switchover_erases_config_edits_on_unselected_hosts(wanted: str, named: list[str]) -> None:
     said = ": is not in rolling_hosts, so a move erases any pending edits of /etc/my redis.conf"
     lines = plan(asked(with_files(), wanted=wanted))["lines"]
     assert [line.removesuffix(said) for line in lines if "rolling_hosts" in line] == named
@@ -1162,7 +1166,7 @@ def test_the_plan_names_the_hosts_that_it_leaves_out_and_a_move_rewrites(wanted:
 @pytest.mark.parametrize(
     ("maintenance", "checksum", "is_repeated"), [("restart", 2, True), ("restart", 1, False), ("upgrade", 2, False)]
 )
-def test_a_resumed_restart_repeats_a_host_that_was_edited_since(
+def test_resumed_restart_repeats_finished_host_whose_config_has_changed(
     maintenance: str, checksum: int, is_repeated: bool
 ) -> None:
     first = plan(asked(with_files(), maintenance=maintenance, answers=[answer("redis-2", "kept 1 /a")]))
@@ -1172,7 +1176,7 @@ def test_a_resumed_restart_repeats_a_host_that_was_edited_since(
     assert ("redis-2: is maintained again, because its configuration has changed" in resumed["lines"]) == is_repeated
 
 
-def test_a_file_that_no_step_rewrites_gets_its_role_in_one_task() -> None:
+def test_config_backup_and_role_update_share_one_task_without_drain_or_cordon() -> None:
     steps = steps_with_files("redis-2")
     steps.options = {**steps.options, "cordon": False}
     steps.run("copy_to_drain")
@@ -1184,7 +1188,7 @@ def test_a_file_that_no_step_rewrites_gets_its_role_in_one_task() -> None:
     assert steps.calls == []
 
 
-def test_the_headline_names_a_second_master() -> None:
+def test_headline_warns_of_node_that_restarted_as_second_master() -> None:
     wait = {"settled": True, "second_masters": ["192.0.2.1:6379"]}
     state = flow(at(["redis-1"], wait=wait, began_at=NOW))["end"]["state"]
     headline = judge(read_window({"role": "rolling", "state": state})).headline
@@ -1207,7 +1211,7 @@ def steps_with_files(batch: str, topology: Any = None, **edits: Any) -> Steps:
         ("redis-2", "copy_to_finish", True, ["redis-1", "redis-2"]),
     ],
 )
-def test_what_a_step_can_rewrite_is_copied_and_put_back(
+def test_config_files_are_backed_up_and_restored_around_config_rewrite(
     batch: str, step: str, are_copied: bool, hosts: list[str]
 ) -> None:
     steps = steps_with_files(batch, are_copied=are_copied)
@@ -1218,7 +1222,7 @@ def test_what_a_step_can_rewrite_is_copied_and_put_back(
     assert [call["host"] for call in steps.calls if call["arguments"].endswith("'::1 6379'")] == [batch] * bool(hosts)
 
 
-def test_a_file_that_cannot_be_copied_stops_the_batch() -> None:
+def test_failed_config_file_backup_stops_batch() -> None:
     steps = steps_with_files("redis-1")
     steps.receive([answer("redis-1", "written /a")])
     with pytest.raises(StopError):
@@ -1235,7 +1239,7 @@ def test_a_failed_precheck_shows_each_remedy_once() -> None:
     assert refusal == "The pre-check failed: shop: a: a; shop: b: b. Remove it. Nothing was done."
 
 
-def test_a_failed_loop_of_the_user_is_told_by_its_items_unless_it_has_no_log() -> None:
+def test_failed_hook_loop_reports_item_errors_unless_no_log_is_set() -> None:
     items = [{"failed": True, "msg": "Unable to restart redis-server."}, {"failed": False, "msg": "restarted"}]
     failed = {"msg": "One or more items failed", "results": items}
     assert hook_failure(failed, "maintenance", False) == {"maintenance": "Unable to restart redis-server."}

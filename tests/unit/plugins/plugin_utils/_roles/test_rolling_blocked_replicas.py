@@ -33,7 +33,9 @@ def precheck(blocked_hosts, status="ok"):
         pytest.param("c", "ca", [], False, False, id="another host"),
     ],
 )
-def test_the_run_stops_only_if_it_would_be_refused_later(blocked, later, tolerated, stops, warns):
+def test_newly_ineligible_replica_stops_maintenance_only_if_later_drain_would_fail(
+    blocked, later, tolerated, stops, warns
+):
     blockers = blocked_replicas.read_blockers(precheck(blocked), [])
     failure, warnings = blocked_replicas.judge_batch(GROUPS, blockers, ["b"], list(later), tolerated)
     assert (bool(failure), bool(warnings)) == (stops, warns)
@@ -43,7 +45,7 @@ def test_the_run_stops_only_if_it_would_be_refused_later(blocked, later, tolerat
     ("status", "hosts", "done", "in_hand"),
     [("critical", "abc", (), ()), ("critical", "a", ("b", "c"), ("a",)), ("ok", "abc", ("b", "c"), ("a",))],
 )
-def test_hosts_are_maintained_again_only_if_the_master_cannot_move(status, hosts, done, in_hand):
+def test_finished_hosts_are_repeated_only_if_master_has_no_eligible_replica(status, hosts, done, in_hand):
     repairs = blocked_replicas.plan_repairs(GROUPS, precheck("bc", status), [], list(hosts))
     record = blocked_replicas.reopen_hosts(Record(done=("b", "c"), in_hand=("a",)), repairs)
     assert (record.done, record.in_hand) == (done, in_hand)

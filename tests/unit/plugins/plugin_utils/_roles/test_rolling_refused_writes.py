@@ -22,7 +22,7 @@ from unit.plugins.plugin_utils._roles.test_rolling import asked, master
         ((1, 2, 3), 2, 10, "redis-2", True),
     ],
 )
-def test_the_plan_names_the_setting(
+def test_plan_warns_if_min_replicas_to_write_will_block_writes_during_maintenance(
     hosts: tuple[int, ...], demanded: int, max_lag_s: int, wanted: str, is_said: bool
 ) -> None:
     shop = master(6379, hosts)

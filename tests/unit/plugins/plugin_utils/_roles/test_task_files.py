@@ -8,7 +8,7 @@ from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.task_file
 from lab.checkout import CHECKOUT
 
 
-def test_files_are_found_beside_the_play_in_the_current_folder_and_beside_the_playbook(tmp_path, monkeypatch):
+def test_hook_files_are_searched_in_play_working_and_playbook_directories(tmp_path, monkeypatch):
     paths = {name: tmp_path / name for name in ("play/tasks/a.yml", "here/b.yml", "site/c.yml", "site/site.yml")}
     for path in paths.values():
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -73,7 +73,7 @@ PAUSE = "The longest write pause was 9.5 ms."
         ),
     ],
 )
-def test_the_verdict(moves, seen, outcome, headline):
+def test_run_outcome_and_headline_summarize_all_switchover_results(moves, seen, outcome, headline):
     found = of(*moves, **seen)
     assert (found.outcome, found.headline) == (outcome, headline)
     assert history_of(found, has_one_master=False)
@@ -91,7 +91,7 @@ def test_the_verdict(moves, seen, outcome, headline):
         (move("y", outcome="incomplete", lossless=True), f"lost. {PAUSE}"),
     ],
 )
-def test_a_fleet_and_a_window_say_the_same_of_the_same_moves(other, cost):
+def test_fleet_and_single_run_headlines_agree_on_data_loss_and_write_pause(other, cost):
     fleet = fleet_report([{"deployment": "shop", "masters": [move("x"), other]}])
     for headline in (fleet["headline"], of(move("x"), other).headline):
         assert headline.endswith(f"No acknowledged write was {cost}")
@@ -105,7 +105,7 @@ def test_the_failure_of_a_loop_is_that_of_its_items():
     assert (failure_of({"msg": "y"}), failure_of({})) == ("y", "")
 
 
-def test_the_timeline_has_each_host_and_hostile_text_stays_text():
+def test_maintenance_report_timeline_shows_every_host_and_escapes_markup():
     spans = [
         {"hosts": ["<b>a"], "outcome": "done", "began_at": "2026-01-01T00:00:00Z", "ended_at": "2026-01-01T00:01:00Z"},
         {"hosts": ["b"], "outcome": "stopped", "began_at": "2026-01-01T00:01:00Z", "ended_at": "2026-01-01T00:04:00Z"},
@@ -125,7 +125,7 @@ def test_the_timeline_has_each_host_and_hostile_text_stays_text():
     assert page.count("Do it.") == 1
 
 
-def test_a_history_that_is_cut_at_any_byte_of_its_last_record_shows_every_whole_one_after_a_further_run(tmp_path):
+def test_appending_to_truncated_history_keeps_all_complete_records(tmp_path):
     path = tmp_path / "moves.jsonl"
     first, torn, further = (
         record(read_move(move(name)), Author("drain", "shop"), {}, "now") for name in ("one", "two", "three")
@@ -141,7 +141,7 @@ def test_a_history_that_is_cut_at_any_byte_of_its_last_record_shows_every_whole_
         assert header.split()[-2:] == ["ROLE", "DEPLOYMENT"]
 
 
-def test_nothing_is_kept_of_a_hook_with_no_log_and_a_loop_is_told_by_its_items():
+def test_hook_failure_reports_failed_item_message_unless_no_log_is_set():
     loop = {"msg": "One or more items failed", "results": [{"msg": "ok"}, {"failed": True, "msg": "hunter2"}]}
     assert hook_cause(loop, False)["msg"] == "hunter2"
     assert hook_cause(loop, True, "ansible.builtin.uri") == {"msg": "a task with no_log has failed"}

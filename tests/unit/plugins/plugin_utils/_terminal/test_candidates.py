@@ -15,7 +15,7 @@ CANDIDATES = [
 ]
 
 
-def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
+def test_chosen_replica_is_listed_first_then_reasons_against_other_replicas() -> None:
     plan = MovePlan(
         "move",
         new_master="192.0.2.22:6379",
@@ -31,7 +31,7 @@ def test_the_chosen_one_comes_first_then_why_not_each_other() -> None:
     assert note == "note: look here"
 
 
-def test_a_refusal_says_why_nobody_is_promoted() -> None:
+def test_refused_plan_shows_why_no_replica_would_be_promoted() -> None:
     lines = candidate_lines(MovePlan(), "no quorum", CANDIDATES)
     assert lines[0] == "no replica would be promoted: no quorum"
     assert len(lines) == 4

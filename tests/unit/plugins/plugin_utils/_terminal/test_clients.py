@@ -32,7 +32,7 @@ LINES = [
 ]
 
 
-def test_plan_and_precheck_show_the_table() -> None:
+def test_plan_and_precheck_show_table_of_connected_clients() -> None:
     planned = failover_lines(parse(Switchover, {"outcome": "planned", "clients": [group()]}), "m")
     assert planned[1:] == [f"clients   {line}" for line in LINES]
     assert precheck({"checks": [], "clients": [group()]}, {"waivers": [], "master_name": "m"})["lines"] == [
@@ -41,7 +41,7 @@ def test_plan_and_precheck_show_the_table() -> None:
     ]
 
 
-def test_after_a_move_one_line_says_who_has_arrived() -> None:
+def test_switchover_output_says_how_many_client_hosts_reached_new_master() -> None:
     clients = [group(reached_new_master=True), group("10.7.0.2", reached_new_master=False)]
     lines = failover_lines(parse(Switchover, {"outcome": "switched", "clients": clients}), "m")
     assert lines[1:] == ["clients   1 of 2 hosts have reached the new master; not yet: 10.7.0.2"]
@@ -64,21 +64,21 @@ def test_after_a_move_one_line_says_who_has_arrived() -> None:
     )
 
 
-def test_equal_rows_are_added_up_and_a_long_table_is_cut() -> None:
+def test_client_table_merges_equal_rows_and_truncates_long_lists() -> None:
     lines = client_lines([*(group(f"10.7.1.{number}") for number in range(14)), group(), group()])
     assert lines[1].split()[:5] == ["10.7.0.1", "app", "jedis", "7", "4"]
     assert (len(lines), lines[-2].split()[:5]) == (13, ["5", "more", "-", "-", "10"])
 
 
-def test_the_name_of_a_library_stays_text() -> None:
+def test_client_library_name_is_stripped_of_jinja_and_control_characters() -> None:
     assert client_table([group(library="{{7*7}}\x1b[2J\nx")])[1][2] == "{ {7*7}} [2J x"
 
 
 @pytest.mark.parametrize("clients", [None, "text", [1], {"host": "h"}])
-def test_a_result_without_a_table_has_no_lines(clients: object) -> None:
+def test_missing_or_malformed_clients_field_prints_no_table(clients: object) -> None:
     assert client_lines(read_move({"clients": clients}).clients) == []
 
 
-def test_clients_are_not_stored_with_a_move() -> None:
+def test_stored_switchover_record_omits_client_list() -> None:
     move = read_move({"outcome": "switched", "clients": [group()]})
     assert (len(move.clients), "clients" in move.as_result()) == (1, False)

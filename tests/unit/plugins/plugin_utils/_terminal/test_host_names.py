@@ -26,11 +26,11 @@ NAMES = HostNames(
         "stop-it -h 192.0.2.21:6379",
     ],
 )
-def test_which_addresses_get_a_name(line):
+def test_inventory_name_is_appended_to_unambiguous_addresses_outside_commands(line):
     assert NAMES.in_text(line.replace(" (a)", "")) == line
 
 
-def test_tables_stay_aligned():
+def test_tables_stay_aligned_after_adding_inventory_names():
     def tables(server):
         nodes = table(("NODE", "ROLE", "LAG BYTES"), [(server, "master", "-"), ("x:1", "cannot be queried: timeout")])
         return ["title", *nodes, *table(("SENTINEL", "MASTER", "STATE"), [("x:2", server, "ok")]), "  ok       all"]
@@ -38,7 +38,7 @@ def test_tables_stay_aligned():
     assert NAMES.in_lines(tables(OLD)) == tables(f"{OLD} (a)")
 
 
-def test_the_pages_have_the_name_and_the_result_has_not():
+def test_inventory_names_appear_in_report_text_but_not_in_headline_field_or_commands():
     made = report({**SWITCHED, "way_back": f"undo {OLD} now"}, names=HostNames({"<a>": ["192.0.2.21"]}))
     assert made["headline"] == report(SWITCHED)["headline"]
     for page in (made["html"], made["markdown"]):

@@ -20,12 +20,12 @@ def shown(*remedies):
     return [line.strip() for line in check_lines(checks) if not line.startswith("FAILED")]
 
 
-def test_a_command_has_a_line_of_its_own():
+def test_remedy_command_is_printed_unwrapped_on_separate_line():
     assert len(COMMAND) > WIDTH
     assert shown(REMEDY) == ["What to do: Run:", COMMAND, "Then wait."]
 
 
-def test_a_command_has_a_line_of_its_own_in_a_drain():
+def test_drain_output_prints_remedy_command_on_separate_line():
     master = {
         "name": "a",
         "outcome": "refused",
@@ -39,5 +39,5 @@ def test_a_command_has_a_line_of_its_own_in_a_drain():
     assert COMMAND in [line.strip() for line in master_lines(read_move(master))]
 
 
-def test_only_the_remedy_right_above_is_not_repeated():
+def test_consecutive_identical_remedies_are_shortened_to_as_above():
     assert shown("A.", "A.", "B.", "A.") == [f"What to do: {it}" for it in ("A.", "as above.", "B.", "A.")]

@@ -25,7 +25,7 @@ def failed(lines):
     return [line.split()[1].rstrip(":") for line in lines if line.startswith("FAILED")]
 
 
-def test_a_dead_host_is_one_finding_unless_that_is_waived_or_all_are_asked_for():
+def test_brief_output_shows_dead_master_host_as_single_failure_unless_waived():
     seen = dead_master(1)
     checks = rows(before(seen.sentinels, seen.nodes))
     cause, *symptoms = [check["name"] for check in checks if check["status"] == "critical"]
@@ -47,7 +47,7 @@ def test_only_identical_findings_are_merged():
     assert len(failed(shown("full", "denied", "full"))) == 2
 
 
-def test_checks_that_passed_are_counted_and_named_only_on_request():
+def test_passed_checks_are_counted_by_default_and_listed_in_verbose_mode():
     health = {"checks": rows(before())}
     for is_verbose in (False, True):
         for verdict in (precheck(health, OPTIONS, False, is_verbose), postcheck(health, OPTIONS, {}, {}, is_verbose)):
@@ -55,13 +55,13 @@ def test_checks_that_passed_are_counted_and_named_only_on_request():
             assert ("no_tilt" in text, "checks passed" in text) == (is_verbose, not is_verbose)
 
 
-def test_verbs_agree_with_the_number_of_servers():
+def test_check_messages_use_singular_or_plural_by_server_count():
     bare = [replace(node, info={**node.info, "config_file": ""}) for node in (master_node(), replica_node(R))]
     (found,) = (check for check in rows(before(nodes=nodes(*bare))) if check["name"] == "config_file")
     assert found["detail"] == f"{OM}, {R} have no configuration file, so their roles cannot be saved"
     assert [with_verb(it, "is", "are", "Sentinel") for it in ("A", "AB")] == ["Sentinel A is", "Sentinels A, B are"]
 
 
-def test_a_remedy_for_several_nodes_names_those_without_a_file():
+def test_config_rewrite_remedy_names_nodes_without_config_file():
     step = how_to_save(master_node(), replica_node(R, info={"config_file": ""}))
     assert step == f"CONFIG REWRITE (on {R}, change the start-up arguments instead)"

@@ -160,7 +160,7 @@ CASES = [
 
 
 @pytest.mark.parametrize("case", CASES, ids=str)
-def test_finding(case: Case) -> None:
+def test_takeover_checks_report_differences_between_replica_and_master(case: Case) -> None:
     case.verify()
 
 
@@ -190,7 +190,7 @@ def test_finding(case: Case) -> None:
         ("of-tomorrow", "1", "2", SLIGHT, None),
     ],
 )
-def test_a_setting_is_weighed_within_a_version_and_between_two(
+def test_severity_of_differing_setting_depends_on_setting_and_server_versions(
     name: str, master: str, replica: str, within: Weight | None, between: Weight | None
 ) -> None:
     ours, theirs = {"settings": {name: master}}, {"settings": {name: replica}}
@@ -206,7 +206,7 @@ def test_a_setting_is_weighed_within_a_version_and_between_two(
         ("maxmemory-policy", "noeviction", "allkeys-lru", {"used_memory": "950"}),
     ],
 )
-def test_a_limit_below_what_the_master_carries_is_critical(
+def test_replica_limit_below_current_master_usage_is_critical(
     name: str, master: str, replica: str, info: dict[str, str]
 ) -> None:
     theirs = {"settings": {name: replica}, "config": {"maxmemory": "1000"}}
@@ -226,12 +226,14 @@ def test_a_limit_below_what_the_master_carries_is_critical(
         ("hz", "10", "50", f"On {R}: CONFIG SET hz 10,"),
     ],
 )
-def test_no_remedy_takes_away_what_a_node_has(name: str, master: str, replica: str, remedy: str) -> None:
+def test_remedy_for_differing_setting_never_reduces_persistence_or_limits(
+    name: str, master: str, replica: str, remedy: str
+) -> None:
     (difference,) = compared({"settings": {name: master}}, {"settings": {name: replica}}).differences
     assert difference.remedy.startswith(remedy)
 
 
-def test_a_setting_with_two_names_stands_once_by_the_name_that_the_replica_knows() -> None:
+def test_aliased_setting_is_reported_once_under_name_known_to_replica() -> None:
     old = {"version": (6, 2, 6), "compatible_version": (6, 2, 6)}
     ours, theirs = ({"settings": {"lua-time-limit": it, "busy-reply-threshold": it}} for it in ("1", "2"))
     (difference,) = compared(ours, {**theirs, **old}).differences
@@ -239,7 +241,7 @@ def test_a_setting_with_two_names_stands_once_by_the_name_that_the_replica_knows
 
 
 @pytest.mark.parametrize("name", ["masterauth", "primaryauth", "tls-key-file-pass", "ldap.servers", "x.token"])
-def test_what_may_be_a_secret_is_in_no_text(name: str) -> None:
+def test_secret_setting_values_are_hidden_in_differences(name: str) -> None:
     seen = deployment({"settings": {name: "first-secret"}}, {"settings": {name: "second-secret"}})
     (difference,) = compare(seen, R).differences
     assert (difference.master, difference.replica) == ("a hidden value", "another")
@@ -247,7 +249,7 @@ def test_what_may_be_a_secret_is_in_no_text(name: str) -> None:
     assert "\0" not in "".join(map(str, difference))
 
 
-def test_text_of_a_server_stays_printable_and_short_and_out_of_commands() -> None:
+def test_unsafe_setting_value_is_sanitized_truncated_and_omitted_from_remedy() -> None:
     (difference,) = compared(
         {"settings": {"tls-ciphers": "\x1b[2J'; " + "x" * 500}}, {"settings": {"tls-ciphers": ""}}
     ).differences
@@ -291,7 +293,7 @@ def test_text_of_a_server_stays_printable_and_short_and_out_of_commands() -> Non
         ("on #a -@all", "on #a -@all (~a:* resetchannels +get)", SLIGHT),
     ],
 )
-def test_a_user_is_critical_if_it_is_connected_and_would_get_less(
+def test_acl_difference_is_critical_if_connected_user_would_lose_access(
     master: str | None, replica: str | None, weight: Weight | None
 ) -> None:
     ours, theirs = ({"users": [f"user app {it}"] if it else []} for it in (master, replica))
@@ -308,17 +310,17 @@ def test_a_user_is_critical_if_it_is_connected_and_would_get_less(
         "id=9 name=redis_ha.sentinel:failover flags=N db=0 user=app",
     ],
 )
-def test_only_applications_count_as_connected(client: str) -> None:
+def test_own_replica_and_sentinel_connections_do_not_make_missing_user_critical(client: str) -> None:
     assert weights({"users": ["user app on #a"], "clients": client}, {}) == [HARMFUL]
 
 
-def test_between_versions_channels_count_only_for_a_subscriber() -> None:
+def test_acl_channel_difference_across_versions_matters_only_for_subscribers() -> None:
     ours, theirs = {"users": ["user app on #a &*"]}, {"users": ["user app on #a resetchannels"], **NEWER}
     assert weights({**ours, "clients": APP}, theirs) == []
     assert weights({**ours, "clients": APP.replace("flags=N", "flags=P")}, theirs) == [CRITICAL]
 
 
-def test_without_the_users_requirepass_is_compared() -> None:
+def test_requirepass_is_compared_when_acl_list_is_denied() -> None:
     ours, theirs = ({"users": DENIED, "settings": {"requirepass": it}} for it in ("a", "b"))
     found = compared(ours, theirs)
     assert [it.setting for it in found.differences] == ["requirepass of user default"]
@@ -339,7 +341,9 @@ def test_without_the_users_requirepass_is_compared() -> None:
         ({"modules": {"vectorset": 1}, "ran": ["vadd"], **NEWER}, {}, CRITICAL),
     ],
 )
-def test_a_missing_module_is_critical_if_it_is_used(master: Node, replica: Node, weight: Weight | None) -> None:
+def test_module_missing_on_replica_is_critical_if_used_on_master(
+    master: Node, replica: Node, weight: Weight | None
+) -> None:
     assert weights(master, replica) == ([weight] if weight else [])
 
 
@@ -358,7 +362,7 @@ def test_a_missing_module_is_critical_if_it_is_used(master: Node, replica: Node,
         (200, 500, {}, "", None),
     ],
 )
-def test_another_number_of_keys_counts_only_if_lag_does_not_explain_it(
+def test_key_count_difference_is_reported_unless_explained_by_lag(
     keys: int, behind_bytes: int, info: dict[str, str], setting: str, weight: Weight | None
 ) -> None:
     settings = {setting: "no"} if setting else {}
@@ -367,13 +371,13 @@ def test_another_number_of_keys_counts_only_if_lag_does_not_explain_it(
     assert weights({"settings": settings, "info": {"db0": "keys=100"}}, replica) == ([weight] if weight else [])
 
 
-def test_a_replica_that_cannot_take_over_is_not_waited_for_and_its_priority_is_raised() -> None:
+def test_plan_skips_and_deprioritizes_replica_lacking_connected_acl_user() -> None:
     plan = decide(deployment(WITH_USER, WITHOUT_USER, WITH_USER), Request(NAME))
     assert (plan.new_master, plan.other_candidates, [it.address for it in plan.priority_overrides]) == (S, (), [R])
 
 
 @pytest.mark.parametrize("strategy", ["coordinated", "plain"])
-def test_without_a_fence_its_priority_is_raised_too(strategy: str) -> None:
+def test_unfenced_strategies_also_deprioritize_replica_lacking_acl_user(strategy: str) -> None:
     """S lags, so the module does not consider it. Sentinel still could."""
     link = replica_node(S, link={"applied_offset": 1}).replication
     seen = deployment(WITH_USER, WITH_USER, {**WITHOUT_USER, "replication": link})
@@ -382,7 +386,7 @@ def test_without_a_fence_its_priority_is_raised_too(strategy: str) -> None:
     assert (plan.new_master, [it.address for it in plan.priority_overrides]) == (R, [S])
 
 
-def test_a_waiver_does_not_make_a_replica_as_good_as_one_that_needs_none() -> None:
+def test_replica_needing_waiver_is_chosen_only_as_last_resort() -> None:
     request = Request(NAME, waivers=("takeover_users",))
     assert decide(deployment(WITH_USER, WITHOUT_USER, WITH_USER), request).lagging == (R,)
     plan = decide(deployment(WITH_USER, WITHOUT_USER), request)
@@ -390,24 +394,24 @@ def test_a_waiver_does_not_make_a_replica_as_good_as_one_that_needs_none() -> No
     assert any("user app" in note for note in plan.notes)
 
 
-def test_a_slight_difference_decides_only_between_equals() -> None:
+def test_minor_setting_difference_only_breaks_ties_between_replicas() -> None:
     tuned = {**WITH_USER, "settings": {"hz": "50", "appendonly": "yes"}}
     assert equally_suited(deployment(WITH_USER, tuned, WITH_USER), Request(NAME)) == (S, R)
     preferred = {**tuned, "replication": replica_node(R, link={"priority": 1}).replication}
     assert decide(deployment(WITH_USER, preferred, WITH_USER), Request(NAME)).new_master == R
 
 
-def test_a_replica_that_cannot_be_asked_does_not_win_for_lack_of_differences() -> None:
+def test_replica_with_differences_ranks_above_unreachable_replica() -> None:
     seen = deployment(WITH_USER, {**WITH_USER, "settings": {"appendonly": "no"}})
     assert equally_suited(replace(seen, nodes=(*seen.nodes[:2], unreachable(S))), Request(NAME))[0] == R
 
 
-def test_nothing_is_compared_with_a_master_that_is_down() -> None:
+def test_comparison_is_skipped_when_master_is_down() -> None:
     down = views(master=master_entry(flags=frozenset({"master", "s_down", "o_down"})))
     assert compare(deployment(WITH_USER, WITHOUT_USER, sentinels=down), R) == Comparison(R)
 
 
-def test_the_pre_check_fails_on_what_the_move_refuses_and_on_nothing_that_a_waiver_would_leave() -> None:
+def test_pre_check_and_switchover_fail_on_same_single_waivable_check() -> None:
     master = {**WITH_USER, "modules": {"bf": 1}, "ran": ["bf.add"]}
     seen = deployment(master, WITHOUT_USER, WITH_USER)
     with pytest.raises(RefusedError) as refused:
@@ -439,19 +443,19 @@ def test_redisearch_gets_a_warning_if_it_is_in_use(ran: Sequence[str], status: s
 
 
 @pytest.mark.parametrize(("flags", "eligible"), [("", True), ("s_down", False), ("s_down o_down", True)])
-def test_a_sentinel_that_alone_sees_the_master_down_wants_a_younger_info(flags: str, eligible: bool) -> None:
+def test_replica_with_stale_info_is_ineligible_while_master_is_only_sdown(flags: str, eligible: bool) -> None:
     master = master_entry(flags=frozenset({"master", *flags.split()}))
     seen = snapshot(views(master=master, replicas=(replica_entry(R, info_age_ms=7000),)))
     assert assess_replicas(seen, 1000)[0].eligible is eligible
 
 
-def test_protected_mode_has_a_remedy_of_its_own() -> None:
+def test_protected_mode_error_suggests_disabling_protected_mode() -> None:
     error = "DENIED Redis is running in protected mode because protected mode is enabled and no password is set"
     for code in ("unreachable", "error_reply", "auth"):
         assert "protected-mode no" in node_check(snapshot(), NodeView(OM, error, code, ErrorKind.PROTECTED_MODE)).remedy
 
 
-def test_a_run_that_rewrites_no_file_does_not_need_the_command() -> None:
+def test_config_rewrite_permission_is_not_needed_with_rewrite_config_false() -> None:
     refuses = {"refused": {"CONFIG REWRITE": "NOPERM no"}}
     seen = deployment(refuses, refuses)
     with pytest.raises(RefusedError, match="CONFIG REWRITE"):
@@ -480,14 +484,14 @@ ANNOUNCES = {"replica-announce-ip": R.host}
         ({"port": "7000", "replica-announce-port": "6379"}, {}, None),
     ],
 )
-def test_whether_the_old_master_would_be_listed_twice(
+def test_settings_that_would_make_sentinel_list_old_master_twice_are_reported(
     master: dict[str, str], replica: dict[str, str], setting: str | None
 ) -> None:
     found = compared({"settings": master}, {"settings": replica}).differences
     assert [(it.setting, it.weight) for it in found] == ([(setting, SLIGHT)] if setting else [])
 
 
-def test_a_replica_that_announces_the_address_that_it_connects_from_is_no_sign_of_a_second_address() -> None:
+def test_replica_announce_ip_equal_to_source_address_is_not_reported() -> None:
     def link(host: str) -> Node:
         return {"clients": f"id=7 addr={host}:40000 name= flags=S db=0 user=default\n"}
 
@@ -505,7 +509,7 @@ def test_the_default_backlogs_of_redis_and_valkey_are_no_difference() -> None:
 @pytest.mark.parametrize(
     ("ahead_ms", "expires", "loses"), [(600_000, 5, True), (600_000, 0, False), (-600_000, 5, False)]
 )
-def test_a_replica_with_a_wrong_clock_is_passed_over(ahead_ms: int, expires: int, loses: bool) -> None:
+def test_replica_with_clock_skew_is_skipped_unless_named_as_target(ahead_ms: int, expires: int, loses: bool) -> None:
     on_time: Node = {"clock_offset_ms": (0, 1), "info": {"db0": f"keys=5,expires={expires},avg_ttl=0"}}
     seen = deployment(on_time, {**on_time, "clock_offset_ms": (ahead_ms, ahead_ms + 1)}, on_time)
     chosen, named = decide(seen, Request(NAME)), decide(seen, Request(NAME, target=R))
@@ -527,7 +531,7 @@ def test_a_replica_with_a_wrong_clock_is_passed_over(ahead_ms: int, expires: int
         ((8, 2, 3), (8, 0, 2), ["hincrbyfloat"], False),
     ],
 )
-def test_an_older_version_gets_a_warning_and_is_a_loss_if_it_skips_writes(
+def test_older_replica_version_warns_and_counts_as_loss_if_writes_are_unsupported(
     master: tuple[int, ...], replica: tuple[int, ...], ran: list[str], loses: bool
 ) -> None:
     seen = deployment({"version": master, "ran": ran}, {"version": replica})
