@@ -27,7 +27,8 @@ VERSION ?=
 
 NOX := python -m nox --noxfile tests/tools/noxfile.py
 # A linter uses one core, so make runs two at a time. The longest ones stand first.
-IN_PAIRS := --jobs=2 --output-sync --keep-going --no-print-directory
+# MAKE is named here because make -n would really run a recipe line that names it.
+IN_PAIRS := $(MAKE) --jobs=2 --output-sync --keep-going --no-print-directory
 OTHER_LINTERS := sanity lint artifact docs floor changelog licences
 LINTERS := $(OTHER_LINTERS) types style
 CI_LINTERS := sanity-ci lint floor changelog licences
@@ -63,11 +64,11 @@ test: setup-test  ## Run ruff, mypy, the unit and contract tests, and the smoke 
 
 .PHONY: test-ci
 test-ci: setup  ## Run what CI runs after make test: the tests marked ci, ansible-lint and sanity
-	@$(NOX) -s $(STAGES:=-ci); tests=$$?; $(MAKE) $(IN_PAIRS) $(CI_LINTERS) && exit $$tests
+	@$(NOX) -s $(STAGES:=-ci); tests=$$?; $(IN_PAIRS) $(CI_LINTERS) && exit $$tests
 
 .PHONY: test-rest
 test-rest: setup  ## Run all linters and main tests that make test leaves out; takes about an hour
-	@$(NOX) -s $(STAGES:=-rest) molecule-rest; tests=$$?; $(MAKE) $(IN_PAIRS) $(OTHER_LINTERS) && exit $$tests
+	@$(NOX) -s $(STAGES:=-rest) molecule-rest; tests=$$?; $(IN_PAIRS) $(OTHER_LINTERS) && exit $$tests
 
 .PHONY: test-all
 test-all: setup  ## Run all parts, one after the other; takes many hours
@@ -83,7 +84,7 @@ mutants: setup-quick  ## List the conditions of the safety rules that no unit te
 
 .PHONY: linters
 linters: setup  ## Run all linters in parallel
-	@$(MAKE) $(IN_PAIRS) $(LINTERS)
+	@$(IN_PAIRS) $(LINTERS)
 
 # These install no system package.
 $(BY_PIP_ALONE): setup-quick

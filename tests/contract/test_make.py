@@ -154,6 +154,12 @@ def test_make_test_takes_the_set_up_without_system_packages(typed: Mapping[str, 
     assert typed["make test"][:-1] == [["setup.sh", "test"]]
 
 
+def test_make_dry_run_starts_no_tests(tmp_path: Path) -> None:
+    checkout = checkout_for_make(tmp_path, call_recording_scripts(tmp_path / "calls", *PROGRAMS))
+    subprocess.run(["make", "-n", "test-ci", "test-rest"], cwd=checkout, env=environment_of_make(), check=True)
+    assert recorded_calls(tmp_path / "calls") == []
+
+
 def run_ci(folder: Path, then: str = "") -> tuple[int, list[list[str]]]:
     """Run `.ci/run` with stand-ins, which end with the shell command `then`. Return its exit code and the calls.
 
