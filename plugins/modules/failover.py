@@ -265,7 +265,7 @@ plan:
       type: list
       elements: str
     lagging:
-      description: Replicas that Sentinel could choose, but that lag or would do harm as the master, each as
+      description: Replicas that Sentinel could choose, but that lag or are not eligible, each as
         C(host:port).
       type: list
       elements: str

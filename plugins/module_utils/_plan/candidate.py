@@ -58,6 +58,8 @@ class Move:
         promoter: Whether the module or Sentinel promotes in the ``fenced`` strategy, which stops writes first.
         notes: Notes and warnings for the user.
         unsuited: The replicas that are unfit to be master. Like lagging replicas, they must not be promoted.
+        more_harmful: The replicas that Sentinel could prefer, but that would do more harm than ``target``. They still
+            catch up, so that they have every write if ``target`` crashes.
         known_losses: The replicas that are known to lack data, each with the evidence.
     """
 
@@ -72,6 +74,7 @@ class Move:
     promoter: Promoter
     notes: tuple[str, ...]
     unsuited: tuple[Address, ...] = ()
+    more_harmful: tuple[Address, ...] = ()
     known_losses: tuple[tuple[Address, str], ...] = ()
 
     @property
@@ -168,10 +171,9 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
             it.address
             for it in eligibility
             if not it.hidden
-            and (
-                it.address in (*short, *worse) or _is_unsuited(request, compared[it.address], compared[target.address])
-            )
+            and (it.address in short or _is_unsuited(request, compared[it.address], compared[target.address]))
         ),
+        more_harmful=tuple(worse),
         known_losses=tuple((address, it.loss) for address, it in compared.items() if it.loss),
     )
     unwanted = _unwanted_hidden(move)

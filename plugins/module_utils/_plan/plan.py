@@ -57,8 +57,8 @@ class Action(TextEnum):
 class PriorityOverride:
     """A replica whose ``replica-priority`` is raised during the failover, so that Sentinel does not promote it.
 
-    ``priority`` is the original value. ``is_precaution`` marks a replica that Sentinel could pick only if this run were
-    killed halfway. Failing to change such a replica does not stop the switchover.
+    ``priority`` is the original value. ``is_precaution`` marks a replica that Sentinel could pick only if this run
+    stalled or were killed. Failing to change such a replica does not stop the switchover.
     """
 
     address: Address
@@ -102,7 +102,8 @@ class Plan:
         lagging: Further replicas that Sentinel could choose, but that are too far behind to be waited for.
         priority_overrides: Replicas whose priority is raised.
         priorities: The ``replica-priority`` of each replica that Sentinel could choose.
-        any_candidate: Whether Sentinel may promote one of ``other_candidates`` instead. They too have every write.
+        any_candidate: Whether Sentinel may instead promote one of ``other_candidates`` whose priority is not raised.
+            They too have every write.
         leaders: The Sentinels that could run the failover, the best first.
         promotion: Who promotes; ``None`` if no replica is promoted.
         promotion_reason: Why the module or Sentinel promotes.
@@ -159,6 +160,11 @@ class Plan:
     def known_loss(self, new_master: Address | None) -> str:
         """Return the evidence that ``new_master`` lacked data before its promotion, or else an empty string."""
         return next((text for address, text in self.known_losses if address == new_master), "")
+
+    @property
+    def optional_overrides(self) -> list[PriorityOverride]:
+        """Return the precautions against replicas that catch up too, so that promoting one would lose no write."""
+        return [it for it in self.priority_overrides if it.is_precaution and it.address in self.other_candidates]
 
     @property
     def replica_to_promote(self) -> Address:

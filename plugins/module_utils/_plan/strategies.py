@@ -10,6 +10,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
 from typing import Callable
 
@@ -240,8 +241,18 @@ def with_single_choice(snapshot: Snapshot, plan: Plan) -> Plan:
     can_steer = all(any(snapshot.rows(it)) and may(snapshot.node(it), SETTING_COMMANDS) for it in rivals)
     if plan.promotion != PromotedBy.MODULE or not can_steer:
         return plan
-    overrides = (*plan.priority_overrides, *(PriorityOverride(it, priorities[it]) for it in rivals))
-    return replace(plan, priority_overrides=overrides, any_candidate=False)
+    return replace(_steered_away_from(plan, rivals), any_candidate=False)
+
+
+def _steered_away_from(plan: Plan, replicas: Collection[Address]) -> Plan:
+    """Return a plan that also tries to raise the priority of those ``replicas`` that are among its candidates."""
+    raised = {it.address for it in plan.priority_overrides}
+    more = (
+        PriorityOverride(address, priority, is_precaution=True)
+        for address, priority in plan.priorities
+        if address in replicas and address in plan.other_candidates and address not in raised
+    )
+    return replace(plan, priority_overrides=(*plan.priority_overrides, *more))
 
 
 def _precautionary_overrides(move: Move) -> list[PriorityOverride]:
@@ -335,7 +346,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         for it in move.electable
         if not it.in_sync
     )
-    return Plan(
+    plan = Plan(
         Action.MOVE,
         move.old_master,
         strategy=Strategy.FENCED,
@@ -357,6 +368,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         write_pause_ms=promotion_pause_ms(snapshot, target.address, promoter.by),
         notes=(*_fence_notes(node), *not_waited),
     )
+    return _steered_away_from(plan, move.more_harmful)
 
 
 def _fence_notes(master: NodeView) -> list[str]:

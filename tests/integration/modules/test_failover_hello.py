@@ -230,14 +230,14 @@ def test_switchover_is_incomplete_when_one_sentinel_cannot_resolve_new_master(se
         new = result["new_master"]["host"]
         assert new in NAMES
         assert result["msg"].count(f"Sentinel {unresolving.address}") == 1
-        assert f"its host cannot resolve {new}" in result["msg"]
+        assert f"its host probably cannot resolve {new}" in result["msg"]
         assert not [other for other in deployment.sentinels[:2] if other.address in result["msg"]]
         assert result["timeline"][-1]["at_ms"] < MOST_IN_VAIN_MS * slowdown_factor()
         # This Sentinel still reports the old master, and the next run says why.
         assert names(unresolving, old)
         refused = fail_over(deployment, **options)
         assert (refused["outcome"], refused["error"]) == ("refused", "sentinels_disagree")
-        assert f"its host cannot resolve {new}" in refused["remedy"]
+        assert f"its host probably cannot resolve {new}" in refused["remedy"]
         # The advice of the remedy helps.
         hosts_of_one.write_text(hosts.read_text())
         unresolving.command("SENTINEL", "REMOVE", "mymaster")

@@ -89,7 +89,10 @@ def test_recover_refuses_to_replace_partitioned_master_without_quorum(answer, ca
         "To give up writes only on" in refused["remedy"],
         "target" in printed_recover_options(refused["remedy"])[0],
     ) == (True, True)
-    assert not (answer and any(it in str(row["findings"]) for it in ("is dead", "still counts", "still list it")))
+    assert not (
+        answer
+        and any(it in str(row["findings"]) for it in ("is down, and", "still counts", "still list it"))
+    )
 
 
 @pytest.mark.ci

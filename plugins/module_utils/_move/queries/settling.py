@@ -186,7 +186,7 @@ def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: in
     for address, reply in poll.replies.items():
         if reply.entry.failover_in_progress:
             stuck = reply.entry.failover_state == "update_config" and is_name(master)
-            why = f"; its host cannot resolve {master.host}, and it keeps trying" if stuck else ""
+            why = f"; its host probably cannot resolve {master.host}, and it keeps trying" if stuck else ""
             found[address] = f"its failover has not finished ({reply.entry.failover_state}){why}"
         elif not run.same_now(reply.entry.address, master):
             found[address] = f"it reports {reply.entry.address}{_why_it_stays(run, reply.entry, master, epoch)}"

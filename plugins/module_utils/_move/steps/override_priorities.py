@@ -13,9 +13,11 @@ from typing import Callable
 
 from ..._model.address import Address
 from ..._model.errors import failure
+from ..._model.notes import warning
 from ..._model.replies import ReplicaEntry
 from ..._model.steps import STEER
 from ..._model.strategy import Strategy
+from ..._model.wording import joined
 from ..._plan.plan import Plan, PriorityOverride
 from ..._state.eligibility import sentinel_reasons
 from ..commands.replica_priority import PriorityOverrides
@@ -24,6 +26,8 @@ from ..queries.sentinels import poll_sentinels, replicas_shown, sentinels_missin
 
 OVERRIDE_WAIT_S = 32.0
 """Three INFO periods of Sentinel (10 s each, plus its ticks)."""
+OPTIONAL_WAIT_S = 12.0
+"""One such period, after which the run goes on without the overrides that are optional."""
 OVERRIDE_POLL_S = 0.04
 
 InSync = Callable[[Run, Plan], Plan]
@@ -58,6 +62,7 @@ def override_priorities(
         wanted = plan.replica_to_promote
         for wait in run.polling_loop(OVERRIDE_POLL_S, OVERRIDE_WAIT_S):
             run.stop_if_requested()
+            plan = _without_optional_overrides(run, plan) if wait.waited_s > OPTIONAL_WAIT_S else plan
             if eligible := _eligible_leaders(run, plan):
                 return plan, eligible
             plan = plan if in_sync is None else _with_rejoined(run, plan, raised, in_sync)
@@ -70,6 +75,21 @@ def override_priorities(
             f"no Sentinel showed within {OVERRIDE_WAIT_S:g} s that {wanted} is up and preferred to "
             + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "no other"),
         )
+
+
+def _without_optional_overrides(run: Run, plan: Plan) -> Plan:
+    """Return a plan that no longer waits for Sentinel to show its optional overrides, and warn if it had any."""
+    if not (optional := plan.optional_overrides):
+        return plan
+    run.note(
+        warning(
+            f"Sentinel did not show a raised replica-priority for {joined(it.address for it in optional)} within"
+            f" {OPTIONAL_WAIT_S:g} s, so it may choose another replica than {plan.replica_to_promote}.",
+            "Check in the result which replica has become the master.",
+        )
+    )
+    required = tuple(it for it in plan.priority_overrides if it not in optional)
+    return replace(plan, priority_overrides=required, any_candidate=True)
 
 
 def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
@@ -110,7 +130,7 @@ def _with_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InS
         ),
     )
     further = in_sync(run, further)
-    raised.raise_all(further.priority_overrides[len(plan.priority_overrides) :])
+    raised.raise_all([it for it in further.priority_overrides if it not in plan.priority_overrides])
     return further
 
 
@@ -133,13 +153,14 @@ def would_choose_acceptable_replica(run: Run, plan: Plan, sentinel: Address, ent
     """Return whether a Sentinel whose ``SENTINEL REPLICAS`` reply is ``entries`` would promote an acceptable replica.
 
     The planned replica is acceptable. With ``plan.any_candidate``, so is every replica that the run waits for to catch
-    up.
+    up, unless its priority is raised.
     """
     snapshot = run.snapshot
     candidate = next((entry for entry in entries if snapshot.same(entry.address, plan.new_master)), None)
     if candidate is None or candidate.down:
         return False
-    good = (plan.replica_to_promote, *(plan.other_candidates if plan.any_candidate else ()))
+    others = set(plan.other_candidates) - {it.address for it in plan.optional_overrides}
+    good = (plan.replica_to_promote, *(others if plan.any_candidate else ()))
     return not any(
         entry.priority <= candidate.priority
         and not any(snapshot.same(entry.address, address) for address in good)

@@ -122,7 +122,9 @@ def without(plan: Plan, lagging: Collection[Address]) -> Plan:
     """
     priorities = dict(plan.priorities)
     target_priority = priorities[plan.replica_to_promote]
-    raised = {it.address for it in plan.priority_overrides}
+    # Raising the priority of a candidate was only a precaution. Now that it lags, that may be a must.
+    kept = [it for it in plan.priority_overrides if not (it in plan.optional_overrides and it.address in lagging)]
+    raised = {it.address for it in kept}
     more = tuple(
         PriorityOverride(address, priorities[address], is_precaution=priorities[address] > target_priority)
         for address in plan.other_candidates
@@ -134,5 +136,5 @@ def without(plan: Plan, lagging: Collection[Address]) -> Plan:
         plan,
         other_candidates=tuple(address for address in plan.other_candidates if address not in lagging),
         lagging=(*plan.lagging, *(address for address in plan.other_candidates if address in lagging)),
-        priority_overrides=(*plan.priority_overrides, *more),
+        priority_overrides=(*kept, *more),
     )

@@ -212,6 +212,33 @@ def test_stall_does_not_promote_a_replica_without_persistence() -> None:
     assert not [note for note in result["notes"] if note.startswith("warning")]
 
 
+def test_harmful_replica_still_rescues_the_data_if_the_target_restarts_empty() -> None:
+    world = without_persistence_on_the_preferred_replica()
+
+    def restart() -> None:
+        world.restart(world.nodes[R], None, [("history-x", 0.0)])
+        world.nodes[S].stuck = True
+
+    world.faults[:] = [Fault("run", HELLO, action=restart)]
+    result = run(world, timeout_s=5.0)
+    assert any(f"{S}, which still had every write, became the master" in note for note in result["notes"])
+
+
+@pytest.mark.parametrize("is_far", [True, False], ids=["far", "harmful replica"])
+@pytest.mark.parametrize("lags", [False, True])
+def test_failed_priority_change_refuses_the_switchover_only_if_that_replica_lags(is_far: bool, lags: bool) -> None:
+    world = at_distance(0.03) if is_far else without_persistence_on_the_preferred_replica()
+    world.faults[:] = [Fault("refuse", "CONFIG SET replica-priority", S, alone=True, error="BUSY a script", times=9)]
+    world.nodes[S].stuck = lags
+    result = run(world, target=R)
+    if lags:
+        assert (result["error"], masters(world)) == ("steering_failed", [OM])
+    else:
+        assert (result["outcome"], masters(world)) == ("switched", [R])
+        assert any(f"did not show a raised replica-priority for {S}" in note for note in result["notes"])
+    assert_unharmed(world)
+
+
 def test_run_warns_if_sentinel_cannot_be_kept_from_a_harmful_replica() -> None:
     for priority, master in (("100", S), ("111", R)):
         world = without_persistence_on_the_preferred_replica()
