@@ -39,8 +39,8 @@ PAUSED_TWICE = "the run made a second move, so writes were paused twice"
 
 UNWRITABLE_REMEDY = (
     "Let the server's user write to the configuration file and to its folder (in a container, mount the folder instead"
-    " of the single file), then send CONFIG REWRITE to each affected node. If the files are read-only on purpose, put"
-    f" the new roles into them yourself, and use rewrite_config=false from now on. {IF_LOADMODULE}."
+    f" of the single file), then send CONFIG REWRITE to each affected node. {IF_LOADMODULE}. If the files are"
+    " read-only on purpose, put the new roles into them yourself, and use rewrite_config=false from now on."
 )
 
 
