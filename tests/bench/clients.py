@@ -30,8 +30,8 @@ from bench.strategies import DOWN_AFTER_MS, MASTER, SWITCHED, wait_ready
 from lab import Deployment, LabError, find_server
 from lab.clients.application import Application, WorkloadFailure
 from lab.clients.libraries import AT_THEIR_DEFAULTS, LIBRARIES, USUAL_WORKS, WORKS, Library, find_library
-from lab.clients.runtimes import runtime
-from lab.clients.works import Pace
+from lab.clients.runtimes import ensure_runtime_installed
+from lab.clients.works import WorkloadIntensity
 from lab.errors import NotAvailableError
 from lab.runners.modules import run_in_subprocess
 
@@ -108,7 +108,7 @@ def _can_run(library: Library, works: Sequence[str]) -> bool:
     if set(works).isdisjoint(library.works):
         return False
     try:
-        runtime(library.runtime)
+        ensure_runtime_installed(library.runtime)
     except NotAvailableError as error:
         print(f"clients: {library.name} is skipped: {error}", file=sys.stderr)
         return False
@@ -123,7 +123,7 @@ def in_turn(codes: Sequence[Code], moves: int) -> list[Code]:
 def _series(server: str, group: Sequence[Library], codes: Sequence[Code], options: argparse.Namespace) -> list[Line]:
     """Make all moves of one deployment. Its applications are started once."""
     names = "+".join(library.name for library in group)
-    pace = Pace(options.pause_ms, options.pipeline_writes)
+    pace = WorkloadIntensity(options.pause_ms, options.pipeline_writes)
     try:
         with Deployment(server, down_after_ms=DOWN_AFTER_MS) as deployment, ExitStack() as stack:
             applications, shown = [], []
@@ -270,8 +270,13 @@ def _parser() -> argparse.ArgumentParser:
         metavar="KEY=VALUE",
         help="for the module, but not the baseline's",
     )
-    add("--pause-ms", type=_count, default=Pace.pause_ms, help="between two calls (%(default)s)")
-    add("--pipeline-writes", type=_count, default=Pace.pipeline_writes, help="in each pipeline (%(default)s)")
+    add("--pause-ms", type=_count, default=WorkloadIntensity.pause_ms, help="between two calls (%(default)s)")
+    add(
+        "--pipeline-writes",
+        type=_count,
+        default=WorkloadIntensity.pipeline_writes,
+        help="in each pipeline (%(default)s)",
+    )
     add("--patience-s", type=_count, default=10, help="a work that takes longer to come back hangs (%(default)s)")
     add("--jobs", type=_count, default=1, help="deployments that are measured at once (%(default)s)")
     add("--errors", action="store_true", help="also print the texts of the errors")

@@ -33,9 +33,9 @@ from lab import LabError
 from lab.checkout import CHECKOUT
 from lab.clients.application import Application
 from lab.clients.libraries import CLUSTER_CLIENTS, find_library
-from lab.clients.recorder import Recorder, resynchronizations
+from lab.clients.recorder import Recorder, count_resyncs_between
 from lab.clients.recorder_writer import parse_address
-from lab.clients.works import Pace
+from lab.clients.works import WorkloadIntensity
 
 PAUSE_MS, BACKOFF_MS = 1.0, 2.0
 """How long a writer waits after a write, and after an error."""
@@ -211,7 +211,7 @@ def _move_under_application(turn: Turn, staged: Stage, collections: Path) -> Mov
     library = CLUSTER_CLIENTS[turn.case.library] if turn.case.strategy == "cluster" else find_library(turn.case.library)
     counter = Recorder(staged.sentinels, MASTER, nodes=staged.nodes)
     syncs_before = counter.sync_counters()
-    with Application(library, staged.deployment, ["single"], Pace(int(PAUSE_MS))) as application:
+    with Application(library, staged.deployment, ["single"], WorkloadIntensity(int(PAUSE_MS))) as application:
         began_s = time.time()
         application.go()
         # A command of the servers acts at once. Its pause could be over before a writer that has rested begins.
@@ -229,7 +229,7 @@ def _move_under_application(turn: Turn, staged: Stage, collections: Path) -> Mov
         acknowledged=tally.acknowledged,
         lost=tally.lost,
         errors=len(tally.errors),
-        full_syncs=resynchronizations(syncs_before, counter.sync_counters(), staged.nodes).full,
+        full_syncs=count_resyncs_between(syncs_before, counter.sync_counters(), staged.nodes).full,
         result=result,
         library_version=application.version,
     )

@@ -34,11 +34,11 @@ from lab.runners.manual_pages import (
     RUN_ELSEWHERE,
     SHELL,
     CodeBlock,
-    begins_with,
     code_blocks,
+    command_starts_with,
     dedicated_test_for,
     documented_command,
-    why_not_run,
+    why_command_is_untested,
 )
 from lab.runners.modules import public_module_names
 
@@ -125,20 +125,22 @@ def free_names(program: ast.Module) -> set[str]:
 
 def test_list_of_untested_doc_commands_has_no_stale_entries() -> None:
     for beginning, reason in NOT_RUN.items():
-        assert any(begins_with(command, beginning) for _block, command in COMMANDS), beginning
+        assert any(command_starts_with(command, beginning) for _block, command in COMMANDS), beginning
         for file in re.findall(r"(?:tests|molecule)/[\w/.]+\w", reason):
             assert (CHECKOUT / file).exists(), file
 
 
 def test_every_command_in_readme_and_guides_is_covered_by_tests() -> None:
     """`.ci/run` runs `make test`. The other page says how to run the tests."""
-    pages = {block.page for block, command in COMMANDS if why_not_run(command) and command != "make test"}
+    pages = {block.page for block, command in COMMANDS if why_command_is_untested(command) and command != "make test"}
     assert pages == {"CONTRIBUTING.md"}
 
 
 def test_command_with_dedicated_test_appears_in_docs_and_in_test_file() -> None:
     for beginning, test in RUN_ELSEWHERE.items():
-        assert begins_with(documented_command(beginning), beginning), "it is one command, and no other begins so"
+        assert command_starts_with(documented_command(beginning), beginning), (
+            "it is one command, and no other begins so"
+        )
         text = (CHECKOUT / test).read_text()
         assert all(word in text for word in beginning.split()), f"{test} does not run {beginning}"
 
@@ -149,7 +151,7 @@ def test_every_documented_command_is_tested_or_explicitly_exempt() -> None:
         for block, command in COMMANDS
         if command.split()[0] not in PROGRAMS
         and not dedicated_test_for(command)
-        and not why_not_run(command)
+        and not why_command_is_untested(command)
         and block.page not in RUN_AS_A_WHOLE
     ]
     assert not unknown

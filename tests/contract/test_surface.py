@@ -13,7 +13,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._checks.spec imp
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.finding import CRITICAL, WARNING
 from tools.surface import ROOT, surface
 
-from lab.releases.records import LAST_RELEASE, RELEASES, read_names
+from lab.releases.records import LAST_RELEASE, RELEASES, read_public_names
 
 MAY_GO = (" internal", " required")
 """An internal plugin may become public, and a required option optional."""
@@ -29,7 +29,7 @@ def private() -> set[str]:
     """The plugins, as `KIND NAME`, that every release which had them has marked as internal."""
     marked, public = set(), set()
     for release in RELEASES:
-        lines = read_names(release, "surface.txt")
+        lines = read_public_names(release, "surface.txt")
         internal = {line.removesuffix(" internal") for line in lines if line.endswith(" internal")}
         marked |= internal
         public |= {line.removesuffix(" exists") for line in lines if line.endswith(" exists")} - internal
@@ -39,13 +39,13 @@ def private() -> set[str]:
 @pytest.mark.parametrize("release", RELEASES)
 def test_no_released_public_name_was_removed(release: str, today: set[str], private: set[str]) -> None:
     free = (*(f"{plugin} " for plugin in private), *(f"group all has {plugin.split()[1]} " for plugin in private))
-    gone = read_names(release, "surface.txt") - today
+    gone = read_public_names(release, "surface.txt") - today
     assert sorted(line for line in gone if not f"{line} ".startswith(free) and not line.endswith(MAY_GO)) == []
 
 
 @pytest.mark.parametrize("release", RELEASES)
 def test_no_option_has_become_required(release: str, today: set[str], private: set[str]) -> None:
-    released = read_names(release, "surface.txt")
+    released = read_public_names(release, "surface.txt")
     owners = {line: " ".join(line.split()[:2]) for line in today - released if line.endswith(" required")}
     assert [line for line, owner in owners.items() if f"{owner} exists" in released and owner not in private] == []
 
@@ -61,7 +61,7 @@ def ways_to_fail_a_run(spec: CheckSpec) -> list[str]:
 
 
 def test_health_check_added_since_last_release_cannot_change_exit_status() -> None:
-    released = read_names(LAST_RELEASE, "surface.txt")
+    released = read_public_names(LAST_RELEASE, "surface.txt")
     new = [spec for name, spec in CHECKS.items() if f"check {name}" not in released]
     assert [f"{spec.name}: {way}" for spec in new for way in ways_to_fail_a_run(spec)] == []
 
@@ -80,8 +80,8 @@ def test_plugin_public_in_any_release_is_not_treated_as_internal(private: set[st
 
 def test_recorded_public_api_covers_all_releases_and_kinds_of_names() -> None:
     assert {"46150c5", "1d81442", "c226b7fd", "4227e575", "1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0"} <= set(RELEASES)
-    assert all(read_names(release, file) for release in RELEASES for file in ("surface.txt", "results.txt"))
-    assert read_names("46150c5", "surface.txt") >= {
+    assert all(read_public_names(release, file) for release in RELEASES for file in ("surface.txt", "results.txt"))
+    assert read_public_names("46150c5", "surface.txt") >= {
         "module health_info option phase choice after",
         "module failover option redis_password environment REDIS_PASSWORD",
         "module failover result timeline.what",

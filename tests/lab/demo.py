@@ -23,7 +23,7 @@ from typing import Any, Self
 import redis
 
 from lab import Deployment, LabError, Process
-from lab.clients.recorder import Recorder, Recording, time_of_first_entry
+from lab.clients.recorder import Recorder, Recording, time_of_first_timeline_entry
 from lab.runners.ad_hoc import ad_hoc_command, run_ad_hoc
 from lab.servers.binaries import server_environment
 from lab.signals import wait_for_stop_signal
@@ -274,7 +274,10 @@ class Demonstration:
             took_s = time.monotonic() - began_s
             say(f"   {took_s:5.1f} s  {self._headline(result)}")
             recording = self._finish(recorder)
-        fence_s, promoted_s = time_of_first_entry(result, "fence_raised"), time_of_first_entry(result, "promoted")
+        fence_s, promoted_s = (
+            time_of_first_timeline_entry(result, "fence_raised"),
+            time_of_first_timeline_entry(result, "promoted"),
+        )
         if fence_s is None or promoted_s is None:
             return Move(recording, took_s, result)
         began_s, ended_s = recorder.gap_within(fence_s, promoted_s)

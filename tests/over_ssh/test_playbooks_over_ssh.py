@@ -15,7 +15,7 @@ import subprocess
 import pytest
 
 from lab.runners.playbooks import Workspace, files_containing
-from lab.sites.ssh_site import PLAYBOOK, SECRET, SPARE, STAGING, Site, wait_until
+from lab.sites.ssh_site import PLAYBOOK, SECRET, SPARE, STAGING, SshProject, wait_until
 
 exhaustive = pytest.mark.exhaustive
 pytestmark = pytest.mark.timeout(1800)
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.timeout(1800)
 @pytest.fixture(scope="module")
 def project():
     with Workspace() as workspace:
-        made = Site(workspace)
+        made = SshProject(workspace)
         made.on(made.master(), "redis-cli SET kept yes")
         yield made
         made.close()

@@ -24,17 +24,17 @@ from tools.surface import unpacked
 from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.errors import LabError
-from lab.releases.plays import CASES, outcome, recorded_play_names
+from lab.releases.plays import CASES, comparable_play_outcome, recorded_play_names
 from lab.releases.records import (
     COMMITS,
     FOLDER,
     HOSTS,
     RELEASES,
-    inventory,
+    inventory_for_examples,
     render_applied_config,
     result_keys,
     run_examples,
-    store_names,
+    store_public_names,
 )
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.replica_priority import priority
@@ -80,7 +80,9 @@ def record_states(workspace: Workspace, environment: Mapping[str, str], folder: 
     for name, when, status in (("stopped", stop, "failed"), ("done", "false", "successful")):
         tasks.write_text(json.dumps([{"ansible.builtin.fail": {}, "when": when}]))
         _demand(
-            workspace.run("rolling_maintenance.yml", given, environment=environment, inventory=inventory(workspace)),
+            workspace.run(
+                "rolling_maintenance.yml", given, environment=environment, inventory=inventory_for_examples(workspace)
+            ),
             status,
         )
         shutil.copyfile(state, folder / f"state-{name}.json")
@@ -102,7 +104,11 @@ def record_cordon(deployment: Deployment, workspace: Workspace, environment: Map
     (workspace.folder / "cordon.yml").write_text(json.dumps([play]))
     _demand(
         workspace.run(
-            "cordon.yml", {}, project=workspace.folder, environment=environment, inventory=inventory(workspace)
+            "cordon.yml",
+            {},
+            project=workspace.folder,
+            environment=environment,
+            inventory=inventory_for_examples(workspace),
         )
     )
     (folder / "cordon.json").write_text(json.dumps({"before": 42, "cordoned": priority(node)}) + "\n")
@@ -127,7 +133,7 @@ def record_stored(release: str, tree: Path, folder: Path) -> None:
         }
         run = run_examples([release], deployment, workspace, environment)
         _demand(run)
-        store_names(release, "results.txt", result_keys(run))
+        store_public_names(release, "results.txt", result_keys(run))
         # The example of health_check had the first of these names up to 1.2.0.
         (checked,) = run.results("Look whether the deployment is fit") or run.results(
             "Check whether a switchover would"
@@ -155,7 +161,10 @@ def record_plays(tree: Path, folder: Path, patterns: Sequence[str]) -> None:
         ):
             with CASES[name].site(*servers) as site:
                 ended = CASES[name].run(site, ANSIBLE_COLLECTIONS_PATH=str(tree.parents[2]))
-                found = {**(json.loads(path.read_text()) if path.exists() else {}), name: outcome(site, ended)}
+                found = {
+                    **(json.loads(path.read_text()) if path.exists() else {}),
+                    name: comparable_play_outcome(site, ended),
+                }
             path.write_text(json.dumps({name: found[name] for name in CASES if name in found}, indent=1) + "\n")
 
 

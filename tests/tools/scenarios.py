@@ -49,8 +49,8 @@ from lab.containers.leftovers import (
     clean_up_engine,
     clean_up_run,
     find_leftovers,
-    folder_of_this_run,
     remove_folders_of_dead_runs,
+    temporary_run_folder,
 )
 from lab.signals import install_signal_handlers, interruptible
 
@@ -300,7 +300,7 @@ def _environment(run: Run, docker_host: str) -> Iterator[dict[str, str]]:
         "ANSIBLE_NOCOLOR": "1",
         "TERM": "dumb",
     }
-    with folder_of_this_run("redis-ha-scenarios-") as folder:
+    with temporary_run_folder("redis-ha-scenarios-") as folder:
         for name in _FOLDER_VARIABLES:
             environment[name] = str(folder / name.lower())
             Path(environment[name]).mkdir()

@@ -25,7 +25,7 @@ from typing import Any
 
 import yaml
 
-from lab.releases.records import COMMITS, FOLDER, RELEASES, store_names
+from lab.releases.records import COMMITS, FOLDER, RELEASES, store_public_names
 
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTION = "redis_ha.sentinel."
@@ -236,7 +236,7 @@ def main(arguments: Sequence[str]) -> None:
     with unpacked(COMMITS[release]) as tree:
         folder = FOLDER / release
         folder.mkdir(parents=True, exist_ok=True)
-        store_names(release, "surface.txt", surface(tree))
+        store_public_names(release, "surface.txt", surface(tree))
         (folder / "examples.json").write_text(json.dumps(examples(tree), indent=1) + "\n")
 
 

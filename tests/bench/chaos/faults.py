@@ -23,8 +23,8 @@ from bench.chaos.wire import answer
 from bench.chaos.writers import Writers, held_by
 from bench.strategies import MASTER
 from lab import LabError, Process
-from lab.faults.latency import LatencyProxy, Link, TrafficHook
-from lab.faults.write_commands import Transactions, mutating_commands, offset_of_order, parse_commands
+from lab.faults.latency import LatencyProxy, ProxiedConnection, TrafficHook
+from lab.faults.write_commands import TransactionTracker, mutating_commands, offset_of_mutating_command, parse_commands
 
 _FENCES = ("CLIENT PAUSE", "CONFIG SET min-replicas-")
 _BETWEEN_STUTTERS_S = 0.25
@@ -59,18 +59,18 @@ class Saboteur(TrafficHook):
         self.died_with: set[int] = set()
         self.unsaved = self.meddled = False
         self._servers, self._proxy, self._writers = servers, proxy, writers
-        self._transactions = Transactions()
+        self._transactions = TransactionTracker()
         self._messages = 0
         self._waiting = list(faults)
         self._due: list[tuple[int, Fault]] = []
-        self._at_reply: dict[Link, list[Callable[[], None]]] = {}
+        self._at_reply: dict[ProxiedConnection, list[Callable[[], None]]] = {}
         self._held_until_s = 0.0
         self.killed = False
         self._run_ended = threading.Event()
         self._pool = ThreadPoolExecutor(4 * len(servers.by_name))
         self._going_on: list[Future[Any]] = []
 
-    def request(self, link: Link, data: bytes) -> bool:
+    def request(self, link: ProxiedConnection, data: bytes) -> bool:
         if self.killed or self._run_ended.is_set():
             return False
         commands = self._transactions.run_by(link, data)
@@ -90,7 +90,7 @@ class Saboteur(TrafficHook):
             passes &= fault.delivered or fault.name != "kill_module"
         return passes
 
-    def reply(self, link: Link) -> None:
+    def reply(self, link: ProxiedConnection) -> None:
         for strike in self._at_reply.pop(link, ()):
             strike()
 
@@ -112,7 +112,7 @@ class Saboteur(TrafficHook):
                 self._waiting.remove(fault)
                 self._due.append((self._messages + fault.later, fault))
 
-    def _arm(self, fault: Fault, link: Link, message: str) -> None:
+    def _arm(self, fault: Fault, link: ProxiedConnection, message: str) -> None:
         def strike() -> None:
             self.fired.append(f"{fault.name} {'after' if fault.delivered else 'before'} {message}")
             self.log.append((time.monotonic(), f"FAULT {fault}"))
@@ -127,7 +127,7 @@ class Saboteur(TrafficHook):
     def _go_on(self, work: Callable[..., object], *arguments: object) -> None:
         self._going_on.append(self._pool.submit(work, *arguments))
 
-    def _victim(self, fault: Fault, link: Link) -> Process:
+    def _victim(self, fault: Fault, link: ProxiedConnection) -> Process:
         if fault.victim == RECEIVER:
             return self._servers.deployment.process(link.server)
         return self._servers.by_name[fault.victim]
@@ -137,48 +137,48 @@ class Saboteur(TrafficHook):
 
     # One method for each of `FAULTS`
 
-    def _kill_module(self, _fault: Fault, _link: Link) -> None:
+    def _kill_module(self, _fault: Fault, _link: ProxiedConnection) -> None:
         self.killed = True
         self._signal(signal.SIGKILL)
 
-    def _stop_module(self, fault: Fault, link: Link) -> None:
+    def _stop_module(self, fault: Fault, link: ProxiedConnection) -> None:
         self._signal(signal.SIGSTOP)
         if not fault.delivered:
             self._delay(fault, link)
         self._go_on(_after, fault.seconds, lambda: self._signal(signal.SIGCONT))
 
-    def _cut(self, _fault: Fault, link: Link) -> None:
+    def _cut(self, _fault: Fault, link: ProxiedConnection) -> None:
         link.close()
 
-    def _drop(self, _fault: Fault, link: Link) -> None:
+    def _drop(self, _fault: Fault, link: ProxiedConnection) -> None:
         link.to_server.held_until_s = link.to_client.held_until_s = math.inf
 
-    def _delay(self, fault: Fault, link: Link) -> None:
+    def _delay(self, fault: Fault, link: ProxiedConnection) -> None:
         way = link.to_client if fault.delivered else link.to_server
         way.held_until_s = time.monotonic() + fault.seconds
         self._held_until_s = max(self._held_until_s, way.held_until_s)
 
-    def _split(self, fault: Fault, link: Link) -> None:
-        link.split = (lambda data: offset_of_order(data, behind=fault.delivered), fault.seconds)
+    def _split(self, fault: Fault, link: ProxiedConnection) -> None:
+        link.split = (lambda data: offset_of_mutating_command(data, behind=fault.delivered), fault.seconds)
         self._held_until_s = max(self._held_until_s, time.monotonic() + fault.seconds)
 
-    def _stop(self, fault: Fault, link: Link) -> None:
+    def _stop(self, fault: Fault, link: ProxiedConnection) -> None:
         victim = self._victim(fault, link)
         self.meddled |= fault.seconds >= self._servers.deployment.down_after_ms / 2000
         _if_it_runs(victim.pause)
         self._go_on(_after, fault.seconds, lambda: _if_it_runs(victim.resume))
 
-    def _kill(self, fault: Fault, link: Link) -> None:
+    def _kill(self, fault: Fault, link: ProxiedConnection) -> None:
         self._end_process(self._victim(fault, link))
 
-    def _restart(self, fault: Fault, link: Link) -> None:
+    def _restart(self, fault: Fault, link: ProxiedConnection) -> None:
         victim = self._victim(fault, link)
         if victim.role == "node" and saved_master(victim):
             self.unsaved |= (answer(victim.address, "ROLE", _ASK_S) or [""])[0] == "master"
         self._end_process(victim)
         self._start_again(victim)
 
-    def _wipe(self, fault: Fault, link: Link) -> None:
+    def _wipe(self, fault: Fault, link: ProxiedConnection) -> None:
         victim = self._victim(fault, link)
         self._end_process(victim)
         data = victim.config_path.with_suffix(".data")
@@ -186,7 +186,7 @@ class Saboteur(TrafficHook):
         data.mkdir()
         self._start_again(victim)
 
-    def _rival(self, fault: Fault, link: Link) -> None:
+    def _rival(self, fault: Fault, link: ProxiedConnection) -> None:
         self.meddled = True
         answer(self._victim(fault, link).address, f"SENTINEL FAILOVER {MASTER}", _ASK_S)
         for name, server in self._servers.by_name.items() if fault.seconds else ():

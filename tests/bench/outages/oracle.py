@@ -13,10 +13,10 @@ from typing import Any
 
 from bench.outages.plans import Plan
 from lab.runners.remedies import (
+    message_words_without_commands,
     offers_accept_loss_without_warning,
     printed_commands,
     warns_of_data_loss,
-    words_besides_commands,
 )
 
 Writes = frozenset[int]
@@ -219,7 +219,7 @@ def _of_rules(run: Run, _record: Record) -> Iterator[tuple[str, str]]:
         yield "unsaid loss", result["msg"]
     if result["outcome"] == "refused":
         has_choices = result["certainty"] == "unknown"
-        if len(words_besides_commands(result)) > MOST_WORDS or (
+        if len(message_words_without_commands(result)) > MOST_WORDS or (
             printed_commands(result["msg"])[1:] and not has_choices
         ):
             yield "long refusal", result["msg"]

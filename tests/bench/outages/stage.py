@@ -23,7 +23,7 @@ from bench.outages.network import ADDRESSES, NAMES, resolve, set_firewall
 from bench.outages.plans import LOADS_S, Plan, Step
 from lab import Deployment, Process, find_server
 from lab.faults.outages import clog_replication, slow_down_saving
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 from lab.servers.files import edit_config_file
 from lab.servers.queries import NAME, reported_master
 
@@ -136,7 +136,7 @@ def deployment_of(plan: Plan) -> Deployment:
     """A deployment with the plan's persistence. A full sync begins as late as it does by default."""
     is_since_7 = find_server(plan.server).version >= (7, 0, 0)
 
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         found = ["repl-backlog-size 1mb", *["repl-diskless-sync yes", "repl-diskless-sync-delay 5"] * is_since_7]
         found += ["min-replicas-to-write 1"] * (plan.trait == "min-replicas")
         found += [f"replica-announce-ip {place.host}"] * (plan.hosts == "names")
@@ -144,7 +144,7 @@ def deployment_of(plan: Plan) -> Deployment:
             return [*found, "appendonly yes"]
         return [*found, "save 3600 1"] if _saves(plan, place.index) else found
 
-    def sentinel_lines(place: ProcessSlot) -> list[str]:
+    def sentinel_lines(place: ServerPlacement) -> list[str]:
         by_name = ("resolve-hostnames yes", "announce-hostnames yes", f"announce-ip {place.host}")
         return [f"sentinel {line}" for line in by_name if plan.hosts == "names"]
 

@@ -15,10 +15,10 @@ import pytest
 
 from lab import Deployment, Process
 from lab.awx.jobs import Workflow, api_launch_variables
-from lab.releases.records import HOSTS, inventory
+from lab.releases.records import HOSTS, inventory_for_examples
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
-from lab.runners.prompt import at_the_prompt
+from lab.runners.prompt import paused_at_confirmation
 from lab.runners.remedies import strip_slow_save_warnings
 from lab.servers.replica_priority import priorities_seen_by_sentinels, priority
 
@@ -79,7 +79,7 @@ def test_forget_refuses_when_another_replica_dies_during_confirmation_prompt(
     given = {"redis_ha_sentinels": deployment.sentinel_addresses, "forget_dead_for": 1, "forget_confirm": True}
     play = {"hosts": "localhost", "gather_facts": False, "roles": [{"role": "redis_ha.sentinel.forget", **given}]}
     (workspace.folder / "play.yml").write_text(json.dumps([play]))
-    with at_the_prompt(workspace, "play.yml", {}) as run:
+    with paused_at_confirmation(workspace, "play.yml", {}) as run:
         let_die(deployment, second)
     assert (run.status, f"forget {second.address}" in run.after) == (2, True), run.after
     assert set(listed(deployment.sentinels[0])) == {first.address, second.address}
@@ -117,7 +117,7 @@ def test_rolling_maintenance_refuses_host_added_after_approved_plan(
         rolling_hosts="due",
     )
     first, second = deployment.replicas()
-    approved = f"{inventory(workspace)}[due]\n{first.host}\n"
+    approved = f"{inventory_for_examples(workspace)}[due]\n{first.host}\n"
     assert f"maintain {first.host}" in plan_of(*workflow.run("plan", approved))["changes"]
     (refused,) = workflow.run("maintenance", f"{approved}{second.host}\n")
     assert f"maintain {second.host}" in refused.message
@@ -194,7 +194,7 @@ def test_confirmed_replica_is_promoted_even_if_priorities_change_during_prompt(
     confirmed, other = deployment.replicas()
     prefer(confirmed, 50)
     asked = {"drain_hosts": deployment.master().host} if playbook == "drain" else {"master_name": "mymaster"}
-    with at_the_prompt(
+    with paused_at_confirmation(
         workspace, f"redis_ha.sentinel.{playbook}", {"sentinels": deployment.sentinel_addresses, **asked}
     ) as run:
         prefer(other, 10)
@@ -214,7 +214,7 @@ def test_playbook_refuses_when_master_changes_during_confirmation_prompt(
         "drain": {"drain_hosts": f"{deployment.master().host},{other.host}"},
         "move_back": {"move_back_targets": f"mymaster={confirmed.address}"},
     }[playbook]
-    with at_the_prompt(workspace, f"redis_ha.sentinel.{playbook}", {**connection, **asked}) as run:
+    with paused_at_confirmation(workspace, f"redis_ha.sentinel.{playbook}", {**connection, **asked}) as run:
         assert run_module("failover", **connection, target=other.address)["outcome"] == "switched"
         deployment.wait_ready()
     assert (run.status, deployment.master()) == (2, other), run.after

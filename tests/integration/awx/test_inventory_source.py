@@ -11,7 +11,7 @@ import pytest
 
 from lab import Deployment
 from lab.awx.jobs import credential_environment
-from lab.runners.inventories import list_inventory, write_source
+from lab.runners.inventories import list_inventory, write_inventory_source
 from lab.runners.playbooks import Workspace
 from lab.servers.certificates import make_certificates
 
@@ -41,7 +41,7 @@ def test_inventory_source_gets_password_and_tls_certificates_from_one_credential
         node_auth=(None, PASSWORD),
     ) as deployment:
         found = list_inventory(
-            workspace, write_source(tmp_path, {"sentinels": deployment.sentinel_addresses}), environment
+            workspace, write_inventory_source(tmp_path, {"sentinels": deployment.sentinel_addresses}), environment
         )
     (host,) = found.variables.values()
     assert sorted((server["role"], server["error"]) for server in host["redis_ha_servers"]) == [

@@ -25,7 +25,7 @@ from lab import Deployment, Process
 from lab.awx import jobs
 from lab.awx.jobs import Workflow, survey_answers
 from lab.checkout import CHECKOUT
-from lab.releases.records import HOSTS, inventory
+from lab.releases.records import HOSTS, inventory_for_examples
 from lab.runners.playbooks import PlaybookRun, ProcessListScanner, Workspace, files_containing
 from lab.servers.replica_priority import priorities_seen_by_sentinels
 
@@ -225,11 +225,11 @@ def test_the_deadline_of_a_rolling_maintenance_counts_from_its_plan(
         not_after="1h",
     )
     old = deployment.master()
-    (checked,) = workflow.run("plan", inventory(workspace))
+    (checked,) = workflow.run("plan", inventory_for_examples(workspace))
     assert checked.succeeded, checked.stdout
     (plan,) = (it for name, it in workflow.artifacts.items() if name.startswith("redis_ha_plan_of_"))
     plan["not_after"] = "2026-01-31T02:00:00Z"
-    (late,) = workflow.run("maintenance", inventory(workspace))
+    (late,) = workflow.run("maintenance", inventory_for_examples(workspace))
     assert "2026-01-31T02:00:00Z" in late.message
     assert (deployment.master(), "Maintain" in late.tasks()) == (old, False)
 

@@ -18,7 +18,7 @@ import yaml
 from lab import Deployment
 from lab.clients.application import Application
 from lab.clients.libraries import find_library
-from lab.clients.runtimes import runtime
+from lab.clients.runtimes import ensure_runtime_installed
 from lab.runners.manual_pages import code_blocks
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
@@ -82,7 +82,7 @@ def hook(name: str, folder: Path) -> str:
 def celery_command(application: Application, folder: Path) -> Path:
     """Make a command `celery` that finds this application, and return its folder."""
     own = [f"{key}={value}" for key, value in application.environment.items() if key.startswith(("LAB_", "PYTHON"))]
-    python = runtime(application.library.runtime).application[0]
+    python = ensure_runtime_installed(application.library.runtime).application[0]
     (folder / "celery").write_text(f'#!/bin/sh\nexec {shlex.join(["env", *own, python, "-m", "celery"])} "$@"\n')
     (folder / "celery").chmod(0o755)
     return folder

@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment, LabError
-from lab.runners.inventories import InventoryListing, list_inventory, load_inventory_in_playbook, write_source
+from lab.runners.inventories import InventoryListing, list_inventory, load_inventory_in_playbook, write_inventory_source
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 
@@ -43,7 +43,7 @@ def shared() -> Iterator[Deployment]:
 
 
 def listing(workspace: Workspace, folder: Path, options: dict[str, Any], **environment: str) -> InventoryListing:
-    found = list_inventory(workspace, write_source(folder, options), {**CREDENTIALS, **environment})
+    found = list_inventory(workspace, write_inventory_source(folder, options), {**CREDENTIALS, **environment})
     for secret in (PASSWORD, SENTINEL_PASSWORD):
         assert secret not in json.dumps(found.variables) + found.warnings
     assert "DEPRECATION" not in found.warnings
@@ -317,7 +317,7 @@ def test_five_deployments_with_same_master_name_get_separate_groups(
         }
         for name, deployment in five.items()
     ]
-    source = write_source(tmp_path, {"deployments": deployments, "host_for": "server"}, "fleet.sentinel.yml")
+    source = write_inventory_source(tmp_path, {"deployments": deployments, "host_for": "server"}, "fleet.sentinel.yml")
     found = list_inventory(workspace, source, {f"SECRET_OF_{name}": secret for name, secret in SECRETS.items()})
     assert found.warnings == ""
     for name, deployment in five.items():
@@ -332,7 +332,9 @@ def test_five_deployments_with_same_master_name_get_separate_groups(
 @pytest.mark.ci
 def test_password_echoed_in_server_error_is_kept_out_of_inventory(workspace: Workspace, tmp_path: Path) -> None:
     with Deployment(replicas=0, sentinels=1, node_config=['rename-command AUTH ""']) as deployment:
-        source = write_source(tmp_path, {"sentinels": deployment.sentinel_addresses, "redis_password": "hunter2-x"})
+        source = write_inventory_source(
+            tmp_path, {"sentinels": deployment.sentinel_addresses, "redis_password": "hunter2-x"}
+        )
         found = str(list_inventory(workspace, source).variables)
     assert "refuses the login" in found
     assert "hunter2-x" not in found

@@ -26,7 +26,7 @@ from redis.retry import Retry
 from lab import Deployment, LabError, NotReadyError, Process, find_server
 from lab.servers.binaries import known_specs
 from lab.servers.certificates import make_certificates
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 from lab.servers.ports import PortReservation, free_port_range
 
 
@@ -206,7 +206,7 @@ def test_nodes_are_spread_over_hosts() -> None:
 
 
 def test_config_lines_can_differ_per_node() -> None:
-    def priority(place: ProcessSlot) -> list[str]:
+    def priority(place: ServerPlacement) -> list[str]:
         return [f"replica-priority {10 * (place.index + 1)}"]
 
     with Deployment(

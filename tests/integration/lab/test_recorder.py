@@ -23,8 +23,8 @@ from lab.clients.recorder import (
     RecorderError,
     Resynchronizations,
     SyncCounters,
+    count_resyncs_between,
     longest_gap,
-    resynchronizations,
     writer_program,
 )
 from lab.clients.recorder_writer import format_address, parse_address, reachable_address
@@ -346,7 +346,7 @@ def test_longest_write_gap_includes_start_and_end_of_recording() -> None:
 def test_resync_count_handles_restarted_and_unreachable_nodes() -> None:
     before = {"a": SyncCounters("1", 5, 7, 1), "b": SyncCounters("2", 3, 3, 3), "c": SyncCounters("3", 1, 1, 1)}
     after = {"a": SyncCounters("1", 6, 9, 1), "b": SyncCounters("9", 1, 0, 0), "d": SyncCounters("4", 1, 1, 0)}
-    counted = resynchronizations(before, after, ["a", "b", "c", "d", "e"])
+    counted = count_resyncs_between(before, after, ["a", "b", "c", "d", "e"])
     assert counted == Resynchronizations(3, 3, 0, restarted=("b",), unread=("c", "d", "e"))
 
 

@@ -16,7 +16,7 @@ from lab import Deployment, LabError, Process, find_server
 from lab.faults.node_faults import fill_with_keys
 from lab.runners.modules import run_module
 from lab.servers.binaries import MAIN_SPECS, known_specs, specs_to_test
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 from lab.servers.files import edit_config_file
 from lab.servers.loadable_modules import build_module
 from lab.servers.spares import SpareServers
@@ -63,10 +63,10 @@ def assert_fails_over(deployment: Deployment, also_killed: list[Process]) -> Non
 @pytest.mark.parametrize("server", servers(*MAIN_SPECS))
 def test_healthy_deployment_has_no_findings_or_warnings(server: str) -> None:
     # Before 7.0 a server cannot choose the source address of its connections, so it must announce its own.
-    def node(place: ProcessSlot) -> list[str]:
+    def node(place: ServerPlacement) -> list[str]:
         return [*SAVING, f"replica-announce-ip {place.host}", "min-replicas-to-write 1"]
 
-    def sentinel(place: ProcessSlot) -> list[str]:
+    def sentinel(place: ServerPlacement) -> list[str]:
         return [f"sentinel announce-ip {place.host}"]
 
     with Deployment(server, host=HOSTS, node_config=node, sentinel_config=sentinel) as deployment:
@@ -274,7 +274,7 @@ def test_only_modules_on_the_command_line_get_the_warning(server: str, tmp_path:
 
 
 def test_masters_with_different_passwords_need_shared_acl_user_or_separate_runs() -> None:
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         password = f"secret-of-{place.master_name}"
         return [f"requirepass {password}", f"masterauth {password}", "user lab on >everywhere ~* &* +@all"]
 

@@ -20,7 +20,7 @@ from lab.clients.recorder import Access, Recorder
 from lab.clients.remote_view import RemoteClientProxy
 from lab.runners.modules import run_module
 from lab.runners.remedies import unexpected_checks
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 
 Result = dict[str, Any]
 PASSWORD = "not-a-secret"
@@ -129,7 +129,7 @@ def test_bitnami_chart_config_switches_over_without_loss(tmp_path: Path) -> None
 
 
 def test_dandydeveloper_chart_config_switches_over_without_loss() -> None:
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         service = f"127.0.1.{place.index + 1}"
         announced = [f"bind {place.host} {service}", f"replica-announce-ip {service}"]
         return [*announced, "min-replicas-to-write 1", "min-replicas-max-lag 5"]
@@ -154,7 +154,7 @@ def test_toolforge_config_switches_over_with_renamed_commands_option() -> None:
     commands = ("CLIENT", "CONFIG", "REPLICAOF", "SLAVEOF", "DEBUG", "FLUSHALL", "FLUSHDB", "KEYS", "MONITOR")
     renamed = {name: f"hidden-{name.lower()}" for name in (*commands, "RANDOMKEY", "SCAN", "SHUTDOWN")}
 
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         own = [f"replica-priority {1 + 49 * place.index}", "maxmemory 200mb", "maxmemory-policy allkeys-lru"]
         return [*own, *(f"rename-command {name} {new}" for name, new in renamed.items())]
 
@@ -211,7 +211,7 @@ def test_davidwittman_role_config_with_protected_sentinels_switches_over_only_lo
 
 
 def test_puppet_config_switches_over_once_masterauth_is_set() -> None:
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         own = [f"requirepass {PASSWORD}", "protected-mode yes", "repl-backlog-size 1mb"]
         return [*own, f"masterauth {PASSWORD}"] if place.index else own
 

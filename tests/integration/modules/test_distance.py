@@ -14,7 +14,7 @@ from lab.faults.interrupted_run import run_failover_with_hooks
 from lab.faults.latency import LatencyProxy
 from lab.faults.stall import stall_after
 from lab.runners.modules import run_in_subprocess, run_module
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 STALL = stall_after("SENTINEL FAILOVER mymaster", 0.3)
@@ -24,7 +24,7 @@ def options(deployment: Deployment, **more: Any) -> dict[str, Any]:
     return {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", **more}
 
 
-def first_replica_preferred(place: ProcessSlot) -> list[str]:
+def first_replica_preferred(place: ServerPlacement) -> list[str]:
     return [f"replica-priority {1 if place.index == 1 else 100}"]
 
 
@@ -58,7 +58,7 @@ def test_far_drain_promotes_although_the_masters_share_their_epochs() -> None:
 
 @pytest.mark.ci
 def test_stall_does_not_promote_a_replica_without_persistence() -> None:
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         return ["replica-priority 1" if place.index == 1 else "appendonly yes"]
 
     with Deployment(node_config=lines, down_after_ms=30_000) as deployment:

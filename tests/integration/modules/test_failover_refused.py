@@ -15,7 +15,7 @@ import pytest
 
 from lab import Deployment
 from lab.runners.modules import run_module
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 
 NOBODY = "127.0.0.1:1"
 
@@ -215,7 +215,7 @@ def test_switchover_refuses_when_old_master_would_become_writable_replica(deploy
 
 
 def test_switchover_refuses_when_master_lacks_masterauth() -> None:
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         return ["requirepass of-the-nodes", *(["masterauth of-the-nodes"] if place.index else [])]
 
     with Deployment(

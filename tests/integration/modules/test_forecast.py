@@ -18,7 +18,7 @@ from lab.errors import NotAvailableError
 from lab.faults.interrupted_run import run_failover_with_hooks
 from lab.runners.remedies import strip_slow_save_warnings
 from lab.servers.binaries import Server, find_server
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 from lab.servers.resyncs import assert_no_needless_full_sync
 
 SLOW_FSYNC = """
@@ -78,7 +78,7 @@ def test_demoted_master_on_redis_6_2_is_reconnected_without_needless_full_resync
 
 
 def test_full_resync_during_switchover_is_reported_in_notes() -> None:
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         # If Sentinel is faster than the run, it must choose the target too.
         return ["repl-diskless-sync-delay 0", f"replica-priority {10 if place.index == 1 else 100}"]
 

@@ -23,7 +23,7 @@ from lab.runners.remedies import unexpected_checks
 from lab.runners.return_docs import return_doc_mismatches
 from lab.servers.binaries import known_specs, specs_to_test
 from lab.servers.certificates import make_certificates
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 
 OUR_PASSWORD = "our-very-secret-word"
 SENTINELS_PASSWORD = "another-very-secret-word"
@@ -87,7 +87,7 @@ def row(sentinel: Process) -> dict[str, str]:
 # ---- healthy deployments ---------------------------------------------------------------------------------------------
 
 
-def prefer_node_1(place: ProcessSlot) -> Sequence[str]:
+def prefer_node_1(place: ServerPlacement) -> Sequence[str]:
     return [f"replica-priority {FIRST_CHOICE}"] if place.index == 1 else []
 
 

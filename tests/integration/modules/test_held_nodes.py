@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import deployment_with_passive_sentinels, start_with_role, write_keys
+from lab.faults.broken_deployments import deployment_with_passive_sentinels, start_as_master_or_replica, write_keys
 from lab.faults.node_faults import allow_sentinel_role_changes
 from lab.runners.modules import run_module
 from lab.runners.remedies import first_printed_command
@@ -55,7 +55,7 @@ def test_node_held_against_resync_is_reported_by_modules_and_released_only_by_re
         keys = write_keys(deployment, a, "common", [b, c])
         b.kill()
         delete_snapshot(b)
-        start_with_role(b, None)
+        start_as_master_or_replica(b, None)
         own = write_keys(deployment, b, "own")
         assert run(deployment, "recover", nodes=[b.address])["held"] == [b.address]
 

@@ -15,15 +15,15 @@ from typing import Any
 import pytest
 
 from lab import Deployment
-from lab.runners.inventories import list_inventory, write_source
+from lab.runners.inventories import list_inventory, write_inventory_source
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
 from lab.runners.remedies import follow_remedy, unexpected_checks
 from lab.servers.binaries import find_server, specs_to_test
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 from lab.servers.host_names import with_hosts_file
 from lab.servers.ports import PortReservation
-from lab.servers.process import Access, Process
+from lab.servers.process import Process, ServerLogin
 
 SERVERS = specs_to_test("redis-6.2", "redis-8.2", "valkey-9.1")
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
@@ -37,7 +37,7 @@ def by_name(folder: Path, server: str = "redis-7.0", *, announce: bool = False, 
     hosts.write_text("".join(f"{host} {name}\n" for host, name in zip(HOSTS, NAMES, strict=True)))
     ports = []
 
-    def config(place: ProcessSlot) -> list[str]:
+    def config(place: ServerPlacement) -> list[str]:
         ports.append(place.port)
         announced = [f"replica-announce-ip {NAMES[place.index]}"] if announce else []
         # The tests move the master between the first two nodes, also if Sentinel is faster than the module.
@@ -95,7 +95,9 @@ def test_modules_need_no_extra_options_when_only_servers_resolve_master_hostname
 @pytest.mark.exhaustive
 def test_inventory_lists_replicas_announcing_hostnames_only_once(workspace: Workspace, tmp_path: Path) -> None:
     with by_name(tmp_path, announce=True) as deployment:
-        found = list_inventory(workspace, write_source(tmp_path, {"sentinels": deployment.sentinel_addresses}), {})
+        found = list_inventory(
+            workspace, write_inventory_source(tmp_path, {"sentinels": deployment.sentinel_addresses}), {}
+        )
     assert (found.groups["redis_replicas"], found.warnings) == (set(HOSTS[1:]), "")
 
 
@@ -116,7 +118,7 @@ def test_replica_is_seen_as_foreign_or_chained_when_master_hostname_points_elsew
         config = f'bind {host}\nbind-source-addr {host}\nport {a.port}\nprotected-mode no\nsave ""\ndir {tmp_path}\n'
         config += "repl-diskless-sync no\n"
         other = Process(
-            find_server("redis-7.0"), "node", "other", host, a.port, tmp_path, config, Access(None, None, None)
+            find_server("redis-7.0"), "node", "other", host, a.port, tmp_path, config, ServerLogin(None, None, None)
         )
         other.start()
         try:

@@ -12,7 +12,7 @@ import pytest
 from lab import Deployment
 from lab.faults import node_faults
 from lab.runners.modules import RunningModule, run_module
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 
 
 def named(deployment: Deployment) -> dict[str, Any]:
@@ -20,7 +20,7 @@ def named(deployment: Deployment) -> dict[str, Any]:
 
 
 def test_replica_unreachable_only_from_controller_does_not_block_switchover() -> None:
-    def priorities(place: ProcessSlot) -> list[str]:
+    def priorities(place: ServerPlacement) -> list[str]:
         return [f"replica-priority {0 if place.index == 3 else 100}"]
 
     with Deployment("redis-7.0", replicas=3, node_config=priorities, down_after_ms=30_000) as deployment:

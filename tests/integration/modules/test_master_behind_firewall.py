@@ -17,7 +17,7 @@ from lab.faults.outages import (
     master_status,
     printed_recover_options,
     recover,
-    wait_until_sentinels_miss_master,
+    wait_until_sentinels_cannot_reach_master,
 )
 from lab.servers.queries import info
 
@@ -52,7 +52,7 @@ def cut_off_and_look(answer, drops_links):
             for kind in ("normal", "pubsub", "replica") if drops_links else ():
                 application.client_kill_filter(_type=kind, skipme=True)
             if drops_links:
-                wait_until_sentinels_miss_master(deployment, deployment.sentinels[1:])
+                wait_until_sentinels_cannot_reach_master(deployment, deployment.sentinels[1:])
             application.set("apart", 1)
             row = master_status(deployment, connect_timeout=2)
             refused = recover(deployment, connect_timeout=2, timeout=8 if drops_links else 600)
@@ -89,10 +89,7 @@ def test_recover_refuses_to_replace_partitioned_master_without_quorum(answer, ca
         "To give up writes only on" in refused["remedy"],
         "target" in printed_recover_options(refused["remedy"])[0],
     ) == (True, True)
-    assert not (
-        answer
-        and any(it in str(row["findings"]) for it in ("is down, and", "still counts", "still list it"))
-    )
+    assert not (answer and any(it in str(row["findings"]) for it in ("is down, and", "still counts", "still list it")))
 
 
 @pytest.mark.ci

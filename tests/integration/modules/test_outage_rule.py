@@ -34,10 +34,10 @@ from lab.faults.outages import (
     shorten_down_after,
     wait_for_rejected_sync,
     wait_until_module_polls,
-    wait_until_sentinels_miss_master,
+    wait_until_sentinels_cannot_reach_master,
 )
 from lab.runners.modules import RunningModule
-from lab.runners.remedies import words_besides_commands
+from lab.runners.remedies import message_words_without_commands
 from lab.servers.certificates import make_certificates
 from lab.servers.files import delete_snapshot, edit_config_file
 from lab.servers.queries import info, keys_of, sentinel_master_entry
@@ -73,14 +73,14 @@ def test_status_and_recover_advise_restarting_dead_master_with_unreplicated_writ
         a, b, _c = deployment.nodes()
         deployment.sentinels[0].kill()
         _replicated, keys = kill_master_after_its_links(deployment)
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         advice = master_status(deployment)["state"]["remedy"]
         refusals = [recover(deployment, check_mode=True), recover(deployment, timeout=5, min_sentinels=2)]
         assert [(it["error"], it["changed"]) for it in refusals] == [("loss_not_accepted", False)] * 2, refusals
         for text in (advice, *(it["msg"] for it in refusals)):
             assert re.search(rf"may lack its last \d+ s of writes\. Start {a.address} as it is", text), text
         assert f"To give up writes only on {a.address}" in refusals[1]["remedy"]
-        assert (len(words_besides_commands(refusals[1])) <= 70, info(b)["role"]) == (True, "slave")
+        assert (len(message_words_without_commands(refusals[1])) <= 70, info(b)["role"]) == (True, "slave")
         start_as_advised(a, advice)
         assert run_printed_recover(advice)["outcome"] == "unchanged"
         assert_fully_recovered(deployment, a, keys)
@@ -105,7 +105,7 @@ def test_advised_restart_of_rdb_only_master_lets_recover_keep_newest_data(spec: 
                 replica.command("CONFIG", "SET", "masterauth", "")
         else:
             keys, _lost = kill_master_after_its_links(deployment)
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         advice = master_status(deployment)["state"]["remedy"]
         start = re.search(rf"Start {a.address} with `replicaof .* in the configuration", advice)[0]
         assert start in recover(deployment, check_mode=True)["msg"]
@@ -120,7 +120,7 @@ def test_recover_refuses_stale_replica_and_warns_that_sentinel_will_promote_it()
     with deployment_with_default_timers(node_config=APPEND_ONLY, down_after_ms=300_000) as deployment:
         a, _b, _c = deployment.nodes()
         _replicated, keys = kill_master_after_its_links(deployment)
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         assert "Sentinel is going to promote one" in master_status(deployment)["state"]["remedy"]
         refused = recover(deployment, timeout=5)
         assert (refused["error"], refused["changed"]) == ("loss_not_accepted", False), refused
@@ -144,7 +144,7 @@ def test_advised_master_restart_keeps_data_when_only_replicas_have_aof() -> None
         a, b, c = deployment.nodes()
         replicated, _lost = kill_master_after_its_links(deployment)
         delete_snapshot(a)
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         advice = master_status(deployment)["state"]["remedy"]
         start_as_advised(a, advice)
         wait_for_rejected_sync(deployment, a)
@@ -204,7 +204,7 @@ def test_recover_needs_accept_loss_for_dead_master_behind_forwarded_tls_port(tmp
         login["address_map"] = forwarded.address_map
         deployment.sentinels[0].kill()
         a.kill()
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         refused = recover(deployment, **login, check_mode=True)
         assert (refused["error"], "certificate" in refused["msg"]) == ("master_heard", False), refused
         assert "certificate" not in master_status(deployment, **login)["state"]["detail"]
@@ -234,7 +234,7 @@ def test_recover_plan_says_when_replica_is_only_assumed_up_to_date() -> None:
         a.kill()
         for sentinel in deployment.sentinels:
             sentinel.restart()
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         planned = recover(deployment, check_mode=True)
         assert (planned["outcome"], "only assumed" in planned["lossless_reason"]) == ("planned", True), planned
 

@@ -17,7 +17,7 @@ import pytest
 from ansible.parsing.splitter import parse_kv
 
 from lab.runners.playbooks import Workspace
-from lab.sites.custom_deployment import CustomDeployment, printed_failback
+from lab.sites.custom_deployment import CustomDeployment, printed_failback_command
 from lab.sites.public_setups import PASSWORD, SETUPS
 
 
@@ -166,5 +166,5 @@ def test_status_switchover_and_failback_playbooks_work_on_published_configs(name
         assert deployment.master() is first
         output = deployment.type(workspace, f"{switchover} -e target={second.address}")
         assert deployment.master() is second
-        deployment.type(workspace, printed_failback(output))
+        deployment.type(workspace, printed_failback_command(output))
         assert deployment.master() is first

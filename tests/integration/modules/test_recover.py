@@ -219,7 +219,7 @@ def test_recover_stops_when_second_master_accepts_write_after_planning(spec: str
         keys = write_keys(deployment, a, "key", [b, c])
         b.kill()
         delete_snapshot(b)
-        broken_deployments.start_with_role(b, None)
+        broken_deployments.start_as_master_or_replica(b, None)
         at, late = (
             ("REPLICAOF", ("EVAL", "return redis.call('SET', 'late', 1)", 0))
             if spec == "redis-6.0"

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import warnings_of
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import DOWN_AFTER_MS, point_at_dead_master, start_with_role, write_keys
+from lab.faults.broken_deployments import DOWN_AFTER_MS, point_at_dead_master, start_as_master_or_replica, write_keys
 from lab.runners.modules import run_module
 from lab.servers.files import edit_config_file
 from lab.servers.queries import NAME, keys_of, reported_master, sentinel_master_entry
@@ -77,7 +77,7 @@ def test_recovering_same_master_calls_reconfig_scripts_only_if_sentinel_sees_it_
         deployment.ask_every_second()
         (a, b, _c), sentinels = deployment.nodes(), deployment.sentinels
         a.stop()
-        start_with_role(a, b)
+        start_as_master_or_replica(a, b)
         deployment.wait_for(
             lambda: all(sentinel_master_entry(sentinel)["role-reported"] == "slave" for sentinel in sentinels),
             60,

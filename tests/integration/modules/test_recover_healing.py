@@ -34,7 +34,7 @@ from lab.faults.outages import (
     stop,
 )
 from lab.runners.modules import run_module
-from lab.runners.remedies import words_besides_commands
+from lab.runners.remedies import message_words_without_commands
 from lab.servers.certificates import make_certificates
 from lab.servers.files import delete_snapshot, edit_config_file
 from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
@@ -120,7 +120,7 @@ def test_recover_after_forced_failover_blocks_resync_of_only_diverged_old_master
             new.address,
             False,
         )
-        assert len(words_besides_commands(refused)) <= 70
+        assert len(message_words_without_commands(refused)) <= 70
         deployment.wait_for(lambda: info(a)["role"] == "slave", 60, "Sentinel to demote the old master")
         assert recover(deployment)["held"] == [a.address]
         assert_next_failover_loses_nothing(deployment, new, [b if new is c else c])
@@ -236,7 +236,9 @@ def test_recover_refusal_urges_action_when_emptied_master_takes_new_writes() -> 
         refused = recover(deployment, brief=True)
         assert len(refused["nodes"]) == 3
         assert f"{a.address} has only 5 keys, against 200" in refused["msg"], refused
-        assert ("Act now" in refused["msg"], len(words_besides_commands(refused)) <= 70) == (True, True), refused
+        assert ("Act now" in refused["msg"], len(message_words_without_commands(refused)) <= 70) == (True, True), (
+            refused
+        )
         assert (
             keys_of(deployment.process("{host}:{port}".format(**run_printed_recover(refused["remedy"])["new_master"])))
             == keys
@@ -258,7 +260,7 @@ def test_recover_after_staggered_reboot_protects_newer_data_of_late_returning_ma
             node.start()
         refused = recover(deployment)
         assert (refused["error"], "Sentinel may promote" in refused["msg"]) == ("loss_not_accepted", True), refused
-        assert len(words_besides_commands(refused)) <= 70, refused
+        assert len(message_words_without_commands(refused)) <= 70, refused
         for sentinel in deployment.sentinels:
             sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", 5000)
 
@@ -340,7 +342,7 @@ def test_documented_removal_of_another_deployments_master_keeps_its_data() -> No
         a, b, c = deployment.nodes()
         ours = write_keys(deployment, a, "ours", [b, c])
         c.kill()
-        broken_deployments.start_with_role(c, None)
+        broken_deployments.start_as_master_or_replica(c, None)
         c.command("FLUSHALL")
         c.command("DEBUG", "CHANGE-REPL-ID")
         theirs = write_keys(deployment, c, "theirs")

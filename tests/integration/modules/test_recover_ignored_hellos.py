@@ -15,8 +15,8 @@ from typing import Any
 import pytest
 
 from lab import Deployment, Process
-from lab.faults.broken_deployments import DOWN_AFTER_MS, start_with_role, write_keys
-from lab.faults.latency import LatencyProxy, Link, TrafficHook
+from lab.faults.broken_deployments import DOWN_AFTER_MS, start_as_master_or_replica, write_keys
+from lab.faults.latency import LatencyProxy, ProxiedConnection, TrafficHook
 from lab.faults.outages import exhaustive, kill_master_and_await_failover, on_every_version
 from lab.runners.modules import run_module
 from lab.runners.remedies import first_printed_command
@@ -30,7 +30,7 @@ SETTINGS = re.compile(rf"^sentinel (?!known-|\S+-epoch|monitor)\S+ {NAME} .*", r
 class Deafness(TrafficHook):
     """Turns each hello into one about an unknown master, which Sentinel accepts and ignores."""
 
-    def request(self, link: Link, data: bytes) -> bool:
+    def request(self, link: ProxiedConnection, data: bytes) -> bool:
         link.to_server.pieces.append((0.0, data.replace(f",{NAME},".encode(), f",{NAME.upper()},".encode())))
         return False
 
@@ -120,7 +120,7 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
     assert (finished["outcome"], finished["new_master"]["port"]) == (outcome, b.port), finished["msg"]
     assert finished["held"] == []
     assert f"Add `replicaof {b.host} {b.port}` to its configuration" in result["remedy"]
-    start_with_role(a, b)
+    start_as_master_or_replica(a, b)
     for sentinel in absent:
         sentinel.start()
     deployment.ask_every_second()

@@ -29,9 +29,9 @@ from lab.faults.outages import (
     run_printed_recover,
     slow_down_saving,
     wait_for_aof_rewrites,
+    wait_for_sentinel_info_cache,
     wait_until_module_polls,
-    wait_until_sentinel_remembers,
-    wait_until_sentinels_miss_master,
+    wait_until_sentinels_cannot_reach_master,
 )
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.binaries import known_specs
@@ -91,7 +91,7 @@ def test_advice_rests_on_append_only_file_of_master_not_of_replicas(has_aof: boo
         keys = write_keys(deployment, a, "key", [b, c])
         deployment.sentinels[0].kill()
         a.kill()
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         advice = master_status(deployment)["state"]["remedy"]
         assert orders_in(advice).start_with == (() if has_aof else None), advice
         planned = recover(deployment, _plan_only=True)
@@ -112,9 +112,9 @@ def test_master_that_died_rewriting_its_file_is_started_without_loss(is_first: b
         slow_down_saving(a, 8)
         a.command(*(("CONFIG", "SET", "appendonly", "yes") if is_first else ("BGREWRITEAOF",)))
         deployment.sentinels[0].kill()
-        wait_until_sentinel_remembers(deployment, lambda fields: fields["aof_rewrite_in_progress"] == "1")
+        wait_for_sentinel_info_cache(deployment, lambda fields: fields["aof_rewrite_in_progress"] == "1")
         a.kill()
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         advice = master_status(deployment)["state"]["remedy"]
         assert "It was rewriting its append-only file" in advice
         edit_config_file(a, add=[*APPEND_ONLY, *orders_in(advice).start_with])
@@ -124,7 +124,7 @@ def test_master_that_died_rewriting_its_file_is_started_without_loss(is_first: b
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 
-def test_documented_user_reads_cache_only_in_outage_and_older_user_gets_note() -> None:
+def test_info_cache_is_read_only_in_outage_and_missing_acl_permission_gets_note() -> None:
     page = (CHECKOUT / "docs/reference/permissions.md").read_text()
     rules = re.search(r"^user failover (.*sentinel\|ckquorum.*)", page, re.MULTILINE)[1]
     users = [f"user new {rules}", f"user old {rules.replace(' +sentinel|info-cache', '')}"]
@@ -170,7 +170,7 @@ def recover_without_ipv6_route() -> None:
         keys = write_keys(deployment, a, "key", [b, c])
         deployment.sentinels[0].kill()
         a.kill()
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         result = recover(deployment, address_map={a.address: f"{NAMES[0]}:{a.port}"}, timeout=16)
         assert result["outcome"] == "switched", result
         assert_fully_recovered(deployment, deployment.master(), keys)
@@ -187,7 +187,7 @@ def wait_behind_rejected_port() -> None:
         write_keys(deployment, a, "key", [b, c])
         deployment.sentinels[0].kill()
         set_firewall(f"-d {a.host} -p tcp --dport {a.port} -j REJECT --reject-with tcp-reset")
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         assert "Rule out a firewall" in master_status(deployment)["state"]["remedy"]
         with RunningModule("recover", **module_arguments(deployment)) as running:
             wait_until_module_polls(deployment, running)
@@ -204,7 +204,7 @@ def test_recover_cautions_against_firewall_while_it_waits() -> None:
 def crash_and_load(deployment: Deployment, master: Process, seconds: int) -> None:
     restart_and_load_slowly(deployment, master)
     run_id = info(master)["run_id"]
-    wait_until_sentinel_remembers(
+    wait_for_sentinel_info_cache(
         deployment, lambda it: it["run_id"] == run_id and int(it["uptime_in_seconds"]) >= seconds
     )
 
@@ -220,7 +220,7 @@ def test_master_that_died_loading_is_replaced_only_by_printed_command(starts: in
         for _start in range(starts):
             crash_and_load(deployment, a, 7)
         a.kill()
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         assert "last seen loading" in master_status(deployment)["state"]["detail"]
         refused = recover(deployment, timeout=5)["msg"]
         assert ("last seen loading" in refused, len(printed_recover_options(refused))) == (True, 1), refused

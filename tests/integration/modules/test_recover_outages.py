@@ -17,7 +17,7 @@ import pytest
 import redis
 
 from lab import Deployment
-from lab.faults.broken_deployments import point_at_dead_master, start_with_role, write_keys
+from lab.faults.broken_deployments import point_at_dead_master, start_as_master_or_replica, write_keys
 from lab.faults.command_proxy import CommandFaultProxy
 from lab.faults.node_faults import NO_ROLE_CHANGES, allow_sentinel_role_changes
 from lab.faults.outages import (
@@ -242,7 +242,7 @@ def test_recover_after_power_cut_requires_target_only_when_node_data_differs(spe
             write_keys(deployment, a, "key", count=10, size=size)
         stop(a, c)
         for node in (b, c, a):
-            start_with_role(node, None)
+            start_as_master_or_replica(node, None)
         result = recover(deployment)
         if is_equal:
             assert (result["outcome"], result["certainty"], result["discarded"]) == ("switched", "proved", []), result
@@ -269,7 +269,7 @@ def test_recover_does_not_mistake_serving_full_resync_for_new_writes() -> None:
         keys = old | write_keys(deployment, a, "second", [b, c])
         b.kill()
         edit_config_file(b, add=["repl-diskless-sync yes"])
-        start_with_role(b, None)
+        start_as_master_or_replica(b, None)
         c.command("REPLICAOF", b.host, b.port)
         deployment.wait_for(lambda: keys_of(c) == old and info(b)["rdb_last_bgsave_time_sec"] >= 0, 30, "the copy")
         b.command("PUBLISH", "lab", "no write")
@@ -334,7 +334,7 @@ def test_recover_after_manual_promotion_does_not_report_lossless(has_snapshot: b
             delete_snapshot(a)
         b.command("REPLICAOF", "NO", "ONE")
         c.command("REPLICAOF", b.host, b.port)
-        start_with_role(a, b)
+        start_as_master_or_replica(a, b)
         write_keys(deployment, b, "third", [a, c])
         result = recover(deployment)
         assert (result["outcome"], result["lossless"]) == ("switched", False), result

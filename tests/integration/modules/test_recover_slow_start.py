@@ -22,7 +22,7 @@ from lab.faults.outages import (
     run_printed_recover,
     stop,
     wait_until_module_polls,
-    wait_until_sentinels_miss_master,
+    wait_until_sentinels_cannot_reach_master,
 )
 from lab.runners.modules import RunningModule
 from lab.servers.files import edit_config_file
@@ -41,7 +41,7 @@ def start_master_last(deployment: Deployment) -> set[str]:
     a.stop()
     b.start()
     c.start()
-    wait_until_sentinels_miss_master(deployment)
+    wait_until_sentinels_cannot_reach_master(deployment)
     edit_config_file(a, add=re.findall(r"`([^`]+)`", master_status(deployment)["state"]["remedy"]))
     restart_and_load_slowly(deployment, a)
     return keys

@@ -22,7 +22,7 @@ from lab.runners.modules import run_module
 from lab.runners.remedies import follow_remedy
 from lab.servers.binaries import MAIN_SPECS, specs_to_test
 from lab.servers.certificates import KeyPair, make_certificates
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 from lab.servers.spares import SpareServers, listed_by_sentinel
 
 HOSTS = A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
@@ -70,7 +70,7 @@ def test_stale_address_in_sentinels_option_warns_without_blocking_switchover() -
 
 @pytest.mark.parametrize("server", specs_to_test(*MAIN_SPECS))
 def test_master_with_different_source_address_gets_replica_announce_ip_warning(server: str) -> None:
-    def config(place: ProcessSlot) -> list[str]:
+    def config(place: ServerPlacement) -> list[str]:
         if place.index:
             return [f"replica-announce-ip {place.host}"]
         return [f"bind 127.0.0.1 {A}"] if server.startswith("redis-6") else ["bind-source-addr 127.0.0.1"]

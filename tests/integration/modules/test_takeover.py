@@ -28,7 +28,7 @@ from lab.runners.modules import run_module
 from lab.runners.remedies import unexpected_checks
 from lab.servers.binaries import find_server, known_specs, specs_to_test
 from lab.servers.certificates import Certificates, make_certificates
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 from lab.servers.resyncs import assert_no_needless_full_sync
 
 Result = dict[str, Any]
@@ -82,7 +82,7 @@ def in_sync(deployment: Deployment) -> None:
     deployment.wait_for(lambda: len(offsets()) == 1, 30, "equal offsets")
 
 
-def by_node(*lines: Sequence[str]) -> Callable[[ProcessSlot], Sequence[str]]:
+def by_node(*lines: Sequence[str]) -> Callable[[ServerPlacement], Sequence[str]]:
     """The lines of node 0, which is the master, of node 1, and so on."""
     return lambda place: lines[place.index]
 
@@ -203,7 +203,7 @@ def test_fallback_to_coordinated_strategy_skips_replica_with_too_low_maxmemory()
 def test_secrets_differing_between_nodes_are_reported_without_values_or_hashes() -> None:
     secrets = [f"{what}-of-node-{index}" for what in ("password", "phrase", "login") for index in (0, 1)]
 
-    def lines(place: ProcessSlot) -> list[str]:
+    def lines(place: ServerPlacement) -> list[str]:
         return [
             f"user app on >password-of-node-{place.index} ~* +@all",
             f"tls-key-file-pass phrase-of-node-{place.index}",

@@ -15,12 +15,12 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.progress
 from lab import Deployment
 from lab.runners.modules import RunningModule
 from lab.runners.remedies import follow_remedy
-from lab.servers.deployment import ProcessSlot
+from lab.servers.deployment import ServerPlacement
 
 HOSTS = ("127.0.0.2", "127.0.0.3", "127.0.0.4")
 
 
-def from_elsewhere(place: ProcessSlot) -> list[str]:
+def from_elsewhere(place: ServerPlacement) -> list[str]:
     return ["bind-source-addr 127.0.0.1", f"sentinel announce-ip {place.host}"]
 
 

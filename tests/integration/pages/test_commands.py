@@ -27,7 +27,7 @@ from lab.runners.manual_pages import (
     dedicated_test_for,
     matches_documented_output,
     replace_example_addresses,
-    why_not_run,
+    why_command_is_untested,
 )
 from lab.runners.modules import run_module
 from lab.runners.playbooks import Workspace
@@ -51,7 +51,7 @@ def to_run() -> Iterator[tuple[CodeBlock, tuple[str, ...]]]:
         commands = [
             command
             for command in block.commands
-            if command not in done and not dedicated_test_for(command) and not why_not_run(command)
+            if command not in done and not dedicated_test_for(command) and not why_command_is_untested(command)
         ]
         done.update(commands)
         if commands:

@@ -14,7 +14,7 @@ from lab.checkout import CHECKOUT
 from lab.containers.compose import NODES, ComposeHost, compose_host
 from lab.runners.manual_pages import code_blocks, matches_documented_output
 from lab.runners.playbooks import Workspace
-from lab.sites.custom_deployment import CustomDeployment, printed_failback
+from lab.sites.custom_deployment import CustomDeployment, printed_failback_command
 from lab.sites.public_setups import SETUPS
 
 # In a fresh checkout, the first test also builds the image.
@@ -59,7 +59,7 @@ def test_compose_example_switches_over_and_fails_back_without_loss(host: Compose
         assert re.search(rf"mymaster +{NODES[0]} +2 of 2 .* 3 of 3 .* ok\n", shown := host.type(status)), shown
         output = host.type(switchover)
         assert host.master() == NODES[1]
-        host.type(printed_failback(output))
+        host.type(printed_failback_command(output))
         assert host.master() == NODES[0]
     host.type(down)
     assert not host.type("docker volume ls --quiet --filter label=com.docker.compose.project")
@@ -76,7 +76,7 @@ def test_readme_commands_work_on_docker_compose(host: ComposeHost) -> None:
         assert "2 of 2" in host.type(status)
         output = host.type(switchover)
         assert matches_documented_output("README.md", output), output
-        host.type(printed_failback(output))
+        host.type(printed_failback_command(output))
         for command, changed, master in ((dry_run, 1, NODES[0]), (play, 1, NODES[1]), (play_again, 0, NODES[1])):
             assert f"changed={changed}" in host.type(command)
             assert host.master() == master
@@ -103,7 +103,7 @@ def test_container_guide_commands_work_on_docker_compose(host: ComposeHost) -> N
     with host.losing_no_write():
         output = host.type(through_ports)
         assert host.master() == NODES[2]
-        host.type(printed_failback(output))
+        host.type(printed_failback_command(output))
         assert host.master() == NODES[1]
 
 
@@ -119,5 +119,5 @@ def test_container_guide_command_works_with_kubernetes_pod_hostnames(workspace: 
         command = commands_of(GUIDE)[-1].replace(":6379", f":{second.port}")
         output = deployment.type(workspace, command.replace(":26379", f":{deployment.sentinels[0].port}"))
         assert deployment.master() is second
-        deployment.type(workspace, printed_failback(output))
+        deployment.type(workspace, printed_failback_command(output))
         assert deployment.master() is first

@@ -14,14 +14,22 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.releases.records import HOSTS, RELEASES, examples, inventory, read_names, result_keys, run_examples
+from lab.releases.records import (
+    HOSTS,
+    RELEASES,
+    documented_examples,
+    inventory_for_examples,
+    read_public_names,
+    result_keys,
+    run_examples,
+)
 from lab.runners.manual_pages import code_blocks, replace_example_addresses
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 
 pytestmark = pytest.mark.timeout(1800)
 OF_TODAY = {command for block in code_blocks() for command in block.commands}
-COMMANDS = sorted({command for release in RELEASES for command in examples(release)["commands"]} - OF_TODAY)
+COMMANDS = sorted({command for release in RELEASES for command in documented_examples(release)["commands"]} - OF_TODAY)
 """The tests of the pages run those that the pages still show."""
 
 
@@ -41,7 +49,7 @@ def ran(deployment: Deployment, workspace: Workspace) -> PlaybookRun:
 @pytest.mark.ci
 def test_examples_of_earlier_releases_still_run_and_keep_all_result_keys(release: str, ran: PlaybookRun) -> None:
     assert ran.succeeded, ran.stdout[-4000:]
-    assert sorted(read_names(release, "results.txt") - result_keys(ran)) == []
+    assert sorted(read_public_names(release, "results.txt") - result_keys(ran)) == []
 
 
 def lead_back(deployment: Deployment) -> None:
@@ -88,6 +96,6 @@ def test_health_info_supports_group_module_defaults_and_async(
         ],
     }
     (tmp_path / "look.yml").write_text(json.dumps([play]))
-    run = workspace.run("look.yml", {}, project=tmp_path, inventory=inventory(workspace))
+    run = workspace.run("look.yml", {}, project=tmp_path, inventory=inventory_for_examples(workspace))
     assert run.succeeded, run.stdout
     assert run.result("Look")["snapshot"]["master"] == deployment.master().address

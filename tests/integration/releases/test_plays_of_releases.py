@@ -12,9 +12,9 @@ from lab.releases.differences import (
     FIXES,
     STEPS,
     assert_play_matches_releases,
-    bug_fixes,
+    changelog_bugfixes_since,
     recorded_outcomes,
-    upgrade_steps,
+    upgrade_steps_since,
 )
 from lab.releases.plays import CASES, FURTHER, recorded_play_names
 from lab.releases.records import LAST_RELEASE, releases_with_file
@@ -64,5 +64,5 @@ def test_outcomes_of_all_compatibility_plays_are_recorded_for_past_releases():
 
 @pytest.mark.ci
 def test_every_allowed_behavior_change_is_documented_as_upgrade_step_or_bug_fix():
-    assert [step.words for step in STEPS if step.words not in upgrade_steps(step.release)] == []
-    assert [fix.words for fix in FIXES if fix.words not in bug_fixes(fix.release)] == []
+    assert [step.words for step in STEPS if step.words not in upgrade_steps_since(step.release)] == []
+    assert [fix.words for fix in FIXES if fix.words not in changelog_bugfixes_since(fix.release)] == []

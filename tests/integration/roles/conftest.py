@@ -12,7 +12,7 @@ import pytest
 
 from lab import Deployment, Process
 from lab.runners.playbooks import Workspace
-from lab.sites.user_plays import Site, make_site, two_deployments
+from lab.sites.user_plays import UserProject, make_user_project, two_deployments
 
 LOSING_SSH = """\
 #!/bin/sh
@@ -41,8 +41,8 @@ def east_and_west() -> Iterator[tuple[Deployment, Deployment]]:
 
 
 @pytest.fixture
-def own(east_and_west: tuple[Deployment, Deployment]) -> Iterator[Site]:
-    with make_site(*east_and_west) as site:
+def own(east_and_west: tuple[Deployment, Deployment]) -> Iterator[UserProject]:
+    with make_user_project(*east_and_west) as site:
         yield site
 
 

@@ -18,7 +18,7 @@ import pytest
 
 from lab import Deployment, Process
 from lab.faults.aof_rewrites import LINK_AGE_S, routine_rewrites
-from lab.releases.records import HOSTS, inventory
+from lab.releases.records import HOSTS, inventory_for_examples
 from lab.runners.modules import run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
 from lab.servers.binaries import MAIN_SPECS, specs_to_test
@@ -114,7 +114,7 @@ def restart(workspace: Workspace, folder: Path, three: Deployment, node: Process
             "restarter": restarter.url,
             "ansible_become": False,
         }
-        return workspace.run("rolling_maintenance.yml", {**given, **more}, inventory=inventory(workspace))
+        return workspace.run("rolling_maintenance.yml", {**given, **more}, inventory=inventory_for_examples(workspace))
 
 
 def test_rolling_maintenance_does_not_restart_node_until_first_aof_is_written(

@@ -16,7 +16,7 @@ from lab import Deployment
 from lab.checkout import CHECKOUT
 from lab.runners.manual_pages import documented_command
 from lab.runners.playbooks import PlaybookRun, Workspace
-from lab.runners.prompt import at_the_prompt
+from lab.runners.prompt import paused_at_confirmation
 
 PLAYBOOKS = CHECKOUT / "playbooks"
 HOSTS = ("127.0.0.2", "127.0.0.3")
@@ -128,7 +128,7 @@ def test_one_confirmation_covers_all_deployments_of_batch(fleet: Fleet, workspac
     hosts = tmp_path / "deployments.ini"
     hosts.write_text(inventory(fleet, tuple(old)))
     given = {**UNCHECKED, "fleet_role": "failover"}
-    with at_the_prompt(workspace, "redis_ha.sentinel.fleet", given, inventory=str(hosts)) as asked:
+    with paused_at_confirmation(workspace, "redis_ha.sentinel.fleet", given, inventory=str(hosts)) as asked:
         assert all(master.address in asked.before for master in old.values())
     assert asked.status == 0, asked.after
     assert all(fleet[name].master() is not old[name] for name in old)

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from lab import Deployment
-from lab.releases.records import HOSTS, inventory
+from lab.releases.records import HOSTS, inventory_for_examples
 from lab.runners.playbooks import Workspace
 from lab.runners.remedies import strip_slow_save_warnings
 
@@ -46,14 +46,19 @@ def test_rolling_maintenance_passes_switchover_options_to_drain_and_failback(
     master = deployment.master()
     given = {
         "sentinels": deployment.sentinel_addresses,
-        "rolling_hosts": next(row.split()[0] for row in inventory(workspace).splitlines() if master.host in row),
+        "rolling_hosts": next(
+            row.split()[0] for row in inventory_for_examples(workspace).splitlines() if master.host in row
+        ),
         "rolling_maintenance_tasks": str(tmp_path / "tasks.yml"),
         "rolling_state_file": str(tmp_path / "state.json"),
         "rolling_give_back": True,
         "rolling_move_timeout": 77,
     }
     run = workspace.run(
-        "rolling_maintenance.yml", {**given, **ASKED}, inventory=inventory(workspace), environment=SHOW_ARGUMENTS
+        "rolling_maintenance.yml",
+        {**given, **ASKED},
+        inventory=inventory_for_examples(workspace),
+        environment=SHOW_ARGUMENTS,
     )
     assert run.succeeded, run.stdout
     assert deployment.master() is master

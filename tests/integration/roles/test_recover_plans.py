@@ -24,12 +24,12 @@ from lab.faults.outages import (
     assert_fully_recovered,
     cut_replication_link,
     deployment_with_default_timers,
-    wait_until_sentinels_miss_master,
+    wait_until_sentinels_cannot_reach_master,
 )
 from lab.releases.records import HOSTS
 from lab.runners.modules import RunningModule, run_module
 from lab.runners.playbooks import PlaybookRun, Workspace
-from lab.runners.prompt import at_the_prompt
+from lab.runners.prompt import paused_at_confirmation
 from lab.servers.queries import NAME, config_get, info, keys_of, reported_master
 
 PLAYBOOK = "redis_ha.sentinel.recover"
@@ -115,7 +115,7 @@ def test_recover_refuses_when_target_or_data_loss_differs_from_approved_plan(
         assert headline.startswith("The run differs from the approved plan: it would"), headline
         assert "may lose writes" not in headline
     else:
-        with at_the_prompt(workspace, PLAYBOOK, options) as prompted:
+        with paused_at_confirmation(workspace, PLAYBOOK, options) as prompted:
             meanwhile()
         assert (prompted.status, "plan_changed" in prompted.after) == (2, True), prompted.after
     assert {reported_master(sentinel) for sentinel in deployment.sentinels} == {master.address}
@@ -131,7 +131,7 @@ def test_diverged_node_is_protected_before_prompt_and_keeps_data_with_keep_diver
     options = asked(deployment, target=master.address, keep_diverged=True)
     assert result_of(workspace.run("recover.yml", options, check=True))["endangered"] == [second.address]
     assert not is_held(second)
-    with at_the_prompt(workspace, PLAYBOOK, options, answer="no") as declined:
+    with paused_at_confirmation(workspace, PLAYBOOK, options, answer="no") as declined:
         assert is_held(second)
     assert (declined.status, is_held(second), "Nothing was changed" in declined.after) == (2, True, False)
     assert result_of(workspace.run("recover.yml", options))["kept"] == [second.address]
@@ -144,7 +144,7 @@ def test_a_declined_plan_leaves_no_hold_on_the_replica_that_sentinel_promotes(wo
         master, *replicas = deployment.nodes()
         write_keys(deployment, master, "key", replicas)
         master.kill()
-        with at_the_prompt(workspace, PLAYBOOK, asked(deployment), answer="no") as declined:
+        with paused_at_confirmation(workspace, PLAYBOOK, asked(deployment), answer="no") as declined:
             assert list(map(is_held, replicas)) == [False, False]
         assert (declined.status, "Nothing was changed" in declined.after) == (2, True)
         assert [(info(node)["role"], config_get(node, "replica-priority")) for node in replicas] == [
@@ -281,7 +281,7 @@ def test_workflow_plan_says_to_keep_dead_master_stopped_when_nothing_is_held(wor
         a, b, c = deployment.nodes()
         write_keys(deployment, a, "key", [b, c])
         a.kill()
-        wait_until_sentinels_miss_master(deployment)
+        wait_until_sentinels_cannot_reach_master(deployment)
         (planned,) = Workflow("Sentinel recovery", workspace, {}, **asked(deployment)).run("plan")
         assert (result_of(planned)["outcome"], is_held(b), is_held(c)) == ("planned", False, False)
         assert f"No node is held, so keep {a.address} stopped" in " ".join(planned.stdout.split()), planned.stdout

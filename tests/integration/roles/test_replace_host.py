@@ -20,7 +20,7 @@ from lab import Deployment
 from lab.faults.command_proxy import CommandFaultProxy
 from lab.runners.manual_pages import documented_command, replace_example_addresses
 from lab.runners.modules import RunningModule, run_module
-from lab.runners.prompt import at_the_prompt
+from lab.runners.prompt import paused_at_confirmation
 from lab.servers.spares import SpareServers, listed_by_sentinel
 
 OLD, B, C, NEW = "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"
@@ -246,7 +246,7 @@ def test_a_master_that_comes_to_the_old_host_during_the_prompt_is_not_moved(depl
         deployment.wait_for(lambda: not run_module("failover", **asked)["error"], 60, f"the move to {host}")
 
     move_to(B)
-    with at_the_prompt(workspace, "redis_ha.sentinel.replace_host", words(deployment, new)) as run:
+    with paused_at_confirmation(workspace, "redis_ha.sentinel.replace_host", words(deployment, new)) as run:
         move_to(OLD)
     assert (run.status, f"move jobs from {OLD}" in run.after) == (2, True), run.after
     assert {node.command("ROLE")[0] for node in new.values()} == {"master"}, "no new server was attached"

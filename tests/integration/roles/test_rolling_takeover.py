@@ -11,7 +11,7 @@ from dataclasses import replace
 import pytest
 
 from lab import Deployment
-from lab.releases.records import HOSTS, inventory
+from lab.releases.records import HOSTS, inventory_for_examples
 from lab.runners.modules import run_module
 from lab.servers.replica_priority import priority
 from lab.sites.host_maintenance import shorten_sentinel_info_period
@@ -45,7 +45,7 @@ def roll(workspace, tmp_path):
             "node_ports": {node.host: node.port for node in deployment.nodes()},
             "ansible_become": False,
         }
-        return workspace.run("rolling_maintenance.yml", {**given, **more}, inventory=inventory(workspace))
+        return workspace.run("rolling_maintenance.yml", {**given, **more}, inventory=inventory_for_examples(workspace))
 
     return run
 

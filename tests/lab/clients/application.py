@@ -21,9 +21,9 @@ from typing import Self
 
 from lab.clients.haproxy import Haproxy
 from lab.clients.libraries import Library
-from lab.clients.runtimes import runtime
-from lab.clients.tally import ERROR, GOT, OK, Call, Tally, failures_key, tally
-from lab.clients.works import Lane, Pace, Workload, find_workload
+from lab.clients.runtimes import ensure_runtime_installed
+from lab.clients.tally import ERROR, GOT, OK, LoggedCall, SwitchoverImpact, impact_per_switchover, key_for_pop_errors
+from lab.clients.works import CallLoop, Workload, WorkloadIntensity, workload_by_name
 from lab.errors import LabError
 from lab.machine_load import slowdown_factor
 from lab.servers.cluster import Cluster
@@ -35,7 +35,7 @@ _POLL_S = 0.05
 _NUMBERS_OF_A_START = 10_000_000
 _CALLS_AFTER_A_MOVE = 2
 _FAILING_MS = 10_000
-_USUAL_PACE = Pace()
+_USUAL_PACE = WorkloadIntensity()
 
 
 @dataclass(frozen=True)
@@ -96,15 +96,19 @@ class Application:
     """
 
     def __init__(
-        self, library: Library, deployment: Deployment | Cluster, works: Sequence[str], pace: Pace = _USUAL_PACE
+        self,
+        library: Library,
+        deployment: Deployment | Cluster,
+        works: Sequence[str],
+        pace: WorkloadIntensity = _USUAL_PACE,
     ) -> None:
         self.library = library
         key_prefix = deployment.key_prefix if isinstance(deployment, Cluster) else ""
-        self.works = [find_workload(library, name, pace, key_prefix) for name in works]
+        self.works = [workload_by_name(library, name, pace, key_prefix) for name in works]
         self._deployment = deployment
-        self._runtime = runtime(library.runtime)
+        self._runtime = ensure_runtime_installed(library.runtime)
         self.version = self._runtime.versions[library.package]
-        self._calls: dict[str, list[Call]] = defaultdict(list)
+        self._calls: dict[str, list[LoggedCall]] = defaultdict(list)
         self._programs: dict[str, list[_Program]] = defaultdict(list)
         self._unread = ""
         self._proxy: Haproxy | None = None
@@ -182,7 +186,7 @@ class Application:
         self.rest()
         self._wait(self._has_read_all, patience_s)
 
-    def tallies(self, moves_s: Sequence[float], patience_s: float) -> dict[str, list[Tally]]:
+    def tallies(self, moves_s: Sequence[float], patience_s: float) -> dict[str, list[SwitchoverImpact]]:
         """Wait until the workers have caught up. Return for each work what each move did to it; `moves_s` is when they began, on the wall clock."""
         self.wait_until_all_is_read(patience_s)
         # The calls come first: whatever was acknowledged by then must be on the master.
@@ -191,7 +195,7 @@ class Application:
             lanes = [lane for work in self.works if not work.queue for lane in work.writers]
             stored = {lane.key: master.lrange(lane.key, 0, -1) for lane in lanes}
         moves_ms = [1000 * moment_s for moment_s in moves_s]
-        return {work.name: tally(work, calls[work.name], stored, moves_ms) for work in self.works}
+        return {work.name: impact_per_switchover(work, calls[work.name], stored, moves_ms) for work in self.works}
 
     def longest_wait_s(self, since_s: float) -> float:
         """The longest time between two acknowledged calls of one lane, from a moment of the wall clock on."""
@@ -234,7 +238,7 @@ class Application:
                 log = self._folder / f"{work.queue}.log"
                 self._programs[work.name].append(_Program(lambda _first, command=command: command, environment, log))
 
-    def _lanes_by_process(self) -> Iterator[tuple[str, list[Lane]]]:
+    def _lanes_by_process(self) -> Iterator[tuple[str, list[CallLoop]]]:
         """Yield the lanes of each process, with the file that lets them call."""
         for go_file, idle in (("go", False), ("go-idle", True)):
             lanes = [lane for work in self.works if work.is_idle is idle for lane in work.lanes]
@@ -263,7 +267,7 @@ class Application:
     def _read(self) -> bool:
         """Read the new lines, and return whether one of them says that something was received."""
         *lines, self._unread = (self._unread + self._records.read()).split("\n")
-        calls = [call for call in map(Call.parse, lines) if call]
+        calls = [call for call in map(LoggedCall.parse, lines) if call]
         for call in calls:
             self._calls[call.key].append(call)
         return any(call.status == GOT for call in calls)
@@ -271,11 +275,11 @@ class Application:
     def _is_alive(self, work: Workload) -> bool:
         return all(program.alive for program in self._programs[work.name])
 
-    def _calls_of(self, work: Workload) -> list[Call]:
-        keys = [*(lane.key for lane in work.writers), *([failures_key(work.reader)] if work.reader else [])]
+    def _calls_of(self, work: Workload) -> list[LoggedCall]:
+        keys = [*(lane.key for lane in work.writers), *([key_for_pop_errors(work.reader)] if work.reader else [])]
         return [call for key in keys for call in self._calls[key]]
 
-    def _since(self, key: str, since_ms: float, status: str) -> list[Call]:
+    def _since(self, key: str, since_ms: float, status: str) -> list[LoggedCall]:
         found = []
         for call in reversed(self._calls[key]):
             if call.status == status:

@@ -346,7 +346,7 @@ class Recorder:
             unknown_but_present=tally.present[UNKNOWN],
             denied_but_present=tally.present[REFUSED] + tally.present[NOT_SENT],
             writer_cpu_s=self._summary["cpu_s"],
-            resynchronizations=resynchronizations(before, after, self._nodes) if before or after else None,
+            resynchronizations=count_resyncs_between(before, after, self._nodes) if before or after else None,
         )
         return self.recording
 
@@ -371,7 +371,10 @@ class Recorder:
             result: What the module returned.
             until: The kind of the entry in its timeline with which the fence has ended.
         """
-        fence_s, ended_s = time_of_first_entry(result, "fence_raised"), time_of_first_entry(result, until)
+        fence_s, ended_s = (
+            time_of_first_timeline_entry(result, "fence_raised"),
+            time_of_first_timeline_entry(result, until),
+        )
         if fence_s is None or ended_s is None:
             raise RecorderError(f"the run raised no fence, or has no entry {until}")
         gap_began_s, gap_ended_s = self.gap_within(fence_s, ended_s)
@@ -502,7 +505,7 @@ def longest_gap(acknowledged_ns: Iterable[int], began_ns: int, ended_ns: int) ->
     return longest, longest_began
 
 
-def time_of_first_entry(result: Mapping[str, Any], kind: str) -> float | None:
+def time_of_first_timeline_entry(result: Mapping[str, Any], kind: str) -> float | None:
     """Return when the first entry of a kind was made, in the time of `time.monotonic()`. The module itself reports UTC."""
     at_ms: float | None = next((entry["at_ms"] for entry in result.get("timeline", []) if entry["kind"] == kind), None)
     if at_ms is None:
@@ -511,7 +514,7 @@ def time_of_first_entry(result: Mapping[str, Any], kind: str) -> float | None:
     return time.monotonic() - time.time() + started_at + at_ms / 1000
 
 
-def resynchronizations(
+def count_resyncs_between(
     before: Mapping[str, SyncCounters], after: Mapping[str, SyncCounters], nodes: Iterable[str]
 ) -> Resynchronizations:
     """Return what the nodes counted between two readings. A node that is new or has restarted began at 0."""

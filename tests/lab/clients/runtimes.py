@@ -46,7 +46,7 @@ class Runtime:
 
 
 @cache
-def runtime(name: str) -> Runtime:
+def ensure_runtime_installed(name: str) -> Runtime:
     """Return one of `RUNTIMES`, and install it if it is missing.
 
     Raises:

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from lab.clients.works import Lane, Workload
+from lab.clients.works import CallLoop, Workload
 
 OK, ERROR, GOT, STOPPED = "ok", "error", "got", "stopped"
 _OUTSIDE_A_TRANSACTION = "without MULTI"
@@ -18,7 +18,7 @@ _OUTSIDE_A_TRANSACTION = "without MULTI"
 
 
 @dataclass(frozen=True)
-class Call:
+class LoggedCall:
     """One line that an application has printed. `text` is the error, or the element that it got."""
 
     key: str
@@ -29,17 +29,17 @@ class Call:
     text: str = ""
 
     @staticmethod
-    def parse(line: str) -> Call | None:
+    def parse(line: str) -> LoggedCall | None:
         """Return None for a line that is a library's own output."""
         try:
             key, number, began_ms, ended_ms, status, *text = line.split("\t")
-            return Call(key, int(number), float(began_ms), float(ended_ms), status, " ".join(text))
+            return LoggedCall(key, int(number), float(began_ms), float(ended_ms), status, " ".join(text))
         except ValueError:
             return None
 
 
 @dataclass
-class Tally:
+class SwitchoverImpact:
     """What one move did to one kind of work.
 
     Attributes:
@@ -64,9 +64,9 @@ class Tally:
     gap_ms: float = 0.0
 
 
-def tally(
-    work: Workload, calls: Sequence[Call], stored: Mapping[str, Sequence[str]], moves_ms: Sequence[float]
-) -> list[Tally]:
+def impact_per_switchover(
+    work: Workload, calls: Sequence[LoggedCall], stored: Mapping[str, Sequence[str]], moves_ms: Sequence[float]
+) -> list[SwitchoverImpact]:
     """Return a tally for each move. A call belongs to the last move that began before it ended.
 
     Args:
@@ -74,7 +74,7 @@ def tally(
         stored: The elements that the master has in the list of each lane.
         moves_ms: When each move began, in rising order.
     """
-    tallies = [Tally(len(work.writers)) for _move in moves_ms]
+    tallies = [SwitchoverImpact(len(work.writers)) for _move in moves_ms]
     for lane in work.writers:
         own = [call for call in calls if call.key == lane.key]
         received_ms = {call.text: call.ended_ms for call in reversed(own) if call.status == GOT}
@@ -94,7 +94,7 @@ def tally(
     return tallies
 
 
-def _add_gaps(tallies: Sequence[Tally], calls: Sequence[Call], moves_ms: Sequence[float]) -> None:
+def _add_gaps(tallies: Sequence[SwitchoverImpact], calls: Sequence[LoggedCall], moves_ms: Sequence[float]) -> None:
     """A gap lasts from the beginning of a call to the end of the next one that succeeds, or of the last one of that move."""
     began_ms: dict[int, float] = {}
     for call in sorted(calls, key=lambda it: it.began_ms):
@@ -105,19 +105,19 @@ def _add_gaps(tallies: Sequence[Tally], calls: Sequence[Call], moves_ms: Sequenc
                 del began_ms[move]
 
 
-def _count_failure(into: Tally, work: Workload, call: Call) -> None:
+def _count_failure(into: SwitchoverImpact, work: Workload, call: LoggedCall) -> None:
     if call.status == STOPPED:
         into.stops.append(call.text)
-    elif work.reader and call.key == failures_key(work.reader):
+    elif work.reader and call.key == key_for_pop_errors(work.reader):
         into.errors.append(call.text)
 
 
-def failures_key(reader: Lane) -> str:
+def key_for_pop_errors(reader: CallLoop) -> str:
     """The key under which a lane that pops prints its errors, to tell them from those of the lane that pushes."""
     return f"{reader.key}!"
 
 
-def _count(into: Tally, lane: Lane, call: Call, applied: Mapping[str, int]) -> None:
+def _count(into: SwitchoverImpact, lane: CallLoop, call: LoggedCall, applied: Mapping[str, int]) -> None:
     times = [applied[f"{call.number}.{part}"] for part in range(1 if lane.call == "enqueue" else lane.writes)]
     into.acknowledged += call.status == OK
     into.lost += call.status == OK and 0 in times

@@ -16,7 +16,7 @@ _WRITES_OF_A_TRANSACTION = 3
 
 
 @dataclass(frozen=True)
-class Pace:
+class WorkloadIntensity:
     """How hard applications work.
 
     Attributes:
@@ -29,7 +29,7 @@ class Pace:
 
 
 @dataclass(frozen=True)
-class Lane:
+class CallLoop:
     """A loop that repeats one call. The package's documentation describes the attributes."""
 
     call: str
@@ -53,12 +53,12 @@ class Workload:
     """
 
     name: str
-    writers: tuple[Lane, ...]
-    reader: Lane | None = None
+    writers: tuple[CallLoop, ...]
+    reader: CallLoop | None = None
     queue: str | None = None
 
     @property
-    def lanes(self) -> tuple[Lane, ...]:
+    def lanes(self) -> tuple[CallLoop, ...]:
         return (*self.writers, self.reader) if self.reader else self.writers
 
     @property
@@ -71,25 +71,25 @@ class Workload:
         return bool(self.reader or self.queue)
 
 
-def find_workload(library: Library, name: str, pace: Pace, key_prefix: str = "") -> Workload:
+def workload_by_name(library: Library, name: str, pace: WorkloadIntensity, key_prefix: str = "") -> Workload:
     """Return the work of this name, one of `library.works`. Its keys are those of no other library."""
     key = key_prefix + f"{library.name}-{name}".replace("/", "-").replace(".", "-")
     if name == "pool":
         clients = [name if library.pooled else f"{name}{number}" for number in range(POOL_SIZE)]
-        return Workload(name, tuple(Lane("single", _POOL_MS, 1, it, f"{key}{n}") for n, it in enumerate(clients)))
+        return Workload(name, tuple(CallLoop("single", _POOL_MS, 1, it, f"{key}{n}") for n, it in enumerate(clients)))
     fixed = (
-        Workload("blocking", (Lane("single", _MESSAGE_MS, 1, "sender", key),), Lane("pop", 10, 0, name, key)),
-        Workload("stream", (Lane("append", _STREAM_MS, 1, "sender", key),), Lane("listen", 10, 0, name, key)),
-        Workload("lock", tuple(Lane("lock", _LOCK_MS, 0, name, f"{key}{number}") for number in range(2))),
-        Workload("unawaited", (Lane("unawaited", _TURN_MS, 1, name, key),)),
+        Workload("blocking", (CallLoop("single", _MESSAGE_MS, 1, "sender", key),), CallLoop("pop", 10, 0, name, key)),
+        Workload("stream", (CallLoop("append", _STREAM_MS, 1, "sender", key),), CallLoop("listen", 10, 0, name, key)),
+        Workload("lock", tuple(CallLoop("lock", _LOCK_MS, 0, name, f"{key}{number}") for number in range(2))),
+        Workload("unawaited", (CallLoop("unawaited", _TURN_MS, 1, name, key),)),
     )
     for work in fixed:
         if work.name == name:
             return work
     if name in ("idle", "light"):
-        return Workload(name, (Lane("enqueue", _MESSAGE_MS, 0, name, key),), queue=key)
+        return Workload(name, (CallLoop("enqueue", _MESSAGE_MS, 0, name, key),), queue=key)
     if name == "busy":
         # A job takes as long as the pause between two, so the worker falls behind.
-        return Workload(name, (Lane("enqueue", library.job_ms, library.job_ms, name, key),), queue=key)
+        return Workload(name, (CallLoop("enqueue", library.job_ms, library.job_ms, name, key),), queue=key)
     writes = {"single": 1, "pipeline": pace.pipeline_writes, "transaction": _WRITES_OF_A_TRANSACTION}[name]
-    return Workload(name, (Lane(name, pace.pause_ms, writes, name, key),))
+    return Workload(name, (CallLoop(name, pace.pause_ms, writes, name, key),))

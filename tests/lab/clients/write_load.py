@@ -39,7 +39,7 @@ _POLL_S = 0.02
 _END_S = 120
 
 
-def run(folder: Path, options: Mapping[str, Any]) -> str:
+def write_until_stopped(folder: Path, options: Mapping[str, Any]) -> str:
     """Write until the file `stop` exists, and return the recording.
 
     Raises:
@@ -72,7 +72,7 @@ def run(folder: Path, options: Mapping[str, Any]) -> str:
     return json.dumps({**dataclasses.asdict(recording), "slowdown_factor": slowdown_factor()})
 
 
-def begin(options: str) -> str:
+def start_writers(options: str) -> str:
     """Start a process that writes. Return the folder through which it is controlled.
 
     Raises:
@@ -99,7 +99,7 @@ def _record(folder: Path, options: str) -> NoReturn:
         os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
         os.dup2(os.open(folder / "errors", os.O_WRONLY | os.O_CREAT), 1)
         os.dup2(1, 2)
-        (folder / "recording").write_text(run(folder, json.loads(options)))
+        (folder / "recording").write_text(write_until_stopped(folder, json.loads(options)))
     except Exception:
         traceback.print_exc()
         raise
@@ -107,8 +107,8 @@ def _record(folder: Path, options: str) -> NoReturn:
         os._exit(0)
 
 
-def end(folder: Path, master: str, name: str) -> str:
-    """End the process that `begin` has started. Return its recording, and store it under a name, too.
+def stop_writers(folder: Path, master: str, name: str) -> str:
+    """End the process that `start_writers` has started. Return its recording, and store it under a name, too.
 
     Raises:
         LabError: There is no recording.
@@ -151,13 +151,13 @@ def main(words: list[str]) -> int:
     os.umask(0o077)
     try:
         if words[0] == "begin":
-            print(begin(sys.stdin.read()))
+            print(start_writers(sys.stdin.read()))
         elif words[0] == "end":
-            print(end(Path(words[1]), *words[2:]))
+            print(stop_writers(Path(words[1]), *words[2:]))
         else:
             for line in sys.stdin:
                 request = json.loads(line)
-                print(run(Path(request["folder"]), request["options"]), flush=True)
+                print(write_until_stopped(Path(request["folder"]), request["options"]), flush=True)
     except LabError as error:
         print(f"lab.clients.write_load: {error}", file=sys.stderr)
         return 1

@@ -22,7 +22,7 @@ from pathlib import Path
 
 from lab.checkout import CHECKOUT
 from lab.containers.docker_cli import DockerCommandError, docker
-from lab.containers.leftovers import folder_of_this_run, processes_matching, restore_engine_paths
+from lab.containers.leftovers import processes_matching, removing_engine_leftovers, temporary_run_folder
 from lab.signals import interruptible
 
 CACHE = CHECKOUT / ".cache"
@@ -72,9 +72,9 @@ def private_engine(*, isolated: bool) -> Iterator[tuple[str, Sequence[str]]]:
         raise EngineUnusableError("no Docker engine answers, and only root can start one")
     with (
         _locked() as lock,
-        restore_engine_paths(),
+        removing_engine_leftovers(),
         _namespaces(isolated=isolated) as inside,
-        folder_of_this_run("redis-ha-docker-") as folder,
+        temporary_run_folder("redis-ha-docker-") as folder,
         _daemon(folder, inside, lock) as docker_host,
     ):
         yield docker_host, inside

@@ -131,7 +131,7 @@ def processes_matching(file_name: str, text: str) -> list[int]:
 
 
 @contextlib.contextmanager
-def folder_of_this_run(prefix: str) -> Iterator[Path]:
+def temporary_run_folder(prefix: str) -> Iterator[Path]:
     """A temporary folder. This program keeps it open, so that others see that it is in use, until the program ends in whatever way."""
     with tempfile.TemporaryDirectory(prefix=prefix, ignore_cleanup_errors=True) as folder:
         held = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
@@ -170,7 +170,7 @@ def find_leftovers(*, used: bool) -> set[str]:
 
 
 @contextlib.contextmanager
-def restore_engine_paths() -> Iterator[None]:
+def removing_engine_leftovers() -> Iterator[None]:
     """Remove what the engine makes outside of its own folders, unless it existed before, or somebody has put something into it."""
     absent = [Path(path) for path in _ENGINE_PATHS if not Path(path).exists()]
     try:

@@ -77,7 +77,7 @@ def point_at_dead_master(replica: Process) -> None:
     replica.command("REPLICAOF", replica.host, DEAD_PORT)
 
 
-def start_with_role(node: Process, master: Process | None) -> None:
+def start_as_master_or_replica(node: Process, master: Process | None) -> None:
     """Start a node that has ended, as a master or as the replica of another."""
     edit_config_file(node, ["replicaof"], [f"replicaof {master.host} {master.port}"] if master else [])
     node.start()
@@ -208,7 +208,7 @@ def _restart_as_masters(deployment: Deployment, nodes: Sequence[Process]) -> Non
     for node in nodes:
         node.kill()
     for node in nodes:
-        start_with_role(node, None)
+        start_as_master_or_replica(node, None)
     for node in nodes:
         # Sentinel's hellos move the offsets, too.
         node.command("PUBLISH", "lab", "no write")
@@ -221,7 +221,7 @@ def master_came_back_empty_as_a_replica(deployment: Deployment) -> ExpectedRecov
     keys |= write_keys(deployment, a, "second", [c])
     a.kill()
     delete_snapshot(a)
-    start_with_role(a, b)
+    start_as_master_or_replica(a, b)
     return ExpectedRecovery(c, keys)
 
 

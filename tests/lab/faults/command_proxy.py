@@ -14,8 +14,8 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from lab.errors import LabError
-from lab.faults.latency import LatencyProxy, Link, TrafficHook
-from lab.faults.write_commands import Transactions, mutating_commands
+from lab.faults.latency import LatencyProxy, ProxiedConnection, TrafficHook
+from lab.faults.write_commands import TransactionTracker, mutating_commands
 
 _NETLINK_SOCK_DIAG, _SOCK_DIAG_BY_FAMILY, _NLM_F_REQUEST = 4, 20, 1
 _HEADER = struct.Struct("=IHH8x")
@@ -52,9 +52,9 @@ class CommandFaultProxy(LatencyProxy, TrafficHook):
         self.orders = 0
         self.struck = False
         self._at, self._delivered, self._instead, self._armed = at, delivered, instead, armed
-        self._transactions = Transactions()
+        self._transactions = TransactionTracker()
 
-    def request(self, link: Link, data: bytes) -> bool:
+    def request(self, link: ProxiedConnection, data: bytes) -> bool:
         """Strike if this is the chosen order. Return whether the message is still to be passed on."""
         order = "; ".join(" ".join(command) for command in mutating_commands(self._transactions.run_by(link, data)))
         if not order or not self._armed():
@@ -78,7 +78,7 @@ class CommandFaultProxy(LatencyProxy, TrafficHook):
         return False
 
 
-def _sender(links: Iterable[Link]) -> int | None:
+def _sender(links: Iterable[ProxiedConnection]) -> int | None:
     """The id of a process at the client's end of one of the links."""
     names = set()
     for link in links:

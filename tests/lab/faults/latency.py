@@ -25,7 +25,7 @@ _CHUNK_BYTES = 65_536
 _SEND_TIMEOUT_S = 30.0
 
 
-class Direction:
+class DelayedStream:
     """One direction of a connection. Pieces arrive in their order, and an empty one stands for the end of the connection."""
 
     def __init__(self, sink: socket.socket) -> None:
@@ -39,12 +39,12 @@ class Direction:
         return max(self.pieces[0][0], self.held_until_s) if self.pieces else math.inf
 
 
-class Link:
+class ProxiedConnection:
     """A connection from a client to a server."""
 
     def __init__(self, server: str, near: socket.socket, far: socket.socket) -> None:
         self.server = server
-        self.to_server, self.to_client = Direction(far), Direction(near)
+        self.to_server, self.to_client = DelayedStream(far), DelayedStream(near)
         self.sources = {near: self.to_server, far: self.to_client}
         self.closed = False
         self.split: tuple[Callable[[bytes], int], float] | None = None
@@ -62,11 +62,11 @@ class Link:
 class TrafficHook:
     """Sees the traffic, in the thread that carries it. It may hold or close a link. This one lets everything pass."""
 
-    def request(self, link: Link, data: bytes) -> bool:
+    def request(self, link: ProxiedConnection, data: bytes) -> bool:
         """Return whether this message of the client goes on to the server."""
         return True
 
-    def reply(self, link: Link) -> None:
+    def reply(self, link: ProxiedConnection) -> None:
         """The server has sent something, which the client has not got yet."""
 
 
@@ -90,7 +90,7 @@ class LatencyProxy:
         self._one_way_s = dict.fromkeys(self._servers if far is None else far, round_trip_ms / 2000)
         self._ports = PortReservation()
         self._listeners: dict[socket.socket, str] = {}
-        self._links: list[Link] = []
+        self._links: list[ProxiedConnection] = []
         self._calls: deque[Callable[[], object]] = deque()
         self._woken, self._waker = socket.socketpair()
         self._thread = ThreadPoolExecutor(1)
@@ -173,12 +173,12 @@ class LatencyProxy:
         near.settimeout(_SEND_TIMEOUT_S)
         for end in (near, far):
             end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        link = Link(server, near, far)
+        link = ProxiedConnection(server, near, far)
         # On a network the handshake takes a round trip before the first message can leave.
         link.to_server.held_until_s = time.monotonic() + 3 * self._one_way_s.get(server, 0.0)
         self._links.append(link)
 
-    def _read(self, link: Link, source: socket.socket) -> None:
+    def _read(self, link: ProxiedConnection, source: socket.socket) -> None:
         way, data = link.sources[source], b""
         with contextlib.suppress(OSError):
             data = source.recv(_CHUNK_BYTES)
@@ -194,7 +194,7 @@ class LatencyProxy:
             _deliver(link)
 
 
-def _pieces(link: Link, data: bytes, arrives_s: float) -> list[tuple[float, bytes]]:
+def _pieces(link: ProxiedConnection, data: bytes, arrives_s: float) -> list[tuple[float, bytes]]:
     if link.split is None:
         return [(arrives_s, data)]
     (find, delay_s), link.split = link.split, None
@@ -202,7 +202,7 @@ def _pieces(link: Link, data: bytes, arrives_s: float) -> list[tuple[float, byte
     return [piece for piece in ((arrives_s, data[:offset]), (arrives_s + delay_s, data[offset:])) if piece[1]]
 
 
-def _deliver(link: Link) -> None:
+def _deliver(link: ProxiedConnection) -> None:
     for way in (link.to_server, link.to_client):
         while way.due_s <= time.monotonic():
             data = way.pieces.popleft()[1]

@@ -96,7 +96,7 @@ def wait_until_module_polls(deployment: Deployment, running: RunningModule, poll
     deployment.wait_for(lambda: running.process.poll() is not None or count() >= enough, 90, "the run to wait")
 
 
-def wait_until_sentinels_miss_master(deployment: Deployment, sentinels: Sequence[Process] = ()) -> None:
+def wait_until_sentinels_cannot_reach_master(deployment: Deployment, sentinels: Sequence[Process] = ()) -> None:
     """Wait until these Sentinels, or all that run, no longer count as reaching the master."""
 
     def is_unheard(sentinel: Process) -> bool:
@@ -119,7 +119,7 @@ def clog_replication(master: Process, replicas: Sequence[Process]) -> None:
     master.command("PUBLISH", "ballast", "x" * 12 * 2**20, timeout_s=60)
 
 
-def wait_until_sentinel_remembers(deployment: Deployment, is_wanted: Callable[[dict[str, str]], bool]) -> None:
+def wait_for_sentinel_info_cache(deployment: Deployment, is_wanted: Callable[[dict[str, str]], bool]) -> None:
     """Wait until the last Sentinel has an `INFO` of the master with such fields."""
 
     def remembered() -> dict[str, str]:
@@ -131,7 +131,7 @@ def wait_until_sentinel_remembers(deployment: Deployment, is_wanted: Callable[[d
 
 def wait_until_sentinel_has_offset(deployment: Deployment, master: Process) -> None:
     offset = info(master)["master_repl_offset"]
-    wait_until_sentinel_remembers(deployment, lambda fields: int(fields["master_repl_offset"]) >= offset)
+    wait_for_sentinel_info_cache(deployment, lambda fields: int(fields["master_repl_offset"]) >= offset)
 
 
 def kill_master_of_lagging_replicas(deployment: Deployment) -> set[str]:
@@ -145,7 +145,7 @@ def kill_master_of_lagging_replicas(deployment: Deployment) -> set[str]:
     for replica in replicas:
         replica.resume()
     deployment.wait_for(lambda: all(info(it)["master_link_status"] == "down" for it in replicas), 30, "the links")
-    wait_until_sentinels_miss_master(deployment)
+    wait_until_sentinels_cannot_reach_master(deployment)
     return keys
 
 

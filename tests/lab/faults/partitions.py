@@ -60,7 +60,7 @@ class FaultNotInjectedError(LabError):
     """
 
 
-class Host:
+class ContainerHost:
     """A container, and a shell in it that stays open. To start a new shell for each cut would take too long."""
 
     def __init__(self, container: str, address: str) -> None:
@@ -171,7 +171,7 @@ class ContainerDeployment:
         self.controller = str(description["controller"])
         self.client = str(description["client"])
         self.master_name = str(description["master_name"])
-        self.hosts = [Host(container, address) for container, address in description["hosts"].items()]
+        self.hosts = [ContainerHost(container, address) for container, address in description["hosts"].items()]
         self.dropped_packets = 0
         self.was_whole = False
         """Whether the last wait ended with nothing wrong. Each case ends with such a wait, so the next one needs none."""
@@ -184,7 +184,7 @@ class ContainerDeployment:
         for host in self.hosts:
             host.close()
 
-    def cut(self, host: Host, kind: str) -> None:
+    def cut(self, host: ContainerHost, kind: str) -> None:
         """Drop packets on a host until `fix` is called."""
         peers = [other.address for other in self.hosts if other is not host]
         rules = packet_filter_rules(kind, self.controller, peers)
@@ -200,7 +200,7 @@ class ContainerDeployment:
             if said := host.run("iptables -w -F INPUT 2>&1; iptables -w -F OUTPUT 2>&1"):
                 raise LabError(f"iptables on {host.address}: {said}")
 
-    def by_node(self, node: str) -> Host:
+    def by_node(self, node: str) -> ContainerHost:
         return next(host for host in self.hosts if host.node == node)
 
     def named(self) -> dict[str, str]:
@@ -215,7 +215,7 @@ class ContainerDeployment:
             roles[host.node] = f"follows {more[0]}:{more[1]} {more[2]}" if role == "slave" else role
         return roles
 
-    def takes_writes(self, host: Host) -> bool:
+    def takes_writes(self, host: ContainerHost) -> bool:
         """Whether a write by redis-cli succeeds. During a pause the write waits."""
         return host.cli("SET", "cut_run:probe", "1", "EX", "60") == ["OK"]
 
@@ -260,7 +260,7 @@ class ContainerDeployment:
         self.was_whole = not found
         return found
 
-    def _sentinel(self, host: Host, *questions: str) -> list[list[str]]:
+    def _sentinel(self, host: ContainerHost, *questions: str) -> list[list[str]]:
         return host.replies(*(f"SENTINEL {question} {self.master_name}" for question in questions), port=SENTINEL_PORT)
 
 
@@ -273,7 +273,7 @@ class Writers:
 
     def __init__(self, lab: ContainerDeployment) -> None:
         self._lab = lab
-        self._shell = Host(lab.client, "the host of the applications")
+        self._shell = ContainerHost(lab.client, "the host of the applications")
         self._process = subprocess.Popen(
             [
                 "docker",
@@ -365,7 +365,7 @@ def run_failover(
 
 
 def run_failover_with_partition(
-    lab: ContainerDeployment, case: PartitionCase, options: Mapping[str, Any], places: Mapping[str, Host]
+    lab: ContainerDeployment, case: PartitionCase, options: Mapping[str, Any], places: Mapping[str, ContainerHost]
 ) -> dict[str, Any]:
     """Run a failover, and cut the network during it. Fix the network during the run if the case says when."""
     validate_fault_point(case.step)
@@ -398,7 +398,7 @@ def repoint_as_advised(lab: ContainerDeployment, node: str, refusal: Mapping[str
 
 
 def rerun_as_advised(
-    lab: ContainerDeployment, options: Mapping[str, Any], sibling: Host
+    lab: ContainerDeployment, options: Mapping[str, Any], sibling: ContainerHost
 ) -> tuple[dict[str, Any], list[str]]:
     """Repeat the run as long as its result asks for that. Return the last result, and the errors of the runs before it.
 
@@ -431,7 +431,7 @@ def sentinel_promoted_first(result: Mapping[str, Any]) -> bool:
     return bool(promoted and result["outcome"] == "incomplete" and shown)
 
 
-def result_mismatches(lab: ContainerDeployment, result: Mapping[str, Any], old: Host) -> list[str]:
+def result_mismatches(lab: ContainerDeployment, result: Mapping[str, Any], old: ContainerHost) -> list[str]:
     """List where a result differs from what redis-cli says."""
     outcome = result["outcome"]
     found = [f"lossless, though {outcome}"] if result["lossless"] and outcome not in ("switched", "incomplete") else []
@@ -442,7 +442,7 @@ def result_mismatches(lab: ContainerDeployment, result: Mapping[str, Any], old: 
     return found
 
 
-def _contradictions_of_no_move(lab: ContainerDeployment, result: Mapping[str, Any], old: Host) -> list[str]:
+def _contradictions_of_no_move(lab: ContainerDeployment, result: Mapping[str, Any], old: ContainerHost) -> list[str]:
     outcome, roles, found = result["outcome"], lab.roles(), []
     left = any("set replica-priority back" in note for note in result["notes"])
     # A rollback rewrites the old master's file.
@@ -479,7 +479,7 @@ def _all_follow(master: str, roles: Mapping[str, str]) -> bool:
     return {role for node, role in roles.items() if node != master} == {f"follows {master} connected"}
 
 
-def summary(result: Mapping[str, Any]) -> dict[str, Any]:
+def summarize_result(result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the parts of a result that the playbook checks, and that a person reads if the check fails."""
     keys = ("outcome", "error", "phase", "msg", "lossless", "lossless_reason", "changed", "leader", "notes", "repaired")
     return {key: result.get(key) for key in keys}
@@ -522,8 +522,12 @@ def run_partition_case(lab: ContainerDeployment, writers: Writers, case: Partiti
     figures = Path(os.environ["LAB_RESULTS"]) / f"partition-{case.name}.json"
     figures.write_text(json.dumps({**recording, "name": case.name}))
     return {
-        "first": {**summary(first), "sentinel_was_faster": sentinel_promoted_first(first), "took_s": round(first_s, 1)},
-        "second": {**summary(second), "before": errors},
+        "first": {
+            **summarize_result(first),
+            "sentinel_was_faster": sentinel_promoted_first(first),
+            "took_s": round(first_s, 1),
+        },
+        "second": {**summarize_result(second), "before": errors},
         "recording": recording,
         "dropped_packets": lab.dropped_packets,
         "wrong": wrong,

@@ -71,7 +71,7 @@ def _split(message: bytes) -> tuple[list[Command], bytes]:
     return commands, message
 
 
-def offset_of_order(message: bytes, behind: bool = False) -> int:
+def offset_of_mutating_command(message: bytes, behind: bool = False) -> int:
     """Return where the first order of a message begins, or with `behind` where it ends. Without an order, that of the last command."""
     begins = ends = 0
     for command in parse_commands(message):
@@ -108,7 +108,7 @@ def _changes(command: Command) -> bool:
     return name not in QUESTIONS
 
 
-class Transactions:
+class TransactionTracker:
     """Tells which commands a message makes a server run. Those of a transaction run with its EXEC."""
 
     def __init__(self) -> None:

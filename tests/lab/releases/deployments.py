@@ -12,14 +12,14 @@ from typing import Any
 
 from lab.faults.aof_rewrites import routine_rewrites
 from lab.faults.unwritable_config import unwritable_files
-from lab.servers.deployment import Deployment, ProcessSlot
+from lab.servers.deployment import Deployment, ServerPlacement
 
 HOSTS = ("127.0.0.51", "127.0.0.52", "127.0.0.53")
 SECOND_ADDRESS = "127.0.0.54"
 
 
 class _FirstSentinelApart(Deployment):
-    def _new_place(self, name: str | None, index: int, offset: int) -> ProcessSlot:
+    def _new_place(self, name: str | None, index: int, offset: int) -> ServerPlacement:
         place = super()._new_place(name, index, offset)
         return place if name or index else replace(place, host=SECOND_ADDRESS)
 
@@ -41,7 +41,7 @@ def sentinel_on_a_second_address() -> Iterator[Deployment]:
 
 
 @contextmanager
-def small_replica() -> Iterator[Deployment]:
+def replica_with_small_maxmemory() -> Iterator[Deployment]:
     """The data does not fit into the maxmemory of the second node. A switchover prefers the third."""
     lines = ["maxmemory 2000000", "replica-priority 200"]
     with _started(node_config=lambda place: lines if place.index == 1 else []) as deployment:
@@ -51,7 +51,7 @@ def small_replica() -> Iterator[Deployment]:
 
 
 @contextmanager
-def unwritable() -> Iterator[Deployment]:
+def nodes_with_unwritable_config() -> Iterator[Deployment]:
     """No node can write its redis.conf."""
     with _started() as deployment, unwritable_files(deployment):
         yield deployment

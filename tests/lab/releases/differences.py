@@ -15,9 +15,9 @@ import yaml
 from packaging.version import Version
 
 from lab.checkout import CHECKOUT
-from lab.releases.plays import CASES, outcome, recorded_play_names
+from lab.releases.plays import CASES, comparable_play_outcome, recorded_play_names
 from lab.releases.records import read_recorded_file, releases_with_file
-from lab.sites.user_plays import PlayOutcome, Site
+from lab.sites.user_plays import PlayOutcome, UserProject
 
 V1_0, V1_1, V1_2, V1_3, V1_4 = "1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0"
 
@@ -121,12 +121,12 @@ def _notes(release: str, section: str) -> str:
     return "\n".join(entry for it in notes for entry in it.get(section, ())).replace("``", "`")
 
 
-def bug_fixes(release: str) -> str:
+def changelog_bugfixes_since(release: str) -> str:
     """What later versions have fixed."""
     return _notes(release, "bugfixes")
 
 
-def upgrade_steps(release: str) -> str:
+def upgrade_steps_since(release: str) -> str:
     """What the user of a release must read: the porting guides of all later versions, and their part of the upgrade page."""
     sections = (it.split("\n", 1) for it in (CHECKOUT / "docs/guides/upgrade.md").read_text().split("\n## To ")[1:])
     later = (text for version, text in sections if Version(version) > Version(release))
@@ -152,9 +152,9 @@ def unexplained_differences(name: str, here: Mapping[str, Any]) -> list[str]:
     return found
 
 
-def assert_play_matches_releases(site: Site, name: str) -> PlayOutcome:
+def assert_play_matches_releases(site: UserProject, name: str) -> PlayOutcome:
     """Run a play, and fail if it ends otherwise than on a release."""
     ended = CASES[name].run(site)
-    differences = unexplained_differences(name, outcome(site, ended))
+    differences = unexplained_differences(name, comparable_play_outcome(site, ended))
     assert not differences, "\n".join(differences)
     return ended

@@ -15,7 +15,7 @@ from typing import Any
 from lab.releases import deployments
 from lab.servers.deployment import Deployment
 from lab.servers.replica_priority import priority
-from lab.sites.user_plays import LEAVE, NEXT, PlayOutcome, Site, make_site, play, playbook, role_task
+from lab.sites.user_plays import LEAVE, NEXT, PlayOutcome, UserProject, make_user_project, play, playbook, role_task
 
 RESULTS = (
     *("precheck_result", "postcheck_result", "postcheck_wait", "postcheck_marker_result"),
@@ -34,7 +34,7 @@ def show_variables_task(**expressions: str) -> dict[str, Any]:
 
 
 @dataclass(frozen=True)
-class Case:
+class RecordedPlay:
     """A playbook, the further words of its command, and the files of the site. `{east1}` and so on in the words are addresses of nodes.
 
     Attributes:
@@ -49,12 +49,15 @@ class Case:
     runs: int = 1
 
     @contextmanager
-    def site(self, east: Deployment, west: Deployment) -> Iterator[Site]:
+    def site(self, east: Deployment, west: Deployment) -> Iterator[UserProject]:
         """A new site for this play, on these servers unless it has its own."""
-        with self.east() if self.east else nullcontext(east) as own, make_site(own, west, bool(self.east)) as site:
+        with (
+            self.east() if self.east else nullcontext(east) as own,
+            make_user_project(own, west, bool(self.east)) as site,
+        ):
             yield site
 
-    def run(self, site: Site, **environment: str) -> PlayOutcome:
+    def run(self, site: UserProject, **environment: str) -> PlayOutcome:
         """Run it. Whoever could choose prefers the first host, so the end is no matter of chance."""
         for group, deployment in (("east", site.east), ("west", site.west)):
             ports = {"second_port": deployment.nodes()[1].port, "third_port": deployment.nodes()[2].port}
@@ -66,7 +69,7 @@ class Case:
         return [site.run(*self.plays, words=self.words.format(**nodes), **environment) for _ in range(self.runs)][-1]
 
 
-def outcome(site: Site, ended: PlayOutcome) -> dict[str, Any]:
+def comparable_play_outcome(site: UserProject, ended: PlayOutcome) -> dict[str, Any]:
     """What is compared. A variable that a host cannot read has no key."""
     found: dict[str, Any] = {"status": ended.status, "moves": ended.moves}
     for group, deployment in (("east", site.east), ("west", site.west)):
@@ -128,7 +131,7 @@ OTHER_ROWS = [
 ]
 
 
-def _of_the_table(role: str, keyword: str, form: str, serial: int) -> Case:
+def _of_the_table(role: str, keyword: str, form: str, serial: int) -> RecordedPlay:
     """A role on the first two hosts of east, and with the keyword `two` of west, too."""
     # A check that passes would not show that it has run.
     is_shut = role not in MOVING or keyword in ("ignore_errors", "rescue")
@@ -154,7 +157,7 @@ def _of_the_table(role: str, keyword: str, form: str, serial: int) -> Case:
     made |= {"tasks": [call, show_variables_task(), {**NEXT, "tags": ["patch"]}]}
     if form == "roles":
         made |= {"roles": [{"role": f"redis_ha.sentinel.{role}", **keywords}], "tasks": made["tasks"][1:]}
-    return Case([made], "--tags patch" if keyword == "tags" else "", files)
+    return RecordedPlay([made], "--tags patch" if keyword == "tags" else "", files)
 
 
 TABLE = {f"{row[0]} with {row[1]}": _of_the_table(*row) for row in (*PATCHING_ROWS, *OTHER_ROWS)}
@@ -201,10 +204,10 @@ _FAILOVER = role_task("failover")
 _IS_MASTER = "lookup('redis_ha.sentinel.master', 'mymaster', sentinels=redis_ha_sentinels, result='parts').host == redis_ha_address"
 
 
-def _after_a_hook(expression: str) -> Case:
+def _after_a_hook(expression: str) -> RecordedPlay:
     hook = {"hook.yml": [{"set_fact": {"seen": f"{{{{ {expression} }}}}"}}]}
     later = play(show_variables_task(seen="seen | default('undefined')"), hosts="west")
-    return Case([playbook("failover"), later], "--limit west", {**_LENT, **hook})
+    return RecordedPlay([playbook("failover"), later], "--limit west", {**_LENT, **hook})
 
 
 def _rolling(*tasks: dict[str, Any], **variables: Any) -> dict[str, Any]:
@@ -232,7 +235,7 @@ _FOR_THE_SECOND_HOST = [
 ]
 
 FURTHER = {
-    "skipped roles": Case(
+    "skipped roles": RecordedPlay(
         [
             *(play(role_task(role, when=False), show_variables_task(), hosts=role) for role in _ROLES),
             play(
@@ -243,16 +246,16 @@ FURTHER = {
         "-i web",
         {**_WEB, "group_vars/web": {"redis_ha_master_name": "mymaster"}},
     ),
-    "a role skipped after its run": Case(
+    "a role skipped after its run": RecordedPlay(
         [play(_FAILOVER, role_task("failover", when=False), show_variables_task(), hosts="east2")]
     ),
-    "a skipped playbook": Case(
+    "a skipped playbook": RecordedPlay(
         [
             {**playbook("failover"), "when": False},
             play(show_variables_task(), hosts="localhost", vars={"ask_role": "echo none"}),
         ]
     ),
-    "hooks": Case(
+    "hooks": RecordedPlay(
         [
             play(
                 {"set_fact": {"stage": "idle", "own": "{{ inventory_hostname }}"}},
@@ -262,7 +265,7 @@ FURTHER = {
         ],
         files=_HOOKS,
     ),
-    "a target from the last result": Case(
+    "a target from the last result": RecordedPlay(
         [
             play(
                 _FAILOVER,
@@ -276,17 +279,17 @@ FURTHER = {
             )
         ]
     ),
-    "a check beside a web host": Case(
+    "a check beside a web host": RecordedPlay(
         [play(_UNVALIDATED_PRECHECK, show_variables_task(), hosts="east1,east2,web1")], "-i web", _SENTINELS_FOR_ALL
     ),
-    "a move beside a web host": Case(
+    "a move beside a web host": RecordedPlay(
         [play(_FAILOVER, show_variables_task(), hosts="east2,web1", vars=OPTIONS["failover"])],
         "-i web",
         _SENTINELS_FOR_ALL,
     ),
     "a default for a variable of localhost": _after_a_hook("token | default('none')"),
     "a key beside an undefined one of localhost": _after_a_hook("pager.url | default('none')"),
-    "a cordon that is saved later": Case(
+    "a cordon that is saved later": RecordedPlay(
         [
             play(
                 *(
@@ -299,7 +302,7 @@ FURTHER = {
             )
         ]
     ),
-    "a free strategy and a deployment for each host": Case(
+    "a free strategy and a deployment for each host": RecordedPlay(
         [
             play(
                 _FAILOVER,
@@ -310,7 +313,7 @@ FURTHER = {
             )
         ]
     ),
-    "a free strategy and one host that meets the condition": Case(
+    "a free strategy and one host that meets the condition": RecordedPlay(
         [
             play(
                 role_task("failover", "include_role", when="inventory_hostname == 'east2'"),
@@ -320,35 +323,37 @@ FURTHER = {
             )
         ]
     ),
-    "a time limit of one host": Case(
+    "a time limit of one host": RecordedPlay(
         [play(_FAILOVER, show_variables_task())], files={"host_vars/east2": {"postcheck_timeout": 600}}
     ),
-    "other options of one host": Case(
+    "other options of one host": RecordedPlay(
         [play(_FAILOVER, show_variables_task())],
         files={
             "host_vars/east1": {"failover_target": "east3"},
             "host_vars/east2": {"failover_disconnect_clients": "late"},
         },
     ),
-    "the play's own expected_master": Case(
+    "the play's own expected_master": RecordedPlay(
         [play(_ASSERT, _FAILOVER, show_variables_task())], "-e expected_master={east2}"
     ),
-    "the play's own expected_master, host by host": Case(
+    "the play's own expected_master, host by host": RecordedPlay(
         [play(_ASSERT, _FAILOVER, show_variables_task(), hosts="east2,east3", serial=1, vars=OPTIONS["failover"])],
         "-e expected_master=east2",
     ),
-    "an expected_master that is not": Case([play(_FAILOVER, show_variables_task())], "-e expected_master={east3}"),
-    "the play's own avoid and not_after": Case(
+    "an expected_master that is not": RecordedPlay(
+        [play(_FAILOVER, show_variables_task())], "-e expected_master={east3}"
+    ),
+    "the play's own avoid and not_after": RecordedPlay(
         [play(_FAILOVER, show_variables_task())], "-e avoid=east2 -e not_after=2999-01-01T00:00:00Z"
     ),
-    "a start at a task under a limit": Case(
+    "a start at a task under a limit": RecordedPlay(
         [playbook("failover"), play(show_variables_task(), hosts="west")],
         "--limit west --start-at-task 'Check the variables'",
     ),
-    "a condition on the master": Case(
+    "a condition on the master": RecordedPlay(
         [play(role_task("failover", when=_IS_MASTER), show_variables_task(), hosts="east2")]
     ),
-    "a loss in module_defaults": Case(
+    "a loss in module_defaults": RecordedPlay(
         [
             play(
                 _FAILOVER,
@@ -360,7 +365,7 @@ FURTHER = {
 }
 
 SINCE_1_2 = {
-    "a maintenance of a machine with two names and two addresses": Case(
+    "a maintenance of a machine with two names and two addresses": RecordedPlay(
         [playbook("rolling_maintenance")],
         "-i web",
         {
@@ -373,13 +378,13 @@ SINCE_1_2 = {
         },
         east=deployments.sentinel_on_a_second_address,
     ),
-    "a maintenance resumed at a replica that was always too small": Case(
+    "a maintenance resumed at a replica that was always too small": RecordedPlay(
         [playbook("rolling_maintenance")],
         files=_rolling(_FAILS_ONCE, NEXT, rolling_hosts="east"),
-        east=deployments.small_replica,
+        east=deployments.replica_with_small_maxmemory,
         runs=2,
     ),
-    "a fact for all hosts but one": Case(
+    "a fact for all hosts but one": RecordedPlay(
         [
             play(
                 role_task("failover", "include_role", when="inventory_hostname != 'west1'"),
@@ -390,7 +395,7 @@ SINCE_1_2 = {
         ],
         files={"hook.yml": _FOR_THE_SECOND_HOST},
     ),
-    "a lifted cordon that could not be saved": Case(
+    "a lifted cordon that could not be saved": RecordedPlay(
         [
             play(
                 _module("cordon", "cordoned", hosts=LEAVE),
@@ -403,9 +408,9 @@ SINCE_1_2 = {
                 hosts="east3",
             )
         ],
-        east=deployments.unwritable,
+        east=deployments.nodes_with_unwritable_config,
     ),
-    "the status of a master that is monitored by name": Case(
+    "the status of a master that is monitored by name": RecordedPlay(
         [
             play(
                 _module("status_info", "seen", fail_on="warning"),
@@ -426,15 +431,15 @@ _IS_MASTER_OF_EACH = {
 }
 
 
-def _on_a_shared_machine(**variables: Any) -> Case:
+def _on_a_shared_machine(**variables: Any) -> RecordedPlay:
     """A maintenance of the master's host. The only replica that can be promoted has the same ansible_host."""
     shared = {f"host_vars/{host}": {"ansible_host": deployments.SECOND_ADDRESS} for host in ("east1", "east2")}
     files = {**_rolling(NEXT, rolling_hosts="east1", **variables), **shared}
-    return Case([playbook("rolling_maintenance")], files=files, east=deployments.third_node_never_promoted)
+    return RecordedPlay([playbook("rolling_maintenance")], files=files, east=deployments.third_node_never_promoted)
 
 
 SINCE_1_3 = {
-    "a boolean for each host, there and back": Case(
+    "a boolean for each host, there and back": RecordedPlay(
         [
             play(
                 *(
@@ -449,12 +454,12 @@ SINCE_1_3 = {
         files={"hook.yml": [_IS_MASTER_OF_EACH]},
         east=deployments.third_node_never_promoted,
     ),
-    "a maintenance of a replica that always rewrites": Case(
+    "a maintenance of a replica that always rewrites": RecordedPlay(
         [playbook("rolling_maintenance")],
         files=_rolling(NEXT, rolling_hosts="east2", rolling_timeout=30, rolling_poll_interval=3),
         east=deployments.replica_that_always_rewrites,
     ),
-    "a routine rewrite in the master's zone": Case(
+    "a routine rewrite in the master's zone": RecordedPlay(
         [play(_module("failover", "moved", master_name="mymaster"), hosts="east2")],
         east=deployments.rewrite_in_the_masters_zone,
     ),

@@ -60,7 +60,7 @@ def read_recorded_file(release: str, name: str) -> str:
     return (FOLDER / release / name).read_text()
 
 
-def read_names(release: str, file: str) -> set[str]:
+def read_public_names(release: str, file: str) -> set[str]:
     """Read the names of one release from surface.txt or results.txt.
 
     These files list each name once, in sections. A heading such as `[1.1.0 1.2.0]` says which releases have them.
@@ -69,9 +69,9 @@ def read_names(release: str, file: str) -> set[str]:
     return {name for heading, *lines in sections if release in heading.strip("[]").split() for name in lines}
 
 
-def store_names(release: str, file: str, found: Iterable[str]) -> None:
+def store_public_names(release: str, file: str, found: Iterable[str]) -> None:
     """Replace the names of one release in surface.txt or results.txt."""
-    by_release = {other: read_names(other, file) for other in RELEASES} | {release: set(found)}
+    by_release = {other: read_public_names(other, file) for other in RELEASES} | {release: set(found)}
     sections: dict[str, str] = {}
     for name in sorted(set().union(*by_release.values())):
         heading = " ".join(other for other in RELEASES if name in by_release[other])
@@ -102,7 +102,7 @@ def releases_with_distinct_file(name: str) -> list[str]:
     return list({read_recorded_file(release, name): release for release in releases_with_file(name)}.values())
 
 
-def examples(release: str) -> dict[str, Any]:
+def documented_examples(release: str) -> dict[str, Any]:
     """The examples of a release: `modules`, `plays` and `commands`."""
     found: dict[str, Any] = json.loads(read_recorded_file(release, "examples.json"))
     return found
@@ -127,7 +127,7 @@ def _prepared(task: Mapping[str, Any]) -> list[Mapping[str, Any]]:
 
 
 def _plays_of(release: str) -> Iterator[dict[str, Any]]:
-    found = examples(release)
+    found = documented_examples(release)
     for tasks in found["modules"].values():
         steps = [step for task in tasks for step in _prepared(task)]
         # No master can be led back to a host that the first example has cordoned.
@@ -143,7 +143,7 @@ def _plays_of(release: str) -> Iterator[dict[str, Any]]:
         yield {"ansible.builtin.import_playbook": f"{COLLECTION}{name}", "vars": {"master_name": "mymaster"}}
 
 
-def inventory(workspace: Workspace) -> str:
+def inventory_for_examples(workspace: Workspace) -> str:
     """The controller, and the hosts of the servers by their addresses."""
     local = f"ansible_connection=local ansible_python_interpreter={workspace.python}"
     return "".join(f"{host} {local}\n" for host in ("localhost", *HOSTS))
@@ -167,7 +167,9 @@ def run_examples(
         replace_example_addresses(deployment, re.sub(r'"(orders|shop)"', '"mymaster"', text))
     )
     given = {"REDIS_SENTINELS": deployment.sentinel_addresses[0], **(environment or {})}
-    return workspace.run("examples.yml", {}, project=folder, environment=given, inventory=inventory(workspace))
+    return workspace.run(
+        "examples.yml", {}, project=folder, environment=given, inventory=inventory_for_examples(workspace)
+    )
 
 
 def _paths(value: Any, above: str) -> Iterator[str]:

@@ -35,7 +35,7 @@ class InventoryListing:
     warnings: str
 
 
-def write_source(folder: Path, options: Mapping[str, Any], name: str = "sentinel.yml") -> Path:
+def write_inventory_source(folder: Path, options: Mapping[str, Any], name: str = "sentinel.yml") -> Path:
     """Write the file of an inventory source, and return its path. JSON is valid YAML."""
     path = folder / name
     path.write_text(json.dumps({"plugin": PLUGIN, **options}))

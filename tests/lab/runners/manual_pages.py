@@ -116,14 +116,16 @@ def matches_documented_output(page: str, output: str) -> bool:
     return all(plain(line) in plain(output) for line in shown.splitlines() if line.strip() != "...")
 
 
-def begins_with(command: str, beginning: str) -> bool:
+def command_starts_with(command: str, beginning: str) -> bool:
     """Whether a command begins with these words."""
     return f"{command} ".startswith(f"{beginning} ")
 
 
 def _named(command: str, beginnings: Iterable[str]) -> str | None:
     """Return the longest of these beginnings that fits the command, if any does."""
-    return max((beginning for beginning in beginnings if begins_with(command, beginning)), key=len, default=None)
+    return max(
+        (beginning for beginning in beginnings if command_starts_with(command, beginning)), key=len, default=None
+    )
 
 
 def dedicated_test_for(command: str) -> str | None:
@@ -132,7 +134,7 @@ def dedicated_test_for(command: str) -> str | None:
     return RUN_ELSEWHERE[named] if named else None
 
 
-def why_not_run(command: str) -> str | None:
+def why_command_is_untested(command: str) -> str | None:
     """Return why no test runs a command as it stands, or `None` if one does."""
     named = _named(command, NOT_RUN)
     return NOT_RUN[named] if named and not dedicated_test_for(command) else None

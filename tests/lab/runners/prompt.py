@@ -28,7 +28,7 @@ class PromptedRun:
 
 
 @contextlib.contextmanager
-def at_the_prompt(
+def paused_at_confirmation(
     workspace: Workspace, playbook: str, variables: Mapping[str, Any], answer: str = "yes", inventory: str = ""
 ) -> Iterator[PromptedRun]:
     """Run a playbook up to its prompt. When the block ends, answer, and wait for the end of the run."""

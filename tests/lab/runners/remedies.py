@@ -63,6 +63,6 @@ def first_printed_command(remedy: str) -> tuple[str, dict[str, str]]:
     return found[0]
 
 
-def words_besides_commands(result: Mapping[str, Any]) -> list[str]:
+def message_words_without_commands(result: Mapping[str, Any]) -> list[str]:
     """The words of a result's `msg` that are no part of a printed command."""
     return re.sub(r"ansible localhost -m \S+ -a '[^']*'|redis-cli .*?(BGSAVE|-write \d+)", "", result["msg"]).split()

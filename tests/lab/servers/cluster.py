@@ -19,7 +19,7 @@ from redis.crc import key_slot
 from lab.errors import LabError
 from lab.servers.binaries import Server, find_server
 from lab.servers.ports import PortReservation
-from lab.servers.process import Access, Process
+from lab.servers.process import Process, ServerLogin
 
 SLOTS = 16384
 NODE_TIMEOUT_MS = 5000
@@ -107,7 +107,7 @@ class Cluster:
             lines += ["repl-diskless-sync no", "repl-diskless-sync-delay 0", "repl-backlog-size 64mb"]
             lines += ["cluster-enabled yes", f"cluster-node-timeout {NODE_TIMEOUT_MS}"]
             text = "\n".join(lines) + "\n"
-            self.nodes.append(Process(self.server, "node", label, "127.0.0.1", port, self._folder, text, Access()))
+            self.nodes.append(Process(self.server, "node", label, "127.0.0.1", port, self._folder, text, ServerLogin()))
         for node in self.nodes:
             node.launch()
         for node in self.nodes:

@@ -27,7 +27,7 @@ from lab.errors import LabError, NotAvailableError
 from lab.machine_load import slowdown_factor
 from lab.servers.binaries import Server, find_server
 from lab.servers.ports import PortReservation
-from lab.servers.process import Access, Process
+from lab.servers.process import Process, ServerLogin
 
 FOLDER_VARIABLE = "REDIS_HA_LAB_FOLDER"
 """The environment variable that says where deployments keep their files. By default that is the folder for temporary files."""
@@ -51,7 +51,7 @@ class NotReadyError(LabError):
 
 
 @dataclass(frozen=True)
-class ProcessSlot:
+class ServerPlacement:
     """The process that a configuration is for. `index` counts from 0; node 0 is the master at the start."""
 
     master_name: str | None
@@ -60,7 +60,7 @@ class ProcessSlot:
     port: int
 
 
-Lines = Sequence[str] | Callable[[ProcessSlot], Sequence[str]]
+Lines = Sequence[str] | Callable[[ServerPlacement], Sequence[str]]
 Credentials = tuple[str | None, str]
 
 
@@ -68,7 +68,7 @@ class Deployment:
     """Masters with replicas, and Sentinels. This context manager starts and ends all of them.
 
     `node_config` and `sentinel_config` are lines to add to the configuration of each process, or a function that returns
-    them for a `ProcessSlot`. `sentinel_master_config` is added once for each master, whose name replaces `{name}`. Such lines set
+    them for a `ServerPlacement`. `sentinel_master_config` is added once for each master, whose name replaces `{name}`. Such lines set
     up passwords and users. The lab itself then logs in with `node_auth` and `sentinel_auth` (user or None, password).
     `host` may be `::1`, or several loopback addresses: node i of each master, and Sentinel i, is on the one at position i
     (modulo their number). In a `mixed` deployment, the nodes of the next master begin one address further on, so that
@@ -395,10 +395,10 @@ class Deployment:
 
     # Configuration
 
-    def _new_place(self, name: str | None, index: int, offset: int) -> ProcessSlot:
+    def _new_place(self, name: str | None, index: int, offset: int) -> ServerPlacement:
         shift = self.master_names.index(name) if self._mixed and name is not None else 0
         host = self._hosts[(index + shift) % len(self._hosts)]
-        return ProcessSlot(
+        return ServerPlacement(
             name, index, host, self._ports.take(None if self._base_port is None else self._base_port + offset)
         )
 
@@ -460,7 +460,7 @@ class Deployment:
             )
         return sentinels
 
-    def _common_config(self, place: ProcessSlot, label: str, server: Server) -> list[str]:
+    def _common_config(self, place: ServerPlacement, label: str, server: Server) -> list[str]:
         data = self.folder / f"{label}.data"
         data.mkdir(exist_ok=True)
         listen = self.tls.server_config(place.port) if self.tls else [f"port {place.port}"]
@@ -506,16 +506,16 @@ def _is_modern(server: Server) -> bool:
     return server.family == "valkey" or server.version >= (7, 0, 0)
 
 
-def _access(credentials: Credentials | None, tls: Certificates | None) -> Access:
+def _access(credentials: Credentials | None, tls: Certificates | None) -> ServerLogin:
     user, password = credentials or (None, None)
-    return Access(user, password, tls)
+    return ServerLogin(user, password, tls)
 
 
 def _ask(client: Any, *command: str) -> Any:
     return client.execute_command(*command)
 
 
-def _lines(lines: Lines, place: ProcessSlot) -> Sequence[str]:
+def _lines(lines: Lines, place: ServerPlacement) -> Sequence[str]:
     return lines(place) if callable(lines) else lines
 
 

@@ -41,7 +41,7 @@ _DIE_WITH_PARENT = ("setpriv", "--pdeathsig", "KILL", "--", "sh", "-c", '[ "$PPI
 
 
 @dataclass(frozen=True)
-class Access:
+class ServerLogin:
     """How the lab itself logs in to a server."""
 
     user: str | None = None
@@ -65,7 +65,7 @@ class Process:
         port: int,
         folder: Path,
         config: str,
-        access: Access,
+        access: ServerLogin,
     ) -> None:
         self.server = server
         self.role: Role = role

@@ -13,7 +13,7 @@ from typing import Self
 from lab.servers.binaries import find_server
 from lab.servers.deployment import Deployment
 from lab.servers.ports import PortReservation
-from lab.servers.process import Access, Process, Role
+from lab.servers.process import Process, Role, ServerLogin
 
 
 class SpareServers(ExitStack):
@@ -63,7 +63,9 @@ class SpareServers(ExitStack):
         data.mkdir()
         source = [f"bind-source-addr {host}"] if host != "127.0.0.1" else []
         config = "\n".join([f"bind {host}", *source, f"port {port}", "protected-mode no", f"dir {data}", *lines, ""])
-        process = Process(program, role, f"spare-{port}", host, port, data.parent, config, Access(None, None, None))
+        process = Process(
+            program, role, f"spare-{port}", host, port, data.parent, config, ServerLogin(None, None, None)
+        )
         self.callback(process.kill)
         process.launch()
         process.wait_up()

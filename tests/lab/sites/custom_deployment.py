@@ -26,14 +26,14 @@ from lab.runners.playbooks import Workspace
 from lab.servers.binaries import Server
 from lab.servers.deployment import Deployment
 from lab.servers.host_names import with_hosts_file
-from lab.servers.process import Access, Process
+from lab.servers.process import Process, ServerLogin
 
 ConfigFile = Literal["writable", "read-only", "none"]
 OUTER_IP = "127.0.0.30"
 
 
 @dataclass(frozen=True)
-class Setup:
+class DeploymentSettings:
     """The settings of one deployment. Whatever is not listed has the server's default.
 
     Attributes:
@@ -66,9 +66,9 @@ class Setup:
 
 
 class CustomDeployment(Deployment):
-    """The servers of a `Setup`. The master is called `mymaster`, and three Sentinels watch it with a quorum of 2."""
+    """The servers of a `DeploymentSettings`. The master is called `mymaster`, and three Sentinels watch it with a quorum of 2."""
 
-    def __init__(self, setup: Setup) -> None:
+    def __init__(self, setup: DeploymentSettings) -> None:
         self.setup = setup
         self.names = {f"node-{index}.test": f"127.0.0.{10 + index}" for index in range(len(setup.files))}
         self.names |= {f"sentinel-{index}.test": f"127.0.0.{20 + index}" for index in range(3)}
@@ -164,12 +164,12 @@ class CustomDeployment(Deployment):
             outer_ip=OUTER_IP,
         )
         prefix = "redis" if role == "node" else "sentinel"
-        access = Access(self.setup.login.get(f"{prefix}_username"), self.setup.login.get(f"{prefix}_password"))
+        access = ServerLogin(self.setup.login.get(f"{prefix}_username"), self.setup.login.get(f"{prefix}_password"))
         server = with_hosts_file(server, self._hosts_file())
         return Process(server, role, name, self.names[name], port, self.folder, config, access)
 
 
-def printed_failback(output: str) -> str:
+def printed_failback_command(output: str) -> str:
     """Return the failback command in the output of the playbook `failover`."""
     commands = re.findall(r"ansible-playbook .*expected_master.*", output.replace("\\\n", " "))
     assert commands, output

@@ -13,7 +13,7 @@ The settings were read from each project's defaults; the projects themselves are
 
 from __future__ import annotations
 
-from lab.sites.custom_deployment import Setup
+from lab.sites.custom_deployment import DeploymentSettings
 
 PASSWORD = "pw-of-the-nodes"
 _NODE_AUTH = f"requirepass {PASSWORD}; masterauth {PASSWORD}"
@@ -25,7 +25,7 @@ _ONE_PASSWORD = {**_NODE_LOGIN, "sentinel_password": PASSWORD}
 _TWO_PASSWORDS = {**_NODE_LOGIN, "sentinel_password": "pw-of-the-sentinels"}
 
 SETUPS = {
-    "role-announces-names": Setup(
+    "role-announces-names": DeploymentSettings(
         "CBZ-D-velop/Ansible-Role-Labocbz-Install-Redis",
         "redis-7.0",
         (5000, 60_000),
@@ -36,7 +36,7 @@ SETUPS = {
         monitors="{master_name}",
         login=_ONE_PASSWORD,
     ),
-    "role-min-replicas": Setup(
+    "role-min-replicas": DeploymentSettings(
         "DBA-Ray/redis",  # Redis 5.0
         "redis-6.0",
         (10_000, 60_000),
@@ -47,14 +47,14 @@ SETUPS = {
         monitors="{master_name}",
         login=_NODE_LOGIN,
     ),
-    "role-down-after-1s": Setup(
+    "role-down-after-1s": DeploymentSettings(
         "daixijun/ansible-role-redis",
         "redis-6.0",
         (1000, 18_000),
         nodes='appendonly yes; save ""; maxmemory 500mb; maxmemory-policy volatile-lru; tcp-keepalive 60',
         sentinels="protected-mode yes",
     ),
-    "compose-two-passwords": Setup(
+    "compose-two-passwords": DeploymentSettings(
         "Hatef-Rostamkhani/redis-sentinel-cluster",  # Redis 7.4
         "redis-7.0",
         (5000, 10_000),
@@ -62,7 +62,7 @@ SETUPS = {
         sentinels=f"{_AUTH_PASS}; requirepass pw-of-the-sentinels; protected-mode yes; sentinel announce-ip {{ip}}",
         login=_TWO_PASSWORDS,
     ),
-    "compose-acl-users": Setup(
+    "compose-acl-users": DeploymentSettings(
         "anderseklof/redis-sentinel-docker",  # Redis Stack
         "redis-7.0",
         (30_000, 180_000),
@@ -76,7 +76,7 @@ SETUPS = {
         same_port=False,
         login={**_ONE_PASSWORD, "redis_username": "operator", "sentinel_username": "operator"},
     ),
-    "compose-published-ports": Setup(
+    "compose-published-ports": DeploymentSettings(
         "mohsenmahoski/Redis-Sentinel",  # Redis Stack, with the latest Redis as Sentinel
         "redis-8.0",
         (10_000, 10_000),
@@ -90,7 +90,7 @@ SETUPS = {
         exposed=3,
         same_port=False,
     ),
-    "kubernetes-master-service": Setup(
+    "kubernetes-master-service": DeploymentSettings(
         "TaysirTayyab/terraform-kubernetes-redis-sentinel",  # Redis 4.0
         "redis-6.0",
         (30_000, 180_000),
@@ -102,7 +102,7 @@ SETUPS = {
         exposed=1,
         resolves=True,
     ),
-    "kubernetes-pod-names": Setup(
+    "kubernetes-pod-names": DeploymentSettings(
         "canonical/redis-k8s-operator",  # Redis 7.2
         "redis-7.0",
         (5000, 30_000),
@@ -114,7 +114,7 @@ SETUPS = {
         resolves=True,
         login=_TWO_PASSWORDS,
     ),
-    "kubernetes-pod-addresses": Setup(
+    "kubernetes-pod-addresses": DeploymentSettings(
         "jory-callan/k8s-redis-sentinel",  # Redis 5.0
         "redis-6.0",
         (1000, 5000),
@@ -123,7 +123,7 @@ SETUPS = {
         login=_ONE_PASSWORD,
     ),
     # Only the node template from before its support for Sentinel could be read, so `masterauth` is our assumption.
-    "valkey-role-mounted-file": Setup(
+    "valkey-role-mounted-file": DeploymentSettings(
         "sgnd/annible",
         "valkey-9.1",
         (5000, 60_000),
@@ -132,7 +132,7 @@ SETUPS = {
         files=("read-only",) * 3,
         login=_ONE_PASSWORD,
     ),
-    "valkey-chart-no-masterauth": Setup(
+    "valkey-chart-no-masterauth": DeploymentSettings(
         "gakrsi/valkey-HA-with-sentinel-chart",  # Valkey 7.2
         "valkey-8.1",
         (5000, 10_000),
@@ -145,7 +145,7 @@ SETUPS = {
         resolves=True,
         login=_NODE_LOGIN,
     ),
-    "valkey-compose-short-timeout": Setup(
+    "valkey-compose-short-timeout": DeploymentSettings(
         "yjj8353/valkey-sentinel",
         "valkey-8.1",
         (5000, 500),

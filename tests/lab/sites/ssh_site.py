@@ -35,7 +35,7 @@ def wait_until(condition: Callable[[], object], what: str) -> None:
         time.sleep(0.5)
 
 
-class Site:
+class SshProject:
     """The project, in the folder of a workspace. `inner` has the address of each host in the network of the servers."""
 
     def __init__(self, workspace: Workspace) -> None:

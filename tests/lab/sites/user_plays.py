@@ -60,7 +60,7 @@ class PlayOutcome:
 
 
 @dataclass(frozen=True)
-class Site:
+class UserProject:
     """The groups `east` and `west`, with three hosts each. Every host has a node and a Sentinel."""
 
     workspace: Workspace
@@ -108,13 +108,13 @@ def two_deployments() -> Iterator[tuple[Deployment, Deployment]]:
 
 
 @contextmanager
-def make_site(east: Deployment, west: Deployment, keeps_east: bool = False) -> Iterator[Site]:
+def make_user_project(east: Deployment, west: Deployment, keeps_east: bool = False) -> Iterator[UserProject]:
     """A new site on these servers. Each master is on the second host of its group, so the first host of a play does not have it.
 
     With `keeps_east`, the servers of east stay as they are.
     """
     with Workspace() as workspace:
-        site = Site(workspace, east, west)
+        site = UserProject(workspace, east, west)
         inventory = {}
         for group, deployment in (("east", east), ("west", west)):
             if not (keeps_east and deployment is east):

@@ -17,7 +17,7 @@ from bench.chaos.faults import Saboteur
 from bench.chaos.oracle import FALSE_LOSSLESS, LOST, TWO_MASTERS, UNTRUE, Finding, Look, Run, Write
 from bench.chaos.plans import FAULTS, NODES, SENTINELS, SERVERS, Fault, Plan, kills, plan_of
 from bench.chaos.trial import Verdict
-from lab.faults.write_commands import Transactions
+from lab.faults.write_commands import TransactionTracker
 
 OLD, NEW, OTHER = "a:1", "b:2", "c:3"
 BEFORE = Look({OLD: "", NEW: OLD, OTHER: OLD}, {"s:1": OLD, "s:2": OLD})
@@ -80,7 +80,7 @@ def test_commands_queued_by_multi_count_as_executed_only_at_exec() -> None:
     def message(*commands: str) -> bytes:
         return "".join(f"*1\r\n${len(command)}\r\n{command}\r\n" for command in commands).encode()
 
-    transactions = Transactions()
+    transactions = TransactionTracker()
     assert transactions.run_by("one", message("MULTI", "SAVE")) == []
     assert transactions.run_by("other", message("PING", "MULTI", "SHUTDOWN", "DISCARD")) == [["PING"]]
     assert transactions.run_by("one", message("ROLE", "EXEC", "INFO")) == [["SAVE"], ["ROLE"], ["INFO"]]

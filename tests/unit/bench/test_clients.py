@@ -16,18 +16,20 @@ from bench.clients import Code, _parser, in_turn
 from bench.clients_table import harm, report
 from lab.clients.libraries import LIBRARIES, find_library
 from lab.clients.runtimes import RUNTIMES
-from lab.clients.tally import Call, Tally, tally
-from lab.clients.works import Pace, find_workload
+from lab.clients.tally import LoggedCall, SwitchoverImpact, impact_per_switchover
+from lab.clients.works import WorkloadIntensity, workload_by_name
 
 
-def counted(name: str, lines: Sequence[str], stored: str = "", moves_ms: Sequence[float] = (100,)) -> list[Tally]:
+def counted(
+    name: str, lines: Sequence[str], stored: str = "", moves_ms: Sequence[float] = (100,)
+) -> list[SwitchoverImpact]:
     """Count lines of the form `NUMBER BEGAN ENDED STATUS TEXT`. A line that begins with `!` is a failed pop."""
-    work = find_workload(find_library("redis-py"), name, Pace(pipeline_writes=2))
+    work = workload_by_name(find_library("redis-py"), name, WorkloadIntensity(pipeline_writes=2))
     key = work.writers[0].key
     printed = [key + "!" * line.startswith("!") + "\t" + line.lstrip("!").replace(" ", "\t") for line in lines]
-    calls = [call for call in map(Call.parse, printed) if call]
+    calls = [call for call in map(LoggedCall.parse, printed) if call]
     assert len(calls) == len(lines)
-    return tally(work, calls, {key: stored.split()}, moves_ms)
+    return impact_per_switchover(work, calls, {key: stored.split()}, moves_ms)
 
 
 @pytest.mark.parametrize(
@@ -81,11 +83,16 @@ def test_queue_element_counts_as_lost_only_if_neither_popped_nor_still_queued() 
 
 
 def test_library_log_line_is_not_parsed_as_client_call() -> None:
-    assert Call.parse("INFO: Sidekiq connecting to Redis") is None
+    assert LoggedCall.parse("INFO: Sidekiq connecting to Redis") is None
 
 
 def test_client_library_workloads_use_distinct_keys() -> None:
-    keys = [lane.key for it in LIBRARIES for work in it.works for lane in find_workload(it, work, Pace()).writers]
+    keys = [
+        lane.key
+        for it in LIBRARIES
+        for work in it.works
+        for lane in workload_by_name(it, work, WorkloadIntensity()).writers
+    ]
     assert len(keys) == len(set(keys))
     assert {library.runtime for library in LIBRARIES} == set(RUNTIMES)
 
@@ -119,7 +126,7 @@ def line(*, baseline: bool = False, **figures: Any) -> dict[str, Any]:
         "baseline": baseline,
         "trouble": None,
         "move": {"outcome": "switched", "promotion": "program"},
-        **asdict(Tally(connections=2)),
+        **asdict(SwitchoverImpact(connections=2)),
         **figures,
     }
 
@@ -143,7 +150,9 @@ def test_benchmark_fails_on_lost_write_client_exit_or_failed_measurement() -> No
 
 
 def test_lock_workload_counts_interruptions_and_no_lost_writes() -> None:
-    work = find_workload(find_library("redisson"), "lock", Pace())
+    work = workload_by_name(find_library("redisson"), "lock", WorkloadIntensity())
     key = work.writers[0].key
-    (found,) = tally(work, [Call(key, 1, 110, 130, "ok"), Call(key, 2, 140, 160, "stopped", "held")], {}, [100])
+    (found,) = impact_per_switchover(
+        work, [LoggedCall(key, 1, 110, 130, "ok"), LoggedCall(key, 2, 140, 160, "stopped", "held")], {}, [100]
+    )
     assert (found.acknowledged, found.lost, found.errors, found.stops) == (1, 0, [], ["held"])

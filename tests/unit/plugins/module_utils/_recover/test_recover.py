@@ -19,7 +19,7 @@ from unit.faults import Killed
 from unit.recovery_model import NODES, NOWHERE, SENTINELS, USUAL, Model, Node, Sentinel, sentinel_id
 
 from lab.faults.random_outages import inject_random_faults, recover_and_verify
-from lab.runners.remedies import offers_accept_loss_without_warning, printed_commands, words_besides_commands
+from lab.runners.remedies import message_words_without_commands, offers_accept_loss_without_warning, printed_commands
 
 A, B, C = map(str, NODES)
 HELD = {**USUAL, "masteruser": "redis_ha.sentinel:hold:1::", "masterauth": "redis_ha.sentinel:hold"}
@@ -1145,7 +1145,7 @@ def test_refusals_are_short_keep_held_nodes_unpromotable_and_suggest_working_com
         if not result.get("failed"):
             continue
         refusals += 1
-        assert len(words_besides_commands(result)) <= 70, result["msg"]
+        assert len(message_words_without_commands(result)) <= 70, result["msg"]
         assert not offers_accept_loss_without_warning(result["msg"]), result["msg"]
         for _command in range(2):
             for _module, printed in printed_commands(result["msg"])[:1]:

@@ -206,7 +206,9 @@ LASTING = {
 
 
 @pytest.mark.parametrize(("known", "usually", "with_keep_diverged"), LASTING.values(), ids=LASTING)
-def test_nodes_held_after_run_depend_on_overwrite_risk_and_keep_diverged(known, usually, with_keep_diverged):
+def test_resync_stays_blocked_after_recover_depending_on_data_risk_and_keep_diverged(
+    known, usually, with_keep_diverged
+):
     assert addresses(rules.lasting_holds(known, None, keeps_all=False)) == usually
     assert addresses(rules.lasting_holds(known, None, keeps_all=True)) == with_keep_diverged
 

@@ -72,7 +72,7 @@ def test_role_variables_are_normalized_like_module_options():
 
 
 @pytest.mark.parametrize(("default", "saves"), [(None, False), (False, False), (True, True), ("yes", True)])
-def test_save_roles_falls_back_on_the_module_defaults(monkeypatch, default, saves):
+def test_role_takes_save_roles_option_from_module_defaults_if_unset(monkeypatch, default, saves):
     monkeypatch.setattr(Plain, "module_default", lambda _self, _module, option: {"save_roles": default}.get(option))
     assert options()["save_roles"] is saves
 

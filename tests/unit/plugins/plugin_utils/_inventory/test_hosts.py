@@ -301,7 +301,7 @@ def test_node_of_another_deployment_is_omitted_with_warning() -> None:
     ]
 
 
-def test_sentinel_queried_via_loopback_is_assigned_to_host_known_to_peers() -> None:
+def test_sentinel_given_as_localhost_is_listed_under_the_address_its_peers_report() -> None:
     here = Address("127.0.0.1", L0.port)
     peers = (peer_entry(L0, run_id="a" * 40),)
     asked = [sentinel_view(here, run_id="a" * 40), sentinel_view(L1, peers=peers), sentinel_view(L2, peers=peers)]
