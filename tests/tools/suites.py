@@ -104,7 +104,7 @@ COVERAGE = replace(UNIT, options=["--cov", "--cov-report="], case=ENDS[1])
 CONTRACT = Pytest(["tests/contract"], variables=_IN_AMPLE_MEMORY)
 # These tests often wait for servers. tests/integration/conftest.py says which of them share a process.
 INTEGRATION = Pytest(["tests/integration"], processes=6, variables=_IN_AMPLE_MEMORY)
-# Ansible keeps a core busy, which upsets the tests that depend on the servers' timers. So the two never run together.
+# Ansible keeps a core busy, which upsets the tests that depend on the servers' timers. So each kind gets a stage.
 MODULES = INTEGRATION.only("not playbook")
 PLAYBOOKS = replace(INTEGRATION.only("playbook"), processes=3)
 # One at a time: the module promotes a replica itself only if it is not held up for a twentieth of a second.
