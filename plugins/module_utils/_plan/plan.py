@@ -8,7 +8,7 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from .._model.address import Address
@@ -165,6 +165,11 @@ class Plan:
     def optional_overrides(self) -> list[PriorityOverride]:
         """Return the precautions against replicas that catch up too, so that promoting one would lose no write."""
         return [it for it in self.priority_overrides if it.is_precaution and it.address in self.other_candidates]
+
+    def without_optional_overrides(self) -> Plan:
+        """Return a plan in which Sentinel may also choose the replicas of ``optional_overrides``."""
+        required = tuple(it for it in self.priority_overrides if it not in self.optional_overrides)
+        return replace(self, priority_overrides=required, any_candidate=True)
 
     @property
     def replica_to_promote(self) -> Address:

@@ -88,8 +88,7 @@ def _without_optional_overrides(run: Run, plan: Plan) -> Plan:
             "Check in the result which replica has become the master.",
         )
     )
-    required = tuple(it for it in plan.priority_overrides if it not in optional)
-    return replace(plan, priority_overrides=required, any_candidate=True)
+    return plan.without_optional_overrides()
 
 
 def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:

@@ -12,8 +12,10 @@ from dataclasses import replace
 
 from ..._model.errors import RefusedError
 from ..._model.move_options import AUTO
+from ..._model.notes import warning
 from ..._model.steps import PLAN
 from ..._model.strategy import PromotedBy, Strategy
+from ..._model.wording import joined
 from ..._plan.decide import decide
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Action, Plan
@@ -22,6 +24,9 @@ from ..._plan.write_pause import with_distance
 from ..context import Run
 from ..queries.latency import farthest_ms, measure_round_trips, refuse_if_too_far, warn_of_slow_replicas
 from ..queries.logins import check_logins
+
+NEAR_DEADLINE_S = 30.0
+"""Sentinel needs 10 s to see a raised priority. The rest is for replicas to catch up, and for a drain's other masters."""
 
 
 def make_plan(run: Run, began_s: float) -> Plan:
@@ -37,7 +42,7 @@ def make_plan(run: Run, began_s: float) -> Plan:
         if plan.action == Action.MOVE and plan.strategy == Strategy.FENCED:
             run.round_trips = measure_round_trips(run, plan)
             plan = with_single_choice(run.snapshot, plan) if run.round_trips.is_distant else plan
-            adapted = _by_sentinel_if_far(run, plan)
+            adapted = _by_sentinel_if_far(run, _within_deadline(run, plan))
             plan = with_distance(adapted, run.round_trips, adapted.promotion != plan.promotion)
             plan = warn_of_slow_replicas(plan, run.round_trips)
         if plan.action == Action.MOVE and plan.strategy != Strategy.PLAIN:
@@ -46,6 +51,20 @@ def make_plan(run: Run, began_s: float) -> Plan:
             refuse_if_too_far(run, plan, run.clock.now_s() - began_s)
     run.record.planned(plan)
     return plan
+
+
+def _within_deadline(run: Run, plan: Plan) -> Plan:
+    """Return ``plan``, without its optional overrides if waiting for them could make the run miss ``not_after``."""
+    deadline_s = run.request.not_after_s
+    if not plan.optional_overrides or deadline_s is None or deadline_s - run.clock.wall_s() > NEAR_DEADLINE_S:
+        return plan
+    text = warning(
+        f"not_after is at most {NEAR_DEADLINE_S:g} s away, so the run does not take the time to raise the"
+        f" replica-priority of {joined(it.address for it in plan.optional_overrides)}. Sentinel may therefore choose"
+        f" another replica than {plan.replica_to_promote}.",
+        "Check in the result which replica has become the master. To keep this precaution, set a later not_after.",
+    )
+    return replace(plan.without_optional_overrides(), notes=(*plan.notes, text))
 
 
 def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
@@ -66,4 +85,4 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
     except RefusedError as refused:
         run.note(f"{why}. It tries anyway, because Sentinel cannot be made to choose: {refused.message}")
         return plan
-    return replace(other, promotion_reason=why) if other.strategy == plan.strategy else plan
+    return replace(_within_deadline(run, other), promotion_reason=why) if other.strategy == plan.strategy else plan

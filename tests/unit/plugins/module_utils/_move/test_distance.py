@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.lock import LOCK_NAME
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
 from unit.builders import L0, L1, L2, NAME, OM, R, S
-from unit.fake_connection import FakePool
+from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, Killed, text
 from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, named, prefer, run
 from unit.world import World
@@ -236,6 +236,25 @@ def test_failed_priority_change_refuses_the_switchover_only_if_that_replica_lags
     else:
         assert (result["outcome"], masters(world)) == ("switched", [R])
         assert any(f"did not show a raised replica-priority for {S}" in note for note in result["notes"])
+    assert_unharmed(world)
+
+
+@pytest.mark.parametrize("is_far", [True, False], ids=["far", "harmful replica"])
+@pytest.mark.parametrize(("left_s", "is_steered"), [(3.0, False), (40.0, True)])
+def test_optional_priority_change_does_not_miss_the_deadline(is_far: bool, left_s: float, is_steered: bool) -> None:
+    world = at_distance(0.03) if is_far else without_persistence_on_the_preferred_replica()
+    world.faults.clear()
+    result = run(world, target=R, not_after="02:00", not_after_s=FakeClock(world).wall_s() + left_s)
+    assert (result["outcome"], masters(world), bool(result["plan"]["steering"])) == ("switched", [R], is_steered)
+    assert any("set a later not_after" in note for note in result["notes"]) != is_steered
+    assert_unharmed(world)
+
+
+def test_far_module_leaves_the_promotion_to_sentinel_close_to_the_deadline() -> None:
+    world = World(1)
+    world.distance_s = dict.fromkeys((*world.nodes, *world.sentinels), 0.06)
+    result = run(world, not_after="02:00", not_after_s=FakeClock(world).wall_s() + 5.0)
+    assert (result["outcome"], result["promotion"], result["plan"]["steering"]) == ("switched", "sentinel", {})
     assert_unharmed(world)
 
 
