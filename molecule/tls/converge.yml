@@ -145,7 +145,7 @@
           error: sentinel_unreachable
           each: the TLS handshake timed out; if it does not use TLS, unset tls
           remedy: >-
-            A Sentinel that accepts connections and does not answer is stalled, not down. With resolve-hostnames it waits for every DNS
+            A Sentinel that accepts connections and does not answer is probably stalled, not down. With resolve-hostnames it waits for every DNS
             look-up: on its host, check that the names of all servers resolve at once, also those of dead ones (getent hosts NAME), or put
             them into /etc/hosts. Otherwise look for a stopped process, a slow disk or an overloaded host.
         - name: TLS where nobody speaks it, and the server has the first word

@@ -183,7 +183,7 @@ lossless_reason:
   description: The reason for RV(lossless), or what a plan may lose. Otherwise null.
   returned: always
   type: str
-  sample: 192.0.2.21:6379 does not answer, and writes that only it has are lost
+  sample: 192.0.2.21:6379 does not answer, and any writes that only it has are lost
 nodes:
   description: The state of each node when the new master was chosen. For an unreachable node, most values are null.
   returned: always

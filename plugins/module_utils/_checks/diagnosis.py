@@ -123,7 +123,7 @@ def _if_restarted(snapshot: Snapshot, address: Address) -> Diagnosis | None:
         f"The master {address} has restarted, and may lack writes: it has {counted(key_count(master), 'key')},"
         f" and its replica {fullest.address} has {key_count(fullest)}. The restart was {master.uptime_s} s ago",
         Remedy(
-            "This is urgent: the replicas are about to copy it. To keep their data, run at once:",
+            "This is urgent: the replicas are about to resync from it. To keep their data, run at once:",
             recover_command(snapshot),
         ),
         frozenset(_OF_NODES),
@@ -144,7 +144,8 @@ def _if_never_answered(snapshot: Snapshot, found: Diagnosis | None) -> Diagnosis
     have forgotten that when they lost their configuration files.
     """
     never = never_answered(snapshot)
-    otherwise = (found.remedy if found else "") or "Fix the network between the Sentinels and it."
+    reach_it = "Fix the network between the Sentinels and the master, or the address in sentinel monitor."
+    otherwise = (found.remedy if found else "") or reach_it
     return Diagnosis(
         f"{found.headline}. {never.detail}" if found else never.detail,
         Remedy(never.remedy, "Otherwise:", otherwise),
@@ -154,7 +155,9 @@ def _if_never_answered(snapshot: Snapshot, found: Diagnosis | None) -> Diagnosis
 
 def _if_not_working(snapshot: Snapshot, state: DeploymentState, request: Request) -> Diagnosis | None:
     if held := [node.address for node in snapshot.nodes if is_held(node) and not is_held_as_diverged(node)]:
-        return Diagnosis(f"{state.headline}. Held by recover: {joined(held)}", hold_remedy(snapshot))
+        return Diagnosis(
+            f"{state.headline}. Held by recover (replication blocked): {joined(held)}", hold_remedy(snapshot)
+        )
     if state.situation == Situation.REFUSING_WRITES:
         # With min-replicas-to-write, a restarted master refuses writes until the replicas have copied it.
         return _if_restarted(snapshot, state.masters[0]) or Diagnosis(
@@ -250,7 +253,8 @@ def _if_two_masters(snapshot: Snapshot, state: DeploymentState) -> str:
     if named is None or not named.is_master:
         epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
         is_split = len(state.reported) > 1 and len(epochs) == 1
-        return Remedy("Sentinels that disagree within one epoch never converge.", choose) if is_split else choose
+        split = "The Sentinels report different masters with the same config-epoch, so they never converge."
+        return Remedy(split, choose) if is_split else choose
     if written := [it.address for it in others if it is not None and has_own_writes(snapshot, it)]:
         return hold_before_demotion(snapshot, written)
     second = next(it for it in others if it is not None)
@@ -269,8 +273,8 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
         return ""
     if state.situation == Situation.NO_MASTER:
         return Remedy(
-            "Do not make it a master by hand: the others would copy its data. To promote the node with the newest "
-            "data, run:",
+            "Do not make it a master by hand: the other nodes would resync from it, even if their data are newer. To"
+            " promote the node with the newest data, run:",
             recover_command(snapshot),
         )
     return _if_sentinels_are_wrong(snapshot, state)
@@ -282,13 +286,13 @@ def _if_loading(snapshot: Snapshot) -> str:
     master = snapshot.node(snapshot.master_address)
     if master is not None and master.config.get("appendonly") == "yes":
         return Remedy(
-            "Wait: it loads its append-only file, and then the replicas copy it. If that file may have lost data, "
-            "run at once:",
+            "Wait: it is loading its append-only file, and then the replicas resync from it. If that file may have"
+            " lost data, run at once:",
             recover_command(snapshot),
         )
     return Remedy(
-        "This is urgent: once it has loaded its files, the replicas copy them, even if theirs are newer. Promote "
-        "none by hand. Run at once:",
+        "This is urgent: once it has loaded its files, the replicas resync from it, even if their data are newer."
+        " Promote no replica by hand. Run at once:",
         recover_command(snapshot),
     )
 
@@ -299,7 +303,9 @@ def _if_sentinels_are_wrong(snapshot: Snapshot, state: DeploymentState) -> str:
         return ""
     named = node_state(snapshot, state.reported[0])
     dead = (
-        f"Do not start {named.address} yet: it would be a second master. " if named.condition == Condition.DEAD else ""
+        f"Do not start {named.address} yet: it may start as a second master. "
+        if named.condition == Condition.DEAD
+        else ""
     )
     return Remedy(f"{dead}To point the Sentinels to {state.masters[0]}, run:", recover_command(snapshot))
 
@@ -332,8 +338,8 @@ def _if_dead(snapshot: Snapshot, outage: Outage, request: Request) -> str:
         return remedy
     return Remedy(
         remedy,
-        "Only if the master will stay down, this promotes one at once. Its unreplicated writes are lost, and so are "
-        "those that it takes if it returns:",
+        "Only if the master will stay down, use this to promote a replica at once. The master's unreplicated writes"
+        " are lost, and so are those that it takes if it returns:",
         failover_command(snapshot, request, "plain"),
     )
 

@@ -272,7 +272,7 @@ def check_master_seen(snapshot: Snapshot) -> list[Check]:
         if view.master
     )
     if len(seeing_sdown) == len(views):
-        remedy = f"If the master runs, fix the network between it and the Sentinels. {DEAD_MASTER}"
+        remedy = f"If the master runs, check that it answers PING, and that the Sentinels can reach it. {DEAD_MASTER}"
     else:
         remedy = (
             "The others do not see it down. If that persists, check this Sentinel's network, and its auth-user and"

@@ -120,7 +120,10 @@ class Advice:
 
     def _unrelated_master_errors(self) -> Iterator[FailoverError]:
         if self.members.doubtful and not self.request.keep_diverged:
-            text = f"the {with_verb(self.members.doubtful, 'has', 'have', 'second master')} an unrelated history"
+            text = (
+                f"the {with_verb(self.members.doubtful, 'has', 'have', 'second master')} an unrelated replication"
+                " history"
+            )
             yield FailoverError("foreign_node", text, "If it is not yours, see docs/runbooks/master-down.md.")
 
     def _data_loss_errors(self, choice: Choice) -> Iterator[FailoverError]:
@@ -133,7 +136,11 @@ class Advice:
                 "target_needed", f"{with_verb(loading, 'is', 'are')} still loading" if loading else text, ""
             )
         elif request.target is None and is_barred_from_promotion(self.evidence.snapshot, choice.master):
-            why = "was set aside as diverged" if is_held_as_diverged(choice.master) else "has replica-priority 0"
+            why = (
+                "an earlier run set it aside as diverged"
+                if is_held_as_diverged(choice.master)
+                else "has replica-priority 0"
+            )
             yield FailoverError("target_needed", f"{master} has the newest data that can be read, but {why}", "")
         elif contested and not (request.accept_loss or request.keep_diverged):
             text = risk if contested[1:] else f"{contested[0]} would be overwritten, and {choice.lacking[contested[0]]}"
@@ -144,7 +151,7 @@ class Advice:
         if master is None or not is_emptied(master, best):
             return ""
         counts = f"only {counted(key_count(master), 'key')}, against {key_count(best)} on {best.address}"
-        return f"the master {master.address} has {counts}. Act now, because no held node gets its new writes"
+        return f"the master {master.address} has {counts}. Act now, before their data diverge further"
 
     @property
     def _lacks_sentinel_majority(self) -> bool:
@@ -158,13 +165,13 @@ class Advice:
             yield failure(
                 "sentinels_missing",
                 f"{count}, and min_sentinels is {wanted}",
-                remedy="Make the others answer, or lower min_sentinels.",
+                remedy="Start or reconnect the other Sentinels, or lower min_sentinels.",
             )
         if self._lacks_sentinel_majority and not (wanted and self.request.accept_loss):
             yield failure(
                 "sentinels_missing",
                 f"only {count}",
-                remedy="Make sure that the others are down.",
+                remedy="Make sure the others are down, not partitioned.",
             )
 
     def _outage_errors(self, choice: Choice) -> Iterator[FailoverError]:
@@ -178,7 +185,7 @@ class Advice:
             text = f"the master {outage.master.address} may still take writes: {outage.why_not_gone}{alone}"
             yield FailoverError("master_heard", text, "" if outage.why_stale else REPAIR_NETWORK)
         if outage.why_stale and not any(self._unreachable_node_errors(choice)):
-            hurry = "" if outage.why_not_replaced else ". Hurry, Sentinel is going to promote a replica"
+            hurry = "" if outage.why_not_replaced else ". Hurry, Sentinel may promote a replica"
             yield FailoverError("loss_not_accepted", outage.why_stale + hurry, self._first_start(choice))
 
     def _why_candidate_may_be_stale(self, master: NodeView) -> str:
@@ -209,17 +216,17 @@ class Advice:
         """Say what the operator can do while the run waits for an unreachable master."""
         start = self._how_to_start_master()
         caution = firewall_caution(self.outage) if self.outage else ""
-        sooner = "To give up writes only on the master and promote at once, cancel this run, and add"
+        sooner = "To promote now, giving up writes that only the master has, cancel this run and rerun with"
         return f"{start and start + '. '}{caution and caution + ' '}{sooner} target={chosen.address}"
 
     def until_recovery(self, chosen: NodeView, held: Collection[Address]) -> str:
         """Say what threatens the ``chosen`` replica of an unreachable master between a plan and its execution."""
         if self.outage is None or chosen.is_master or chosen.address in held:
             return ""
-        unheld = f"{chosen.address} is not held" if held else "No node is held"
+        unheld = f"{chosen.address} is not protected from a resync" if held else "No node is protected from a resync"
         stay = (
             f", so keep {self.outage.master.address} stopped until the recovery has run: if it returns with older data"
-            " or none, the replicas copy that"
+            " or none, the replicas resync from it and lose theirs"
         )
         return f"{unheld}{'' if self.outage.has_aof else stay}. {firewall_caution(self.outage)}".strip()
 
@@ -230,10 +237,10 @@ class Advice:
         options = {**self._options_required_to_promote(best), "keep_diverged": True, "accept_loss": True}
         return failure(
             "loss_not_accepted",
-            f"the master {master} was last seen loading its data, and has started {starts} times without finishing",
+            f"the master {master} was last seen loading its data, and has started {starts} times during this run",
             remedy=Remedy(
                 "Read its log; it may lack memory. If you cannot fix that, keep it stopped.",
-                f"Then, to give up writes only on {master}, and go on with {best.address}:",
+                f"Then, to promote {best.address}, giving up writes that only {master} has:",
                 self.rerun_command(target=best.address, **options),
             ),
         )
@@ -258,9 +265,9 @@ class Advice:
         if reported and evidence.was_held_before(master) and not master.is_master:
             dead_s = (silence_ms(evidence.snapshot, reported.address) or 0) / 1000
             if current_or_new_hold(master).priority is not None and link_down_s(master) > dead_s + CLOCK_SLACK_S:
-                return "was held and may have missed writes"
+                return "was blocked from replicating earlier"
         covered = [node for node in evidence.loaded if holds_data(node) and evidence.covers(master, node)]
-        return "has had no link since it started" if all(map(has_had_no_link, covered)) else ""
+        return "has not replicated since it started" if all(map(has_had_no_link, covered)) else ""
 
     def _unreachable_node_errors(self, choice: Choice) -> Iterator[FailoverError]:
         # If the run is refused despite accept_loss, list this risk too: the next run would accept it silently.
@@ -272,7 +279,7 @@ class Advice:
         ]
         if stale and not is_waived:
             silent = joined(node.address for node in self.members.silent)
-            text = f"{stale[0]}, so {silent} may have more"
+            text = f"{stale[0]}, so {silent} may be newer"
             text += ". Hurry, Sentinel may promote a replica" * self._may_sentinel_promote
             yield FailoverError("loss_not_accepted", text, self._first_start(choice))
 
@@ -291,7 +298,7 @@ class Advice:
             node for node in choice.others if request.has_outgrown_plan(node) or not request.may_overwrite(node.address)
         )
         if request.overwrites and (more := [node.address for node in unseen if node.address in choice.lacking]):
-            return failure("plan_changed", f"{joined(more)} would lose writes that the plan did not show")
+            return failure("plan_changed", f"{joined(more)} may lose writes that the approved plan did not show")
         return None
 
     def _targets_to_offer(self, choice: Choice) -> list[NodeView]:
@@ -310,7 +317,7 @@ class Advice:
             return [f"{better.master.address} has every write of the nodes that answer.", *first, *second]
         offered = self._targets_to_offer(choice)
         verdict = [f"{choice.master.address} is likely the best."] * bool(choice.likely and not self.request.target)
-        verdict += ["Choose; other data stay readable."] * (len(offered) > 1)
+        verdict += ["Choose one; the others' data remain."] * (len(offered) > 1)
         return [*verdict, *(step for node in offered for step in self._command_to_promote(node, choice, offered))]
 
     def _choice_without_loss(self, choice: Choice) -> Choice | None:
@@ -331,10 +338,11 @@ class Advice:
         elif not options and any(self._outage_errors(choice)):
             options = {"target": node.address}
         name = f"the current master {node.address}" if node is self.evidence.agreed_master else node.address
+        verb = "To stay with" if node is self.evidence.agreed_master else "To promote"
         if loss := self._what_is_given_up(node):
-            label = f"For {name}, giving up {loss}" if offered[1:] else f"To give up {loss}, and go on with {name}"
+            label = f"{'For' if offered[1:] else verb} {name}, giving up {loss}"
         else:
-            label = f"For {name}" if offered[1:] else f"To go on with {name}{fate}"
+            label = f"For {name}" if offered[1:] else f"{verb} {name}{fate}"
         return f"{label}{fate * bool(loss and 'overwrite' in fate)}:", self.rerun_command(**options)
 
     def _what_is_given_up(self, master: NodeView) -> str:
@@ -342,8 +350,8 @@ class Advice:
         if self.members.silent and not is_agreed_master(self.evidence.snapshot, master):
             # With consent the refusal does not mention the gap, and the command must not hide it.
             gap = _known_gap(self.outage) if self.outage and self.request.has_consent else ""
-            return f"writes only on {joined(node.address for node in self.members.silent)}{gap}"
-        return "any master of the silent Sentinels" * self._lacks_sentinel_majority
+            return f"writes that only {with_verb([node.address for node in self.members.silent], 'has', 'have')}{gap}"
+        return "any master that unreachable Sentinels report" * self._lacks_sentinel_majority
 
     def _options_required_to_promote(self, master: NodeView) -> dict[str, object]:
         """Return the ``accept_loss`` and ``min_sentinels`` options that a rerun needs to promote ``master``."""
@@ -355,9 +363,9 @@ class Advice:
         """Return instructions to back up the diverged nodes in ``kept``, and then resync them from ``master``."""
         waivers = self._options_required_to_promote(master) if self._lacks_sentinel_majority else {}
         return Remedy(
-            "Save them, and copy the dump files:",
+            "Back up each of these nodes, and copy its dump file:",
             *(self.redis_cli(address, "BGSAVE") for address in kept),
-            "Then this overwrites them, and makes the deployment whole:",
+            "Then, to overwrite their data and make them replicate again:",
             self.rerun_command(target=master.address, **{**waivers, "accept_loss": True}),
         )
 
@@ -378,7 +386,7 @@ class Advice:
         if first is None:
             # A master does not show its priority, so Sentinel may still take a held one.
             has_master = any(node.is_master for node in self.evidence.nodes)
-            text = "No replica is free" if has_master else "Sentinel can promote no replica, and waits for you"
+            text = "No replica can be promoted" if has_master else "Sentinel can promote no replica that answers"
         else:
             is_alone = all(node.address == first.address for node in free)
             text = (
@@ -397,9 +405,9 @@ class Advice:
             return None
         return failure(
             "recovery_unfinished",
-            f"{master.address} refuses writes: {MIN_REPLICAS} is {needed}, with {count} free replicas",
+            f"{master.address} refuses writes: {MIN_REPLICAS} is {needed}, with {counted(count, 'usable replica')}",
             remedy=Remedy(
-                f"If {master.address} stays the master, lower that for now:",
+                f"If {master.address} stays the master, lower that setting temporarily:",
                 self.redis_cli(master.address, "CONFIG", "SET", MIN_REPLICAS, count),
             ),
         )

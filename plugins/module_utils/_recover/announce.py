@@ -70,14 +70,14 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
 
     if scripted := _sentinels_with_reconfig_script(snapshot):
         text = (
-            f"{with_verb(scripted, 'calls its', 'call their', 'Sentinel')} client-reconfig-script only if the"
-            " master's address changes, and here never as leader"
+            f"{with_verb(scripted, 'calls its', 'call their', 'Sentinel')} client-reconfig-script only if the master's"
+            " address changes, and in a recovery only with the role observer"
         )
         job.note(warning(f"{text}. Check that what the script moves, such as a virtual address, leads to {master}"))
     left: dict[Address, str] = {}
     for address, answer in pool.gather(views, tell).items():
         if isinstance(answer, ServerError):
-            left[address] = f"Sentinel {address} could not be told ({answer.message})"
+            left[address] = f"Sentinel {address} could not be told of the new master ({answer.message})"
         elif not snapshot.same(answer, master) and pool.endpoint(answer) != pool.endpoint(master):
             left[address] = IgnoredHello(f"Sentinel {address} received the announcement but still reports {answer}")
         else:
@@ -121,10 +121,10 @@ def _prepare_temporary_master_switch(
     if not doubting or detour is None:
         return {}
     text = (
-        f"{with_verb(doubting, 'was', 'were', 'Sentinel')} about to fail over {master}."
-        f" To stop that, {detour} was briefly announced as the master"
+        f"{with_verb(doubting, 'was', 'were', 'Sentinel')} likely to fail over {master}. To prevent that, {detour} was"
+        " briefly announced as the master"
     )
-    job.note(warning(f"{text}: scripts and subscribers of +switch-master have heard of both"))
+    job.note(warning(f"{text}: scripts and subscribers of +switch-master may see both addresses"))
     away = {view.address: hello_commands(snapshot, view, detour, epoch) for view in snapshot.monitoring_sentinels}
     if scripted := _sentinels_with_reconfig_script(snapshot):
         job.pool.gather(away, lambda address: job.pool.sentinel(address).query_many(away[address]))
@@ -143,7 +143,8 @@ def _wait_for_reconfig_scripts(job: Job, sentinels: list[Address]) -> None:
             return
     job.note(
         warning(
-            f"a script of Sentinel {joined(sentinels)} still ran after {SCRIPTS_WAIT_S:.0f} s, so its calls may end"
-            " in the wrong order"
+            f"a script of Sentinel {joined(sentinels)} still ran after {SCRIPTS_WAIT_S:.0f} s, so its calls may end in"
+            " the wrong order. Check that what client-reconfig-script moves, such as a virtual address, leads to the"
+            " new master"
         )
     )

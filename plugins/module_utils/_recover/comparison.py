@@ -87,7 +87,7 @@ def comparison_lines(result: Mapping[str, Any]) -> list[str]:
     """Format the result of a comparison as lines for the terminal."""
     lines = [_format_node_pair_differences(pair) for pair in result["pairs"]]
     if lines and not result["complete"]:
-        lines.append(f"only {result['covered_percent']} % of the keys were compared in time, which proves nothing")
+        lines.append(f"only {result['covered_percent']} % of the keys were compared in time, so the rest may differ")
     lines += [f"{address} may have changed during the comparison" for address in result["changed"]]
     return lines + [f"{row['address']} was not compared: {row['reason']}" for row in result["unread"]]
 

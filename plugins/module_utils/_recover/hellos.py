@@ -122,7 +122,7 @@ def steps_without_hellos(snapshot: Snapshot, ignoring: Collection[Address], mast
         f"put {master.host} {master.port} into the `sentinel monitor` line of {snapshot.master_name},"
         " and delete its `sentinel known-replica` lines"
     )
-    yield f"Act now: applications do not find {master}, and Sentinel may undo its promotion."
+    yield f"Act now: applications may not find {master}, and Sentinel may undo its promotion."
     if len(entries) < len(views):
         yield f"Check that {joined(entries)} can reach {master}, and rerun. Go on only if that does not help."
     # By default SENTINEL SET refuses scripts. Before Redis 7.0 it takes a password, but does not log in with it.
@@ -134,8 +134,8 @@ def steps_without_hellos(snapshot: Snapshot, ignoring: Collection[Address], mast
     if absent := [view.address for view in snapshot.sentinels if not view.reachable]:
         yield f"Before Sentinel {joined(absent)} returns, {edit}."
     yield (
-        "The Sentinels then forget every node that is down."
-        f" Add `replicaof {master.host} {master.port}` to its configuration before it starts."
+        f"The Sentinels then forget every node that is down. Add `replicaof {master.host} {master.port}` to the"
+        " configuration of such a node before it starts."
     )
 
 

@@ -103,14 +103,21 @@ class Holds:
             self.failed.pop(address, None)
             if isinstance(answer, ServerError):
                 self.failed[address] = answer.message
-                self._job.note(warning(f"{address} could not be held: {answer.message}"))
+                self._job.note(warning(f"{address} could not be protected from a resync: {answer.message}"))
             elif address in sources:
-                self._job.say("hold", f"{address} serves no full synchronization while a replica loads its files")
+                self._job.say(
+                    "hold", f"{address} postpones full resyncs, to protect a replica that is loading its data"
+                )
                 if due[address].compatible_version < (6, 2, 0) and due[address].config.get("save"):
-                    text = f"before Redis 6.2 the next save of {address} overwrites the replicas that load"
-                    self._job.note(warning(f'{text}: stop it, or send it CONFIG SET save ""'))
+                    text = (
+                        f"before Redis 6.2 the next save of {address} can start a resync that overwrites the replicas"
+                        " that are loading now"
+                    )
+                    self._job.note(warning(f'{text}: stop that master, or send it CONFIG SET save ""'))
             elif not is_held(due[address]):
-                self._job.say("hold", f"{address} is held: it keeps its data, and copies no master")
+                self._job.say(
+                    "hold", f"{address} is held: its replication is blocked, so that no resync overwrites its data"
+                )
         return bool(due)
 
     @staticmethod
@@ -145,7 +152,7 @@ class Holds:
         if not is_promotable:
             self._applied |= {(node.run_id, postpone_full_syncs), (node.run_id, False)}
         if is_saved and (is_barred_now or address in self.made):
-            self.save(address, "its hold")
+            self.save(address, "that its replication is blocked")
 
     def release_commands(self, node: NodeView) -> list[RedisCommand]:
         """Return the commands that let a node resync again after ``recover`` blocked that; empty if not blocked.
@@ -166,10 +173,11 @@ class Holds:
             self.held.discard(address)
             self.made.discard(address)
             self._job.record(f"{address} hold", "held", "none")
-            self._job.say("release", f"{address} is no longer held")
+            self._job.say("release", f"{address} is no longer held, and may replicate again")
             if not self._job.rewrite_config:
                 self._job.note(
-                    f"Sentinel may have saved the hold of {address}: check masteruser in its configuration file"
+                    f"Sentinel may have made {address} save the invalid masteruser that blocked its replication: check"
+                    " masteruser in that node's configuration file"
                 )
 
     def release(self, node: NodeView) -> None:
@@ -183,7 +191,7 @@ class Holds:
         if commands := self.release_commands(node):
             self._job.pool.node(node.address).query_many(commands)
             self.record_release(node.address)
-            self.save(node.address, "the end of its hold")
+            self.save(node.address, "that replication is allowed again")
 
     def save(self, address: Address, what: str) -> None:
         """Run ``CONFIG REWRITE`` on a node, or add a note to the result if that fails or ``rewrite_config`` is off.

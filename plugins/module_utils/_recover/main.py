@@ -101,11 +101,16 @@ class _RecoverRun:
             self._result["held"] = _address_strings(sorted(triage.holds.held))
             answering = self._returned | {node.address for node in triage.evidence.nodes}
             for address in sorted(triage.holds.made - answering):
-                self._job.note(warning(f"{address} does not answer, and may still be held: rerun when it is back"))
+                self._job.note(
+                    warning(
+                        f"{address} does not answer, and may still be held (blocked from replicating): rerun when it is"
+                        " back"
+                    )
+                )
             if triage.holds.held:
                 self._job.note(
-                    "Sentinels whose files are replaced forget a held node. If you replace them, give recover its"
-                    " address in nodes"
+                    "a held node is blocked from replicating, so Sentinel cannot rediscover it. If you replace the"
+                    " sentinel.conf files, give recover that node's address in the option nodes"
                 )
 
     def _record_old_master(self) -> None:
@@ -195,11 +200,15 @@ class _RecoverRun:
         triage.lift_fences()
         self._record_holds()
         if left := sorted(triage.holds.made):
-            raise failure("contact_lost", f"the hold of {joined(left)} could not be ended", remedy="Rerun.")
+            raise failure(
+                "contact_lost",
+                f"this run blocked replication on {joined(left)}, and could not unblock it",
+                remedy="Rerun.",
+            )
         kept = {node: why for node, why in choice.lacking.items() if node not in heals}
         outlook = [f"{node} {why}." for node, why in heals.items()]
         if is_loading(master):
-            outlook.append("The master still loads, so its keys could not be counted.")
+            outlook.append("The master is still loading, so its keys could not be counted.")
         return self._report_no_recovery_needed(replace(choice, lacking=kept), *outlook)
 
     def _say_table(self) -> None:
@@ -230,7 +239,7 @@ class _RecoverRun:
         if not triage.evidence.snapshot.monitoring_sentinels:
             raise no_sentinel_answers(triage.advice, triage.unrelated_nodes())
         if choice is None and request.target is not None:
-            raise unfit_target(triage.advice, "it is silent, loading, or in use as a replica")
+            raise unfit_target(triage.advice, "it is unreachable, loading, or a replica of a running master")
         if choice is None:
             raise failure("no_node", f"no node of {self._name} answers and has loaded its data")
         return choice
@@ -273,7 +282,7 @@ class _RecoverRun:
         rows = self._result["nodes"]
         for row in rows:
             if row["address"] in _address_strings(self._triage.overwritten):
-                row.update(covered=False, detail="was overwritten before it could be held")
+                row.update(covered=False, detail="was overwritten by a full resync before the run could prevent it")
         self._result["table"][: len(rows)] = map(node_line, rows)
 
     def _hold_nodes_and_unfence_before_exit(self, is_master_alive: bool = False) -> str:
@@ -311,7 +320,9 @@ class _RecoverRun:
         """
         if not (self._job.check_mode and self._would_hold):
             return ""
-        return Remedy("Check mode holds nothing. This holds them, or recovers:", self._triage.advice.rerun_command())
+        return Remedy(
+            "Check mode protects no data. To protect these nodes, or recover:", self._triage.advice.rerun_command()
+        )
 
     def _hold_nodes_and_list_them_in_error(self, error: FailoverError) -> FailoverError:
         """Keep the nodes whose data are at risk from resyncing, and return ``error`` with a list of those nodes.
@@ -357,7 +368,10 @@ class _RecoverRun:
         members, master, kept = self._triage.members, choice.master, list(choice.lacking)
         advice, doubt = self._triage.advice, ""
         if why := advice.why_silent_may_be_newer(master):
-            doubt = f"{master.address} {why}, so a silent node may have newer data, which it loses when it returns"
+            doubt = (
+                f"{master.address} {why}, so an unreachable node may have newer data, which a resync would erase when"
+                " that node returns"
+            )
             self._job.note(warning(f"{doubt}. {advice.safe_start_advice()}"))
         if starved := advice.too_few_replicas(master, kept):
             self._result["silent"] = silent_rows(members, master)

@@ -26,7 +26,7 @@ from .._state.node_state import is_loading
 from .history import Histories
 from .settings import is_marked_for_overwrite
 
-UNKNOWN_SENTINELS = "is monitored by Sentinels that the option sentinels does not lead to"
+UNKNOWN_SENTINELS = "is monitored by Sentinels that are neither in the option sentinels nor known to those"
 
 
 @dataclass(frozen=True)
@@ -119,7 +119,9 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
     for node in snapshot.nodes:
         is_detached = follows_itself(snapshot, node) and own_priority(node) == 0 and not is_held(node)
         if is_detached and node.address not in listed:
-            strangers[node.address] = "it was removed: it follows itself with priority 0, and no Sentinel lists it"
+            strangers[node.address] = (
+                "it seems to have been removed: it is a replica of itself with priority 0, and no Sentinel lists it"
+            )
     ours = [node for node in snapshot.nodes if node.address not in strangers]
     answering = tuple(node for node in ours if node.reachable)
     silent = tuple(

@@ -69,8 +69,8 @@ def no_sentinel(snapshot: Snapshot) -> FailoverError:
     if error.code != "sentinel_unreachable":
         return error
     first = (
-        "No node is protected yet. If the Sentinels are down, rerun with nodes=HOST:PORT,... of every data node"
-        " before you start any server."
+        "This run has protected no node from a resync. If the Sentinels are down, rerun with nodes=HOST:PORT,... of"
+        " every data node before you start any server."
     )
     return FailoverError(error.code, error.message, Remedy(first, "Then, for each Sentinel:", error.remedy))
 
@@ -140,7 +140,12 @@ def require_inspectable_nodes(snapshot: Snapshot, members: Members) -> None:
     if heard := why_still_alive(snapshot, members):
         raise failure("master_heard", heard)
     if later := [node.address for node in members.answering if is_held(node) and hold_of(node) is None]:
-        raise failure("node_held", f"a later release holds {joined(later)}", remedy="Upgrade the collection.")
+        raise failure(
+            "node_held",
+            f"replication on {joined(later)} is blocked by a masteruser that this release cannot decode, probably set"
+            " by a later release",
+            remedy="Upgrade the collection.",
+        )
 
 
 def require_own_nodes(snapshot: Snapshot, members: Members) -> None:
@@ -170,7 +175,12 @@ def require_no_rival(members: Members, snapshot: Snapshot) -> None:
         who = with_verb(rivals, "is a master", "are masters")
         text = f"the master has no replica, and {who} that other Sentinels monitor"
         raise failure(
-            "foreign_node", text, remedy="Add those to sentinels if it is yours, or else take it out of nodes."
+            "foreign_node",
+            text,
+            remedy=(
+                "If such a master belongs to this deployment, add its Sentinels to the option sentinels. Otherwise"
+                " remove it from the option nodes."
+            ),
         )
 
 
@@ -180,7 +190,7 @@ def require_reachable(snapshot: Snapshot, master: NodeView) -> None:
     if is_loopback(master.address.host) and not any(is_loopback(address.host) for address in reported):
         raise failure(
             "option_invalid",
-            f"other hosts cannot reach the master at {master.address}",
+            f"other hosts cannot reach the master at {master.address}, which is a loopback address",
             remedy="In nodes, give the addresses at which the Sentinels reach the nodes.",
         )
 
@@ -242,23 +252,29 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice, outag
         silent = [node.address for node in members.silent]
         owner = "it has" if len(silent) == 1 else "they have"
         lag = _how_current(master, outage) if outage else ""
-        return f"{with_verb(silent, 'does', 'do')} not answer, and writes that only {owner} are lost{lag}"
+        return f"{with_verb(silent, 'does', 'do')} not answer, and any writes that only {owner} are lost{lag}"
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:
         return "most Sentinels do not answer, and may have another master"
     if _was_clean_switchover(snapshot, choice):
         return ""
     return (
-        f"{master.address} has every write that a node still had; one that has restarted or copied it may have had more"
+        f"{master.address} has every write that the nodes still had, but an earlier restart or full resync may have"
+        " erased others"
     )
 
 
 def _how_current(master: NodeView, outage: Outage) -> str:
     """Return a suffix that says what the new ``master`` may have missed of the unreachable one; empty if nothing."""
     gaps = [f"was at least {outage.missing_bytes:,} bytes behind"] * bool(outage.missing_bytes)
-    gaps += [f"may have lost its link up to {outage.missed_s} s earlier"] * bool(outage.missed_s)
+    gaps += [f"may have lost its link up to {outage.missed_s} s before the old master's last answer"] * bool(
+        outage.missed_s
+    )
     if gaps:
         return f"; {master.address} {', and '.join(gaps)}"
-    assumed = f"; it is only assumed that {master.address} was current, because no Sentinel can date the outage"
+    assumed = (
+        f"; it is only assumed that {master.address} was current, because no Sentinel knows when the old master last"
+        " answered"
+    )
     return assumed if outage.is_assumed else ""
 
 

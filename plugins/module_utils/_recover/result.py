@@ -55,7 +55,7 @@ def node_rows(advice: Advice, choice: Choice | None) -> list[dict[str, Any]]:
 
 def _node_row(advice: Advice, choice: Choice | None, node: NodeView) -> dict[str, Any]:
     own, master = replication_of(node), master_address_of(node)
-    covered, detail = _check_master_has_writes_of(advice.evidence, choice, node) if choice else (None, "is not judged")
+    covered, detail = _check_master_has_writes_of(advice.evidence, choice, node) if choice else (None, "was not ranked")
     if choice and node.address == advice.request.target:
         detail = "is the target"
     return {
@@ -85,9 +85,12 @@ def _check_master_has_writes_of(evidence: Evidence, choice: Choice, node: NodeVi
     if node.address in choice.lacking:
         return False, choice.lacking[node.address]
     if node.address in choice.unproved:
-        return False, f"was given up by an interrupted run, and may have writes that {choice.master.address} lacks"
+        return (
+            False,
+            f"was chosen for overwriting by an interrupted run, and may have writes that {choice.master.address} lacks",
+        )
     if node.address in choice.given_up and is_loading(node):
-        return False, "is judged when it has loaded"
+        return False, "will be compared once it has loaded its data"
     if evidence.is_resyncing(node):
         return True, "has dropped its data for those of its master" if is_loading_full_sync(
             node
@@ -98,7 +101,7 @@ def _check_master_has_writes_of(evidence: Evidence, choice: Choice, node: NodeVi
 def node_line(row: Mapping[str, Any]) -> str:
     """Format a node's result row as one line, with abbreviated replication ids."""
     if row["replid"] is None:
-        return f"{row['address']}  silent   {row['detail']}"
+        return f"{row['address']}  unreachable  {row['detail']}"
     earlier = f" (until {row['second_offset'] - 1}: {row['replid2'][:8]})" if row["replid2"] else ""
     facts = f"id {row['replid'][:8]}{earlier}, offset {row['offset']}, {row['key_count']} keys, up {row['uptime_s']} s"
     return f"{row['address']}  {row['role']:<7}  {facts}{', held' if row['held'] else ''}: {row['detail']}"

@@ -199,7 +199,9 @@ class Recovery:
     def _hold_or_fail(self, nodes: Sequence[NodeView]) -> None:
         self.holds.hold(self._evidence, nodes)
         if failed := [node.address for node in nodes if node.address in self.holds.failed]:
-            text = "; ".join(f"{address} could not be held ({self.holds.failed[address]})" for address in failed)
+            text = "; ".join(
+                f"{address} could not be protected from a resync ({self.holds.failed[address]})" for address in failed
+            )
             raise failure("recovery_unfinished" if self.is_committed else "contact_lost", text)
 
     def _detach_replicas(self) -> None:
@@ -245,7 +247,9 @@ class Recovery:
                 self._roles_to_restore.setdefault(node.address, node)
             self._make_replicas_of_themselves("demote", to_detach)
         raise failure(
-            "failover_started", f"somebody else is changing the roles of {joined(node.address for node in to_detach)}"
+            "failover_started",
+            f"the run had to demote nodes {MAX_DEMOTION_ROUNDS} times, last"
+            f" {joined(node.address for node in to_detach)}. Sentinel or another tool may be changing the roles",
         )
 
     def _refresh_and_list_unreachable_nodes(self) -> list[NodeView]:
@@ -264,7 +268,11 @@ class Recovery:
             raise failure("failover_started", why, remedy="Wait until it has finished, and rerun.")
         choice = choose(self._evidence, self._request, self._given_up)
         if choice is None:
-            raise failure("target_unfit", f"{self.choice.master.address} has restarted, or has copied a master")
+            raise failure(
+                "target_unfit",
+                f"{self.choice.master.address} can no longer be promoted: it is now loading data, or replicating from"
+                " a running master",
+            )
         self.choice, self.advice = choice, replace(self.advice, evidence=self._evidence)
         if refusal := self.advice.refusal(choice):
             raise refusal
@@ -307,7 +315,8 @@ class Recovery:
                 self.holds.save(address, "its role")
         if self.has_changed_roles:
             self.job.note(
-                "the masters have their roles back; a replica that had no link may follow itself until the next run"
+                "the run has tried to undo its role changes. A replica whose link was down may remain a replica of"
+                " itself, and get no writes, until you rerun"
             )
 
     def _restore(self, address: Address) -> None:
@@ -391,20 +400,29 @@ class Recovery:
         master = next((node for node in self._evidence.nodes if node.run_id == chosen.run_id), None)
         if master is None or not master.is_master:
             raise failure(
-                "recovery_unfinished", f"{chosen.address} has stopped, restarted or been demoted since its promotion"
+                "recovery_unfinished",
+                f"{chosen.address} has stopped answering, restarted or been demoted since its promotion",
             )
         for view in self._snapshot.monitoring_sentinels:
             is_moving = view.master is not None and view.master.failover_in_progress
             if view.address not in self.unfinished and (
                 is_moving or not self._snapshot.same(view.current, master.address)
             ):
-                raise failure("recovery_unfinished", f"Sentinel {view.address} has begun another failover")
+                raise failure(
+                    "recovery_unfinished",
+                    f"Sentinel {view.address} has begun another failover, or reports another master",
+                )
         for node in silent:
             if node.address in self._repointed:
                 # A node that discards much data for a full synchronization may be silent for seconds.
-                self.job.note(f"{node.address} was told to follow, and did not answer afterwards")
+                self.job.note(
+                    f"{node.address} was pointed at the new master, and did not answer afterwards. It may be busy with"
+                    " a full resync"
+                )
             else:
-                self.unfinished[node.address] = f"{node.address} stopped answering before it could be told to follow"
+                self.unfinished[node.address] = (
+                    f"{node.address} stopped answering before it could be pointed at the new master"
+                )
         # No node is ignored any more: one that has loaded, restarted or been a master since the choice is checked now.
         return evaluate_candidate(self._evidence, master, ())
 
@@ -465,7 +483,7 @@ class Recovery:
                 *self._restore_settings_commands(node),
             ]
         self.job.record(str(node.address), _describe_role(node), f"replica of {master.address}")
-        fate = "stays held beside" if node.address in self.kept else "follows"
+        fate = "keeps its own data, and is blocked from replicating from" if node.address in self.kept else "follows"
         self.job.say("follow", f"{node.address} {fate} {master.address}")
         return [_replicaof(master.address), *KILL_CLIENTS, *self._restore_settings_commands(node)]
 
@@ -513,7 +531,9 @@ class Recovery:
             pipelines[node.address] = [*workers, ("REPLICAOF", node.address.host, port)]
             self.has_changed_roles = True
             self.job.record(str(node.address), _describe_role(node), "follows itself")
-            self.job.say(step, f"{node.address} follows itself, and keeps its data")
+            self.job.say(
+                step, f"{node.address} is made a replica of itself, so that it keeps its data and takes no writes"
+            )
         self._send(pipelines)
 
     def _send_and_rewrite_config(self, pipelines: Mapping[Address, list[RedisCommand]]) -> dict[Address, list[Any]]:
@@ -526,7 +546,10 @@ class Recovery:
         for address, replies in answers.items():
             error = replies[-1] if saving else None
             if isinstance(error, ReplyError) and NO_FILE in error.message:
-                self.job.note(f"{address} has no configuration file: after a restart it does not know its role")
+                self.job.note(
+                    f"{address} has no configuration file: after a restart it has the role that its command line gives"
+                    " it"
+                )
             elif isinstance(error, ReplyError):
                 self.unfinished[address] = f"{address} could not save its role ({error.message}). {UNWRITABLE_REMEDY}"
         return answers

@@ -40,7 +40,10 @@ def fate_of_silent_master(snapshot: Snapshot, master: NodeView) -> str:
         return ""
     if snapshot.same(silent.address, master.address):
         return f"The master {master.address} is back."
-    lost = f"Sentinel has replaced {silent.address} by {master.address}; writes that were not replicated are lost."
+    lost = (
+        f"The master has changed from {silent.address} to {master.address}; any writes that were not replicated are"
+        " lost."
+    )
     gap = missing_bytes(snapshot, silent.address, master)
     return f"{lost} {master.address} was at least {gap:,} bytes behind." if gap else lost
 
@@ -69,7 +72,10 @@ def refused_writes(master: NodeView) -> str:
 
 def late_hold_message(overwritten: Sequence[Address]) -> str:
     """Return a message naming the replicas that resynced before the run could stop them; empty if there are none."""
-    text = f"the hold came too late for {joined(overwritten)}, and writes that no other node had are lost"
+    text = (
+        f"a full resync overwrote {joined(overwritten)} before the run could prevent it, and any writes that no other"
+        " node had are lost"
+    )
     return text if overwritten else ""
 
 
@@ -83,7 +89,7 @@ def no_recovery_sentences(
     """
     snapshot, members = advice.evidence.snapshot, advice.members
     parts = (
-        "the rest heals by itself" if outlook else "it is the only one",
+        "the other nodes should catch up by themselves" if outlook else "no other master was found",
         f"the notes say why the run ignores {joined(members.strangers)}" if members.strangers else "",
         late_hold_message(overwritten),
         f"there is no answer from {joined(node.address for node in members.silent)}" if members.silent else "",
@@ -154,7 +160,8 @@ def notes_on_kept(nodes: Sequence[NodeView], kept: Collection[Address]) -> Itera
     """Yield notes warning that reads from the diverged nodes in ``kept`` fail or differ from the master's data."""
     if kept:
         yield warning(
-            f"these held nodes do not copy the master, so clients that read there get other data: {joined(kept)}"
+            "these nodes are held (blocked from replicating), so clients that read from them may get stale or"
+            f" different data: {joined(kept)}"
         )
     for node in nodes:
         if node.address in kept and node.setting("replica-serve-stale-data") == "no":
@@ -171,8 +178,8 @@ def describe_held_and_at_risk(held: Sequence[Address], exposed: Sequence[Address
 
     It starts with ". ", or is empty if both lists are.
     """
-    text = f". Held, to keep their data: {joined(held)}" if held else ""
-    return text + (f". In danger, and not held: {joined(exposed)}" if exposed else "")
+    text = f". Held (replication blocked, data kept): {joined(held)}" if held else ""
+    return text + (f". Not protected from a resync: {joined(exposed)}" if exposed else "")
 
 
 def with_holds(error: FailoverError, holds: str, cost: FailoverError | None, real_run: str) -> FailoverError:
@@ -201,7 +208,9 @@ def unfit_target(advice: Advice, why: str) -> FailoverError:
     if not any(has_leftovers(node) or (is_held(node) and not is_held_as_diverged(node)) for node in nodes):
         return error
     rerun = advice.rerun_command(keep_diverged=request.keep_diverged or "")
-    remedy = Remedy(error.remedy, "An earlier run is unfinished. To go on without this target:", rerun)
+    remedy = Remedy(
+        error.remedy, "Some nodes still have the temporary settings of a run. To go on without this target:", rerun
+    )
     return FailoverError(error.code, error.message, remedy)
 
 
@@ -212,8 +221,22 @@ def no_sentinel_answers(advice: Advice, unrelated: Sequence[Address]) -> Failove
     a Sentinel could confirm that they belong to this deployment.
     """
     if unrelated:
-        text = f"no Sentinel answers, and neither history nor replicaof links {joined(unrelated)} to all other nodes"
-        return failure("foreign_node", text, remedy="In nodes, name only nodes that are linked, one group in each run.")
+        text = (
+            f"no Sentinel answers, and neither replication id nor replicaof links {joined(unrelated)} to all other"
+            " nodes"
+        )
+        return failure(
+            "foreign_node",
+            text,
+            remedy=(
+                "They may belong to different deployments. In the option nodes, name only one master and its replicas,"
+                " and rerun."
+            ),
+        )
     error = no_sentinel(advice.evidence.snapshot)
-    remedy = Remedy("Start the Sentinels, which overwrite no held node. Then:", advice.rerun_command())
+    remedy = Remedy(
+        "Start the Sentinels, or make them reachable. They cannot overwrite a node whose replication is blocked. Then"
+        " run:",
+        advice.rerun_command(),
+    )
     return FailoverError(error.code, error.message, remedy)

@@ -158,8 +158,8 @@ class Triage:
             if before is not None and has_fully_resynced(before, node) and node.address not in self.overwritten:
                 self.overwritten.append(node.address)
                 text = (
-                    f"{node.address} copied {master_address_of(before)} before it could be held: writes that only it"
-                    " had are lost"
+                    f"{node.address} did a full resync from {master_address_of(before)} before the run could prevent"
+                    " it: any writes that only it had are lost"
                 )
                 self.job.note(warning(text))
         heals = healing(evidence)
@@ -203,7 +203,10 @@ class Triage:
         there = [node for node in there if node.reachable] or listed
         if len(there) != 1 and not target.port:
             answering = joined(node.address for node in nodes) or "none"
-            text = f"the target {target.host} has no port, and {len(there)} of the nodes ({answering}) are there"
+            text = (
+                f"the target {target.host} has no port, and {len(there)} nodes are on that host (reachable nodes:"
+                f" {answering})"
+            )
             raise failure("target_unfit", text)
         if why := why_unfit(self.evidence, there[0] if there else None):
             if there:
@@ -269,7 +272,10 @@ class Triage:
         self.refresh()
         for node in self.evidence.nodes:
             if node.address in best and is_held(node) and own_priority(node):
-                text = f"{node.address} is held, but Sentinel may promote it, even when its data have grown old"
+                text = (
+                    f"{node.address} is blocked from replicating, but Sentinel may promote it, even when its data are"
+                    " stale"
+                )
                 self.job.note(warning(f"{text}: rerun as soon as there is a master"))
 
     def update_holds(
@@ -331,7 +337,11 @@ class Triage:
                 try:
                     point_to(self.job.pool.node(node.address), master, is_master=False)
                 except ServerError as error:
-                    self.job.note(warning(f"{node.address} still follows itself ({error.message}): rerun"))
+                    self.job.note(
+                        warning(
+                            f"{node.address} may still be a replica of itself, and get no writes ({error.message}): rerun"
+                        )
+                    )
                 else:
                     self.job.record(str(node.address), "follows itself", f"replica of {master}")
                     self.job.say("follow", f"{node.address} follows {master}")
@@ -380,7 +390,11 @@ class Triage:
         if moving := why_failing_over(self.evidence.snapshot):
             raise failure("failover_started", moving, remedy="Wait until it has finished, and rerun.")
         if stalled:
-            raise failure("master_heard", stalled, remedy="Rerun when it answers or Sentinel sees it down, or stop it.")
+            raise failure(
+                "master_heard",
+                stalled,
+                remedy="Rerun once the master answers, is stopped, or is seen down by Sentinel.",
+            )
         require_inspectable_nodes(self.evidence.snapshot, self.members)
 
     @property
@@ -438,7 +452,7 @@ class Triage:
         """
         is_spreading = self._has_given_a_turn and self.evidence.snapshot.master_address is None
         is_due = is_spreading and waited_s < UNREACHABLE_MASTER_WAIT_S
-        return "the Sentinels tell each other of the new master" if is_due else ""
+        return "the Sentinels do not agree on the master yet" if is_due else ""
 
     def _why_sentinels_vote(self, down_s: float) -> str:
         """Return a reason to keep waiting if Sentinel is about to start a failover, or else an empty string.
@@ -447,7 +461,7 @@ class Triage:
         """
         is_silent = unreachable_master(self.evidence.snapshot) is not None
         is_due = is_silent and down_s < UNREACHABLE_MASTER_WAIT_S and not self.job.check_mode
-        return "Sentinel sees the master down, and is about to replace it" if is_due else ""
+        return "the master is still unreachable, and Sentinel may be about to replace it" if is_due else ""
 
     def raise_if_cancelled(self) -> None:
         """Raise an error with the code ``interrupted`` if the user has cancelled the run.
@@ -558,7 +572,7 @@ class Triage:
                     lock(self.job, self.evidence.nodes)
                     self.job.record(f"{node.address} settings", "fenced", "as usual")
                 self.job.pool.node(node.address).query_many(unfence_commands(node))
-                self.holds.save(node.address, "the end of its fence")
+                self.holds.save(node.address, "its restored min-replicas-to-write")
             except ServerError as error:
                 self.job.note(warning(f"{node.address} may still refuse writes ({error.message}): rerun to restore it"))
         for address in sorted(self._fenced - {node.address for node in fenced}):
@@ -586,7 +600,10 @@ class Triage:
             if isinstance(reply, ServerError) and before[address].info.get("maxmemory_policy", "").endswith(
                 ("lru", "lfu")
             ):
-                self.job.note(f"the comparison resets the idle times by which {address} evicts keys")
+                self.job.note(
+                    f"the comparison reads the keys of {address}, so its LRU or LFU eviction will count them as"
+                    " recently used"
+                )
         comparison = compare(pool, self.job.clock, list(before))
         self.evidence = replace(self.evidence, compared=Compared(comparison, before))
         self.refresh()

@@ -33,8 +33,8 @@ _REMEDIES_BY_KIND = {
     ),
     **dict.fromkeys(
         (ErrorKind.NO_CONTACT, ErrorKind.NO_ROUTE),
-        "Start it, or make it reachable; behind NAT or a container network set address_map. Nothing refuses the "
-        "connection, so look for a firewall or a host that is off.",
+        "Start it, or make it reachable; behind NAT or a container network set address_map. The connection timed out"
+        " or found no route, so look for a firewall or a host that is off.",
     ),
     ErrorKind.OTHER_SERVICE: "Another service seems to answer there: check the host, the port and address_map.",
     ErrorKind.PROTECTED_MODE: (
@@ -83,20 +83,20 @@ _USE_TLS = (
 )
 
 STALLED_SENTINEL = (
-    "A Sentinel that accepts connections and does not answer is stalled, not down. With resolve-hostnames it waits "
-    "for every DNS look-up: on its host, check that the names of all servers resolve at once, also those of dead "
-    "ones (getent hosts NAME), or put them into /etc/hosts. Otherwise look for a stopped process, a slow disk or an "
-    "overloaded host."
+    "A Sentinel that accepts connections and does not answer is probably stalled, not down. With resolve-hostnames it"
+    " waits for every DNS look-up: on its host, check that the names of all servers resolve at once, also those of"
+    " dead ones (getent hosts NAME), or put them into /etc/hosts. Otherwise look for a stopped process, a slow disk"
+    " or an overloaded host."
 )
 _STALLED_NODE = (
-    "A node that accepts connections and does not answer is stalled, not down. Look for a slow command, CLIENT "
-    "PAUSE, a stopped process, an overloaded host, or a DNS look-up of its master's name that times out."
+    "A node that accepts connections and does not answer is probably stalled, not down. Look for a slow command,"
+    " CLIENT PAUSE, a stopped process, an overloaded host, or a DNS look-up of its master's name that times out."
 )
 
 DEAD_MASTER = (
-    "If it is dead, do not start it yet: the replicas would copy what it had saved, and lose every newer write. "
-    "Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
-    "docs/runbooks/master-down.md says what to do."
+    "If it is dead, do not start it yet: the replicas would resync from it, and lose any write that it had not saved."
+    " Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If it does not,"
+    " docs/runbooks/master-down.md says what to do."
 )
 """The remedy for an unreachable master. If it were started, it would return as a master with old data or none."""
 
@@ -110,9 +110,9 @@ _ONE_LOGIN = (
 )
 _REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
 _IF_WRONG_SOURCE = (
-    "If no node listens at this address, a replica connects to the master from it, as Redis 7.0 and later may on a host"
-    " with several addresses. Set replica-announce-ip or bind-source-addr on that replica, and send it CLIENT KILL TYPE"
-    " master. Then run redis_ha.sentinel.forget with the wrong address in servers."
+    "If no node listens at this address, a replica may be using it as its source address, as Redis 7.0 and later can"
+    " on a host with several addresses. Set replica-announce-ip or bind-source-addr on that replica, and send it"
+    " CLIENT KILL TYPE master. Then run redis_ha.sentinel.forget with the wrong address in servers."
 )
 ANNOUNCE_SENTINEL = (
     "If a Sentinel is listed at an address where it does not listen, set sentinel announce-ip or bind-source-addr in"
@@ -120,8 +120,8 @@ ANNOUNCE_SENTINEL = (
 )
 _OR_FORGET_IT = f"If it is gone for good, let the Sentinels forget it: {FORGET}."
 _MAY_BE_NEWER = (
-    "Do not start it yet: it may have newer data than the master, which has restarted. "
-    "Start it held, as docs/runbooks/master-down.md shows, or it loses them."
+    "Do not start it yet: it may have newer data than the master, which has restarted. A resync would erase that"
+    " data, so first block its replication, as docs/runbooks/master-down.md shows."
 )
 
 FORGET_REPLACED = (

@@ -172,7 +172,7 @@ def why_writes_fail(master: NodeView | None) -> str:
     if good is not None and good < wanted:
         too_few = f"{good} of the {wanted} replicas that min-replicas-to-write demands are in sync"
         return (
-            "a switchover is in progress, or was interrupted and left min-replicas-to-write raised"
+            "a switchover or recovery is in progress, or was interrupted and left min-replicas-to-write raised"
             if wanted >= FENCE_MIN_REPLICAS
             else too_few
         )

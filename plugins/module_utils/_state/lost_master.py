@@ -168,7 +168,7 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
         return ""
     if earlier_s := min(cut_off_before_s(snapshot, master.address, node) for node in candidates):
         who = with_verb(addresses, "lost its", "lost their")
-        return f"{who} link {earlier_s} s before the master fell silent, and the master may only be restarting"
+        return f"{who} link {earlier_s} s before the master stopped answering, and the master may only be restarting"
     return why_behind(snapshot, master.address, candidates)
 
 

@@ -38,8 +38,8 @@ _REMEDIES = {
     ),
     Condition.WAITING_FOR_SNAPSHOT: "Wait. If the master's save keeps failing, its log says why (memory, disk).",
     Condition.SYNCING: (
-        "Wait. If it keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the "
-        "master."
+        "Wait. If the resync keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on"
+        " the master."
     ),
     Condition.LOADING: "Wait until it has loaded its data.",
     Condition.CONNECTING: _NO_LINK,
@@ -51,7 +51,8 @@ _REMEDIES = {
         "it REPLICAOF {master} and {save}."
     ),
     Condition.DEMOTED: (
-        "Run redis_ha.sentinel.failover again: it finishes an interrupted switchover. Sentinel takes much longer."
+        "If a switchover was interrupted, run redis_ha.sentinel.failover again to finish it. Otherwise run the"
+        " playbook status, which prints the next step."
     ),
     Condition.FOREIGN: (
         "If its data matter, stop it now and save them: Sentinel makes it a replica, which empties it. Then run the "
@@ -76,7 +77,8 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
         if has_own_writes(snapshot, node):
             return hold_before_demotion(snapshot, [node.address])
         return (
-            f"Wait: Sentinel demotes {node.address} within about 20 s. It has no writes of its own, so nothing is lost."
+            f"Wait: Sentinel demotes {node.address} within about 20 s. It shows no writes of its own so far; any that"
+            " it takes until then are lost."
         )
     return _remedy_by_condition(snapshot, node, state.condition)
 
@@ -121,10 +123,12 @@ def hold_remedy(snapshot: Snapshot) -> str:
     """
     held, master = [node for node in snapshot.nodes if is_held(node)], snapshot.node(snapshot.master_address)
     if master is None or not master.is_master or master in held or not all(map(is_held_as_diverged, held)):
-        return Remedy("Only recover ends a hold. To finish the recovery, run:", recover_command(snapshot))
+        return Remedy(
+            "Only recover lets a held node replicate again. To finish the recovery, run:", recover_command(snapshot)
+        )
     return Remedy(
-        f"Copy what you need from {joined(node.address for node in held)}. Then this overwrites those data, and ends "
-        "the hold:",
+        f"Copy what you need from {joined(node.address for node in held)}. Then, to overwrite that data and resume"
+        " replication:",
         recover_command(snapshot, target=master.address, accept_loss=True),
     )
 
@@ -139,7 +143,7 @@ def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address], may_be_
     when = (
         f"If it is a node of {snapshot.master_name}"
         if may_be_foreign
-        else "To hold them, and to see what each node has"
+        else "To protect those writes, and to see what each node has"
     )
     return Remedy(
         f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. {when}, "

@@ -303,8 +303,8 @@ def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -
 
 def hold_cause(node: NodeView) -> str:
     """Explain why ``recover`` keeps a node from replicating, as the rest of a sentence that begins with its address."""
-    why = "with its own data beside the master" if is_held_as_diverged(node) else "until a recovery has finished"
-    return f"is held {why}, and copies no master"
+    why = "to keep data that the master may lack" if is_held_as_diverged(node) else "until a recovery has finished"
+    return f"is held {why}, so its replication is blocked"
 
 
 def _state_if_held(snapshot: Snapshot, node: NodeView) -> NodeState | None:

@@ -185,7 +185,7 @@ def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView
         return f"{who} had no link to the master{since}, so newer data may be on {master.address}"
     if any(presumed_gap_s(snapshot, master.address, node) == seconds for node in nodes):
         return (
-            f"{who} lost the link after the master fell silent; if it timed out, {seconds} s of writes may be missing"
+            f"{who} lost the link after the master's last answer; if it timed out, {seconds} s of writes may be missing"
         )
     if was_last_seen_loading(snapshot, master.address):
         return f"the master was last seen loading, and nothing shows whether {who} all its writes"
@@ -209,7 +209,7 @@ def _why_not_gone(snapshot: Snapshot, master: NodeView, successors: Sequence[Add
         return ""
     neighbour = sentinel_behind_firewall(snapshot, master) if master.error_kind == ErrorKind.REFUSED else None
     if neighbour:
-        return f"a firewall rejects connections to its host, where the others still hear Sentinel {neighbour.address}"
+        return f"its host seems firewalled (Sentinel {neighbour.address} there refuses connections, but is running)"
     return "it may only be stalled or cut off"
 
 
@@ -232,6 +232,6 @@ def _why_not_replaced(snapshot: Snapshot, successors: Sequence[Address]) -> str:
     if down_ms < OVERDUE_MS:
         return ""
     return (
-        f"Sentinel's failover is overdue: it has seen the master down for {down_ms // 1000} s. An election may have "
-        "failed, or the Sentinels may not ask each other for votes (ACL LOG)"
+        f"Sentinel's failover is overdue: it has seen the master down for {down_ms // 1000} s. An election may have"
+        " failed, or an ACL may deny the Sentinels' requests for votes (ACL LOG)"
     )

@@ -23,34 +23,35 @@ from .node_state import DEFAULT_MAX_LAG_BYTES, was_last_seen_loading
 from .outage import Outage, Step
 
 DO_NOT_START = (
-    "Do not start it yet, nor its host: the replicas would copy what it had saved, and lose every newer write."
+    "Do not start it yet, nor its host: the replicas would resync from it, and lose any write that it had not saved."
 )
-REPAIR_NETWORK = "Repair the network. Go on without the master only if you have made sure that it is down."
+REPAIR_NETWORK = "Repair the network, if it is broken. Replace the master only after making sure that it is down."
 
 
 def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     """Return the next step for an operator who has not run ``recover`` yet, followed by that command."""
     recover = recover_command(snapshot)
     if outage.step == Step.START_MASTER:
-        hurry = "Hurry, because Sentinel is going to promote one." * (not outage.why_not_replaced)
+        hurry = "Hurry, because Sentinel may promote one." * (not outage.why_not_replaced)
         start = how_to_start_master(snapshot, outage)
         then = "Then run this at once, before Sentinel promotes older data:" if outage.can_elect else "Then run:"
         return Remedy(f"Promote no replica yet: {outage.why_stale}.", hurry, f"{start}.", then, recover)
     if outage.step == Step.REPAIR_NETWORK:
         return Remedy(
             f"Promote no replica yet: the master may still take writes, because {outage.why_not_gone}.",
-            f"{outage.why_not_replaced}. {REPAIR_NETWORK} This shows what each node has, and prints the command for that:",
+            f"{outage.why_not_replaced}. {REPAIR_NETWORK} This shows what each node has, and prints the command that"
+            " replaces the master:",
             recover,
         )
     if outage.step == Step.PROMOTE:
         return Remedy(_before_promotion(snapshot, outage), recover)
-    after = f"{snapshot.down_after_ms // 1000} s of silence"
+    after = f"{snapshot.down_after_ms // 1000} s without an answer"
     wait = f"Wait: it may still take writes, because {outage.why_not_gone}." if outage.why_not_gone else ""
     return Remedy(
         wait or _before_failover(snapshot, outage),
-        f"Sentinel replaces it after {after}.",
-        outage.why_stale_successor and f"Its choice is not the best: {outage.why_stale_successor}.",
-        "This waits for that, and promotes a replica if Sentinel does not:",
+        f"Sentinel should replace the master after {after}.",
+        outage.why_stale_successor and f"It may promote a stale replica: {outage.why_stale_successor}.",
+        "This command waits for the failover, and promotes a replica if Sentinel does not:",
         recover,
     )
 
@@ -60,8 +61,8 @@ def _without_usable_aof(snapshot: Snapshot, outage: Outage) -> str:
     if not any(info.is_rewriting_aof for info in snapshot.cached_infos(outage.master.address)[:1]):
         return DO_NOT_START
     return (
-        "It was rewriting its append-only file, so that may have every write or none. To keep the newest data either"
-        f" way: {how_to_start_master(snapshot, outage)}."
+        "The master was last seen rewriting its append-only file, so that file may have every write or none. To keep"
+        f" the newest data either way: {how_to_start_master(snapshot, outage)}."
     )
 
 
@@ -69,14 +70,20 @@ def _before_failover(snapshot: Snapshot, outage: Outage) -> str:
     """Say whether to start a stopped master that Sentinel is going to replace."""
     if not outage.has_aof:
         return _without_usable_aof(snapshot, outage)
-    return f"Only while Sentinel has promoted no replica, this saves unreplicated writes: {_start_as_it_is(outage)}."
+    return (
+        "Only while Sentinel has promoted no replica, you can save the master's unreplicated writes as follows."
+        f" {_start_as_it_is(outage)}."
+    )
 
 
 def _before_promotion(snapshot: Snapshot, outage: Outage) -> str:
     """Say what a promotion gives up. No server shows what the master took after Sentinel's last ``INFO``."""
     first = _without_usable_aof(snapshot, outage)
     if outage.has_aof or _can_start_as_it_is(snapshot, outage):
-        first = f"Try this first, to save unreplicated writes: {how_to_start_master(snapshot, outage)}."
+        first = (
+            "Before you promote a replica, try to save the master's unreplicated writes."
+            f" {how_to_start_master(snapshot, outage)}."
+        )
     last = "To promote the node with the newest data, and give up any writes that the master had not replicated, run:"
     return " ".join(filter(None, (first, f"{outage.why_not_replaced}.", firewall_caution(outage), last)))
 
@@ -99,24 +106,21 @@ def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     if _can_start_as_it_is(snapshot, outage):
         start = _start_as_it_is(outage)
     elif _may_have_aof(snapshot, outage) and not any(node.is_master for node in answering):
-        start += (
-            " (it had an append-only file: with appendonly yes, omit replicaof)"
-            if outage.has_aof
-            else " (a master with an append-only file needs no replicaof)"
-        )
+        start += " (only if redis.conf has appendonly yes and the append-only file exists, omit replicaof)"
     if was_last_seen_loading(snapshot, outage.master.address):
         start = f"If you can fix what stopped it: {start}"
     return f"If it still runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start
 
 
 def _start_as_it_is(outage: Outage) -> str:
-    # Sentinel cannot know of a lost disk, nor of a CONFIG SET that was never saved.
-    condition = (
-        "but first check that it still has its append-only file, and appendonly yes in its configuration file"
-        if outage.has_aof
-        else "but only if it has an append-only file like its replicas (otherwise see docs/runbooks/master-down.md)"
+    # Sentinel cannot know of a lost disk, nor of a CONFIG SET that was never saved. The check comes first, because an
+    # operator in a hurry acts on the first instruction.
+    master = outage.master.address
+    return (
+        f"CHECK FIRST that {master} has its append-only file, and appendonly yes in redis.conf (CONFIG SET is not"
+        " enough). Otherwise starting it can lose data: see docs/runbooks/master-down.md."
+        f" If it has both, start {master} as it is"
     )
-    return f"Start {outage.master.address} as it is, {condition}"
 
 
 def _can_start_as_it_is(snapshot: Snapshot, outage: Outage) -> bool:

@@ -124,8 +124,8 @@ def why_restart_lost_writes(snapshot: Snapshot, master: NodeView) -> str:
     if age_s is None or has_its_writes or not is_copied:
         return ""
     return (
-        f"{master.address} restarted {age_s} s ago, and a replica has copied it: the master lacks any write that it "
-        "had not saved"
+        f"{master.address} restarted {age_s} s ago, and a replica has resynced from it: the master lacks any write"
+        " that it had not saved"
     )
 
 

@@ -36,7 +36,7 @@ KINDS = (
     "broken trial",
 )
 COST = re.compile(
-    r"\S+ (has no replica to fail over to|refuses writes)|Sentinel can promote no replica|No replica is free"
+    r"\S+ (has no replica to fail over to|refuses writes)|Sentinel can promote no replica|No replica can be promoted"
 )
 MOST_COMMANDS = 3
 SHORTEST_OUTAGE_S = 1.0

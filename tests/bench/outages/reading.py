@@ -54,7 +54,7 @@ def orders_in(text: str) -> Orders:
     start_with, repairs_network = _start_with(before), bool(re.search(r"([Rr]epair|Fix) the network", before))
     if (start_with is not None or repairs_network) and pasting.command and gives_consent(pasting.command[1]):
         pasting = Orders()
-    needs_no_role = bool(re.search("append-only file needs no replicaof|appendonly yes, omit replicaof", before))
+    needs_no_role = bool(re.search("needs no replicaof|omit replicaof", before))
     return pasting._replace(
         start_with=start_with, repairs_network=repairs_network, append_only_needs_no_role=needs_no_role
     )

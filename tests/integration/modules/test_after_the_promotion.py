@@ -256,7 +256,9 @@ def test_failover_stuck_on_dead_new_master_is_reported_with_working_recover_comm
         later = ask(deployment)
         for result in (joined, later):
             assert result["msg"].startswith(f"No node takes writes: the new master {new.address} is down"), result
-            assert result["remedy"].startswith("Waiting does not help, and do not start it yet")
+            assert result["remedy"].startswith(
+                "Waiting does not help. If the new master is stopped, do not start it yet"
+            )
         module, options = first_printed_command(later["remedy"])
         assert (module, first_printed_command(joined["remedy"])[0]) == ("recover", "recover")
         recovered = run_module(module, **options)

@@ -76,7 +76,7 @@ def look(answer, drops_links):
 
 @pytest.mark.parametrize(
     ("answer", "cause"),
-    [(None, "it may only be stalled or cut off"), ("icmp-port-unreachable", "a firewall rejects connections")],
+    [(None, "it may only be stalled or cut off"), ("icmp-port-unreachable", "its host seems firewalled")],
     ids=["name does not resolve", "port unreachable"],
 )
 @pytest.mark.ci
@@ -86,7 +86,7 @@ def test_recover_refuses_to_replace_partitioned_master_without_quorum(answer, ca
     for text in (row["state"]["remedy"], refused["msg"]):
         assert (cause in text, "Repair the network" in text) == (True, True), text
     assert (
-        "To give up writes only on" in refused["remedy"],
+        "giving up writes that only" in refused["remedy"],
         "target" in printed_recover_options(refused["remedy"])[0],
     ) == (True, True)
     assert not (answer and any(it in str(row["findings"]) for it in ("is down, and", "still counts", "still list it")))

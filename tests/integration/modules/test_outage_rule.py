@@ -78,8 +78,10 @@ def test_status_and_recover_advise_restarting_dead_master_with_unreplicated_writ
         refusals = [recover(deployment, check_mode=True), recover(deployment, timeout=5, min_sentinels=2)]
         assert [(it["error"], it["changed"]) for it in refusals] == [("loss_not_accepted", False)] * 2, refusals
         for text in (advice, *(it["msg"] for it in refusals)):
-            assert re.search(rf"may lack its last \d+ s of writes\. Start {a.address} as it is", text), text
-        assert f"To give up writes only on {a.address}" in refusals[1]["remedy"]
+            assert re.search(rf"may lack its last \d+ s of writes\. CHECK FIRST .* start {a.address} as it is", text), (
+                text
+            )
+        assert f"giving up writes that only {a.address}" in refusals[1]["remedy"]
         assert (len(message_words_without_commands(refusals[1])) <= 70, info(b)["role"]) == (True, "slave")
         start_as_advised(a, advice)
         assert run_printed_recover(advice)["outcome"] == "unchanged"
@@ -121,11 +123,11 @@ def test_recover_refuses_stale_replica_and_warns_that_sentinel_will_promote_it()
         a, _b, _c = deployment.nodes()
         _replicated, keys = kill_master_after_its_links(deployment)
         wait_until_sentinels_cannot_reach_master(deployment)
-        assert "Sentinel is going to promote one" in master_status(deployment)["state"]["remedy"]
+        assert "Sentinel may promote one" in master_status(deployment)["state"]["remedy"]
         refused = recover(deployment, timeout=5)
         assert (refused["error"], refused["changed"]) == ("loss_not_accepted", False), refused
-        assert "Hurry, Sentinel is going to promote" in refused["msg"]
-        (said, *_later) = (line for line in refused["progress"] if "going to promote old data" in line)
+        assert "Hurry, Sentinel may promote" in refused["msg"]
+        (said, *_later) = (line for line in refused["progress"] if "may promote a stale replica" in line)
         with RunningModule("recover", **module_arguments(deployment)) as running:
             wait_until_module_polls(deployment, running)
             start_as_advised(a, said)

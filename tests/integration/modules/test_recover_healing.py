@@ -300,7 +300,7 @@ def test_nodes_option_finds_node_held_against_resync_after_sentinel_reset() -> N
         a, b, _c = deployment.nodes()
         make_split_brain(deployment)
         kept = recover(deployment, target=a.address, keep_diverged=True)
-        assert any("its address in nodes" in note for note in kept["notes"]), kept
+        assert any("address in the option nodes" in note for note in kept["notes"]), kept
         broken_deployments.reset_sentinels(deployment, a.host, a.port)
         found = recover(deployment, nodes=[b.address])
         assert found["held"] == [b.address], found

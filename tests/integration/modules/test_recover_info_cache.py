@@ -53,7 +53,7 @@ def test_recover_refuses_replicas_below_cached_offset(spec: str) -> None:
         advice, refused = master_status(deployment)["state"]["remedy"], recover(deployment, timeout=5)
         assert (refused["error"], refused["changed"]) == ("loss_not_accepted", False), refused
         for text in (advice, refused["msg"]):
-            assert re.search(rf"{BEHIND} the master\. Start {a.address} as it is, but first", text), text
+            assert re.search(rf"{BEHIND} the master\. CHECK FIRST .* start {a.address} as it is", text), text
         a.start()
         assert_fully_recovered(deployment, a, keys)
 
@@ -71,7 +71,7 @@ def test_status_advises_starting_master_before_sentinel_promotes_lagging_replica
     with deployment_with_default_timers(node_config=APPEND_ONLY, **PATIENT) as deployment:
         a, keys = deployment.nodes()[0], kill_master_of_lagging_replicas(deployment)
         advice = master_status(deployment)["state"]["remedy"]
-        assert "it had an append-only file: with appendonly yes, omit replicaof" in advice
+        assert "only if redis.conf has appendonly yes and the append-only file exists, omit replicaof" in advice
         edit_config_file(a, add=[line for line in orders_in(advice).start_with if not line.startswith("replicaof")])
         a.start()
         result = run_printed_recover(advice)
@@ -95,7 +95,7 @@ def test_advice_rests_on_append_only_file_of_master_not_of_replicas(has_aof: boo
         advice = master_status(deployment)["state"]["remedy"]
         assert orders_in(advice).start_with == (() if has_aof else None), advice
         planned = recover(deployment, _plan_only=True)
-        assert (planned["held"], "No node is held" in planned["msg"]) == ([], True), planned
+        assert (planned["held"], "No node is protected from a resync" in planned["msg"]) == ([], True), planned
         assert (f"keep {a.address} stopped" in planned["msg"]) != has_aof
         if has_aof:
             a.start()
@@ -116,7 +116,7 @@ def test_master_that_died_rewriting_its_file_is_started_without_loss(is_first: b
         a.kill()
         wait_until_sentinels_cannot_reach_master(deployment)
         advice = master_status(deployment)["state"]["remedy"]
-        assert "It was rewriting its append-only file" in advice
+        assert "was last seen rewriting its append-only file" in advice
         edit_config_file(a, add=[*APPEND_ONLY, *orders_in(advice).start_with])
         a.start()
         assert keys_of(a) == (set() if is_first else keys)
@@ -154,7 +154,7 @@ def shut_down_slowly_and_recover() -> None:
         advice = master_status(deployment, connect_timeout=1)["state"]["remedy"]
         result = recover(deployment, connect_timeout=1, min_sentinels=2, timeout=30)
         assert result["outcome"] == "switched", result
-        assert not re.search(r"\d s (of writes|earlier)|behind", advice + result["msg"]), (advice, result)
+        assert not re.search(r"\d s (of writes|before the)|behind", advice + result["msg"]), (advice, result)
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 

@@ -52,7 +52,7 @@ def test_recover_without_quorum_replaces_frozen_master_only_after_confirmation()
         refused = recover(deployment, connect_timeout=2)
         assert (refused["error"], refused["changed"], refused["held"]) == ("master_heard", False, []), refused
         assert "cannot elect a leader" in refused["msg"]
-        assert f"To give up writes only on {a.address}" in refused["remedy"]
+        assert f"giving up writes that only {a.address}" in refused["remedy"]
         assert [info(it)["master_port"] for it in (b, c)] == [a.port, a.port]
 
         result = run_printed_recover(refused["remedy"])

@@ -90,7 +90,7 @@ def test_recover_during_master_reboot_refuses_and_leaves_replicas_free_to_resync
         refused = recover(deployment)
         assert (refused["outcome"], refused["held"]) == ("refused", []), refused
         assert refused["remedy"].startswith(f"First start {a.address}")
-        assert f"To give up writes only on {a.address}, and go on with {c.address}: ansible" in refused["remedy"]
+        assert f"To promote {c.address}, giving up writes that only {a.address} has: ansible" in refused["remedy"]
         assert any(note.startswith(f"Start {a.address} with") for note in refused["notes"])
         a.start()
         assert_fully_recovered(deployment, a, keys)

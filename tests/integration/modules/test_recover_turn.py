@@ -80,7 +80,7 @@ def test_status_does_not_report_replica_as_stale_because_one_sentinel_times_out(
         a.kill()
         deployment.wait_for(lambda: info(b).get("master_link_down_since_seconds", 0) >= 4, 30, "silence")
         status = run_module("status_info", **module_arguments(deployment, connect_timeout=6))["masters"][NAME]
-        assert "Sentinel replaces it after" in status["state"]["remedy"], status
+        assert "Sentinel should replace the master after" in status["state"]["remedy"], status
 
 
 @exhaustive
@@ -115,7 +115,7 @@ def test_recover_lets_sentinel_fail_over_dead_master_first(spec: str) -> None:
         # If the Sentinels split their votes, the run goes on by itself.
         was_elected = any("+promoted-slave" in sentinel.log_text() for sentinel in deployment.sentinels)
         assert (result["outcome"], result["held"]) == ("unchanged" if was_elected else "switched", []), result
-        assert result["msg"].startswith(f"Sentinel has replaced {a.address}") is was_elected
+        assert result["msg"].startswith(f"The master has changed from {a.address}") is was_elected
         assert_fully_recovered(deployment, deployment.master(), keys)
 
 

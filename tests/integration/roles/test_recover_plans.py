@@ -284,4 +284,6 @@ def test_workflow_plan_says_to_keep_dead_master_stopped_when_nothing_is_held(wor
         wait_until_sentinels_cannot_reach_master(deployment)
         (planned,) = Workflow("Sentinel recovery", workspace, {}, **asked(deployment)).run("plan")
         assert (result_of(planned)["outcome"], is_held(b), is_held(c)) == ("planned", False, False)
-        assert f"No node is held, so keep {a.address} stopped" in " ".join(planned.stdout.split()), planned.stdout
+        assert f"No node is protected from a resync, so keep {a.address} stopped" in " ".join(planned.stdout.split()), (
+            planned.stdout
+        )

@@ -15,11 +15,11 @@ sees_down: '[ "$(for all in MASTER REPLICAS SENTINELS; do redis-cli -p 26379 SEN
 # Remedies that the check names in several of the states.
 remedies:
   unreachable: >-
-    Start it, or make it reachable; behind NAT or a container network set address_map. Nothing refuses the connection, so look for a firewall or a
+    Start it, or make it reachable; behind NAT or a container network set address_map. The connection timed out or found no route, so look for a firewall or a
     host that is off.
   master_unreachable: >-
-    Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved,
-    and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not,
+    Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would resync from it,
+    and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If it does not,
     docs/runbooks/master-down.md says
     what to do.
   sentinels_missing: >-

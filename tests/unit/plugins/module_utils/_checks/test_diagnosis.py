@@ -76,7 +76,7 @@ SICK: dict[str, tuple[Snapshot, str]] = {
         f"run at once: {RECOVER}",
     ),
     "power cut": (SITUATIONS["power cut"][0], RECOVER),
-    "an empty second master": (snapshot_with(master_node(S)), "so nothing is lost."),
+    "an empty second master": (snapshot_with(master_node(S)), "any that it takes until then are lost."),
     "all follow a dead node": (
         snapshot(
             views(replicas=()),

@@ -113,7 +113,7 @@ CASES = [
     ineligible(
         "synchronizing",
         "it is in a full synchronization: 0 bytes received",
-        "Wait. If it keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
+        "Wait. If the resync keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
         **own_reply(link={"sync_in_progress": True, "link_up": False}),
     ),
     ineligible(
@@ -154,7 +154,7 @@ CASES = [
     ineligible(
         "a master itself",
         "it is a second master",
-        "Wait: Sentinel demotes 10.0.0.2:6379 within about 20 s. It has no writes of its own, so nothing is lost.",
+        "Wait: Sentinel demotes 10.0.0.2:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
         **own_reply(link={"role": "master", "master": None}),
     ),
     reserved(

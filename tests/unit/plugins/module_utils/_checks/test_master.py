@@ -53,8 +53,8 @@ CASES = [
         before(nodes=nodes(unreachable(OM))),
         "critical",
         ("node 10.0.0.1:6379: Connection refused",),
-        "Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would copy what it had saved, "
-        "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
+        "Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would resync from it, "
+        "and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If it does not, "
         "docs/runbooks/master-down.md says "
         "what to do.",
     ),
@@ -71,7 +71,7 @@ CASES = [
         before(nodes=nodes(master_node(S))),
         "critical",
         ("10.0.0.3:6379 is a second master",),
-        "Wait: Sentinel demotes 10.0.0.3:6379 within about 20 s. It has no writes of its own, so nothing is lost.",
+        "Wait: Sentinel demotes 10.0.0.3:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
     ),
     Case(
         "the old master came back, and wrote nothing",
@@ -79,7 +79,7 @@ CASES = [
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 900}))),
         "critical",
         ("10.0.0.3:6379 is a second master",),
-        "Wait: Sentinel demotes 10.0.0.3:6379 within about 20 s. It has no writes of its own, so nothing is lost.",
+        "Wait: Sentinel demotes 10.0.0.3:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
     ),
     Case(
         "the old master was cut off, and wrote",

@@ -41,7 +41,7 @@ CASES = [
         context=after(nodes=nodes_after(master_node(OM))),
         status="critical",
         details=("10.0.0.1:6379 is a second master",),
-        remedy="Wait: Sentinel demotes 10.0.0.1:6379 within about 20 s. It has no writes of its own, so nothing is lost.",
+        remedy="Wait: Sentinel demotes 10.0.0.1:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
     ),
     case_after(
         id="chained",
@@ -84,7 +84,7 @@ CASES = [
         ),
         status="critical",
         details=("10.0.0.3:6379 is in a full synchronization: 4,711 bytes left",),
-        remedy="Wait. If it keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
+        remedy="Wait. If the resync keeps restarting, raise client-output-buffer-limit for replicas and repl-backlog-size on the master.",
     ),
     case_after(
         id="loading",

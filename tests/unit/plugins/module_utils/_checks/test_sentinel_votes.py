@@ -53,7 +53,7 @@ def test_check_warns_if_acl_denies_vote_requests_between_sentinels(case: Case) -
 @pytest.mark.parametrize(
     ("down_for_ms", "voter", "said", "module"),
     [
-        (9_000, None, "Sentinel replaces it", "failover"),
+        (9_000, None, "Sentinel should replace the master", "failover"),
         (10_000, None, "failover is overdue", "recover"),
         (0, "peer", "Sentinel cannot replace it: the Sentinels' user peer", "recover"),
     ],
@@ -74,7 +74,7 @@ def test_remedy_leaves_dead_master_to_sentinel_when_all_replicas_are_cordoned() 
     ]
     seen = views(master=replace(SILENT, down_for_ms=9_000))
     remedy = state_result(snapshot(seen, nodes(unreachable(OM), *cordoned)))["remedy"]
-    assert "Sentinel replaces it" in remedy
+    assert "Sentinel should replace the master" in remedy
     assert "redis_ha.sentinel.failover " not in remedy, "it would refuse a cordoned replica"
 
 

@@ -168,8 +168,9 @@ CASES = [
             "Sentinel 10.0.0.1:26379 sees the master 10.0.0.1:6379 as o_down, s_down; Sentinel 10.0.0.2:26379 sees the master 10.0.0.1:6379 as o_down, "
             "s_down; Sentinel 10.0.0.3:26379 sees the master 10.0.0.1:6379 as o_down, s_down",
         ),
-        "If the master runs, fix the network between it and the Sentinels. If it is dead, do not start it yet: the replicas would copy what it had saved, "
-        "and lose every newer write. Sentinel itself moves a dead master, some seconds after down-after-milliseconds. If it does not, "
+        "If the master runs, check that it answers PING, and that the Sentinels can reach it."
+        " If it is dead, do not start it yet: the replicas would resync from it, "
+        "and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If it does not, "
         "docs/runbooks/master-down.md says "
         "what to do.",
     ),

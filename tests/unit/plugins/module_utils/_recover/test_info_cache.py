@@ -115,7 +115,7 @@ def test_recover_refuses_crash_loop_but_waits_out_one_restart(restarts_s, loadin
     model.start(0, True, "append-only", loading_s)
     model.events = [(model.time_s + it, lambda: model.start(0, True, "append-only", loading_s)) for it in restarts_s]
     result = model.recover()
-    assert ("without finishing" in result["msg"], len(printed_commands(result["msg"]))) == (is_loop, is_loop)
+    assert ("times during this run" in result["msg"], len(printed_commands(result["msg"]))) == (is_loop, is_loop)
 
 
 def held_master(loading_s, is_newest=True):

@@ -986,7 +986,7 @@ def test_keep_diverged_keeps_the_best_replica_promotable_and_safe_from_an_empty_
         result = model.recover(keep_diverged=True)
         assert (ending(result), result["endangered"]) == (("refused", "target_needed", is_first), [])
         assert (model.node(1).settings, model.node(2).file[1]) == (BARRED, HELD)
-        assert any(f"{C} is held, but Sentinel may promote it" in note for note in result["notes"])
+        assert any(f"{C} is blocked from replicating, but Sentinel may promote it" in note for note in result["notes"])
     model.start(0, True, "empty")
     model.sleep(1)
     assert model.keys()[2] == {"first", "second"}
@@ -1011,7 +1011,7 @@ def test_keep_diverged_reports_last_replica_as_endangered_instead_of_holding_it(
     restart_as_replica(model, 1)
     result = model.recover(check_mode, keep_diverged=True)
     assert (result["error"], result["held"], result["endangered"]) == ("loss_not_accepted", [], [B])
-    assert "This holds them" not in result["msg"]
+    assert "To protect these nodes" not in result["msg"]
 
 
 @pytest.mark.parametrize("mishap", ["dead master", "two masters"])

@@ -34,8 +34,8 @@ SURVIVOR = node(B, A, **UNRELATED)
 RESTARTED = node(B, A, **UNRELATED, **JUST_STARTED)
 ONLY_HERE, ONLY_THERE, DIFFERENT, SAME = [{"only_here": 1}], [{"only_there": 1}], [{"different": 1}], [{"same": 5}]
 
-RESYNC, AOF, RETURNED = "is resynchronizing", "from its append-only file", "has returned after a failover"
-NO_SIGN, NEEDED = "nothing shows that it has other writes", "needs it as a replica"
+RESYNC, AOF, RETURNED = "is resynchronizing", "has an append-only file", "have returned after a failover"
+NO_SIGN, NEEDED = "nothing shows that it has writes which", "needs it as a replica"
 IN_STEP = node(C, A, **LINKED)
 SET_ASIDE = node(C, A, config=KEPT | {"replica-priority": "0"}, master_replid="third")
 NEW_MASTER, OLD_MASTER = node(A, commands=["slaveof"], **PROMOTED), node(B, offset=200)

@@ -107,7 +107,7 @@ def test_dry_run_refuses_stale_replica_or_possibly_live_master_without_waiting(d
 
 
 def test_result_reports_seconds_of_writes_that_stale_target_may_lack():
-    assert "lost its link up to 59 s earlier" in without_successor(60).recover(nodes=NODES, target=B)["lossless_reason"]
+    assert "lost its link up to 59 s before" in without_successor(60).recover(nodes=NODES, target=B)["lossless_reason"]
 
 
 def test_wait_progress_shows_remaining_time_at_growing_intervals():
@@ -144,7 +144,7 @@ def test_result_reports_failover_completed_by_sentinel_during_wait(options):
     after(model, 8, fail_over)
     result = model.recover(**options)
     assert (result["outcome"], result["held"], model.node(1).settings) == ("unchanged", [], USUAL)
-    assert result["msg"].startswith(f"Sentinel has replaced {A} by {C}")
+    assert result["msg"].startswith(f"The master has changed from {A} to {C}")
     assert f"target={B}" in "".join(result["progress"])
 
 

@@ -332,7 +332,7 @@ ADVICE = {
     "cut off, and a malformed cache": (remembering(CUT_OFF, malformed="garbled"), "may lack its last 10 s"),
     "a guess at repl-timeout": (TIMED_OUT, "if it timed out, 45 s of writes may be missing"),
     "last seen loading": (DIED_LOADING, f"whether {R} has all its writes. If you can fix what"),
-    "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"Start {OM} as it is, but first"),
+    "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"start {OM} as it is"),
     "it was rewriting the file": (
         remembering(outage(replicas=[replica(info=APPEND_ONLY)]), cached(has_aof=False, is_rewriting_aof=True)),
         f"either way: Start {OM} with {SAFELY}. Sentinel",
@@ -343,7 +343,7 @@ ADVICE = {
     ),
     "append-only": (
         outage(replicas=[replica(closed_s=80, info=APPEND_ONLY)]),
-        f"last 60 s of writes. Start {OM} as it is",
+        f"last 60 s of writes. CHECK FIRST that {OM}",
     ),
     "snapshots": (outage(replicas=[replica(closed_s=80)]), f"Start {OM} with {SAFELY}. Then run:"),
     "one replica without the file": (
@@ -352,7 +352,8 @@ ADVICE = {
     ),
     "Sentinel may be faster": (
         outage(replicas=[replica(closed_s=30, info=APPEND_ONLY)], quorum=2),
-        f"promote one. Start {OM} with {SAFELY} (a master with an append-only file needs no replicaof). Then run this at once",
+        f"promote one. Start {OM} with {SAFELY} (only if redis.conf has appendonly yes and the append-only file"
+        " exists, omit replicaof). Then run this at once",
     ),
     "Sentinel has only just lost sight of the replica": (
         outage(
@@ -366,7 +367,7 @@ ADVICE = {
         outage(
             replicas=[replica(closed_s=80, info=APPEND_ONLY)], quorum=2, rows=(replica_entry(R, link_down_ms=80_000),)
         ),
-        f"Start {OM} as it is",
+        f"start {OM} as it is",
     ),
     "another node is a master": (
         outage(replicas=[master_node(R, info={"sync_full": "1", **APPEND_ONLY})]),
@@ -379,24 +380,27 @@ ADVICE = {
             rows=(replica_entry(R, link_down_ms=80_000),),
             second=ELECTING,
         ),
-        f"Start {OM} as it is",
+        f"start {OM} as it is",
     ),
     "it may still run": (
         outage(TIMEOUT, [replica(closed_s=80)]),
         "If it still runs, repair the network. Otherwise: Start",
     ),
     "every node is dead": (STEPS["every replica is dead"][0], f"Start {OM}, {R} safely"),
-    "a firewall": (outage(hello_s=0.6), f"still hear Sentinel {L0}. Sentinel cannot replace it"),
+    "a firewall": (
+        outage(hello_s=0.6),
+        f"Sentinel {L0} there refuses connections, but is running). Sentinel cannot replace it",
+    ),
     "no quorum": (outage(), "Do not start it yet"),
     "only the closed port shows that it is gone": (outage(), "elect a leader. Rule out a firewall"),
     "Sentinel is overdue": (outage(quorum=2, entry={"down_for_ms": 10_000}), "(ACL LOG). To promote"),
     "no quorum, append-only": (
         outage(replicas=[replica(info=APPEND_ONLY)]),
-        f"unreplicated writes: Start {OM} as it is",
+        f"unreplicated writes. CHECK FIRST that {OM}",
     ),
     "Sentinel prefers the stale one": (
         outage(replicas=[replica(closed_s=30, link={"priority": 1}), replica(S)], quorum=2),
-        f"Its choice is not the best: {R} has lost contact",
+        f"It may promote a stale replica: {R} has lost contact",
     ),
     "promoted by hand, the master may run": (outage(TIMEOUT, [master_node(R, link=PROMOTED)]), "Repair the network"),
 }
@@ -408,6 +412,15 @@ def test_status_remedy_fits_outage_and_never_suggests_lossy_options(name):
     remedy = state_result(seen)["remedy"]
     assert words in remedy
     assert not [option for option in ("strategy=plain", "target=", "accept_loss") if option in remedy]
+
+
+@pytest.mark.parametrize("quorum", [2, 3])
+@pytest.mark.parametrize("behind_bytes", [0, 7])
+def test_advice_checks_appendonly_before_allowing_start_as_master(quorum, behind_bytes):
+    remedy = state_result(remembering(outage(quorum=quorum), cached(behind_bytes, has_aof=True)))["remedy"]
+    risky_step = "omit replicaof" if behind_bytes and quorum == 2 else f"start {OM} as it is"
+    before = remedy[: remedy.index(risky_step)]
+    assert [it for it in ("appendonly yes", "redis.conf", "append-only file") if it not in before] == []
 
 
 def test_an_ordinary_failover_needs_no_advice():
