@@ -143,8 +143,8 @@
       register: refused
       failed_when: >-
         refused.outcome | default('') != 'refused' or refused.changed or refused.error != 'masterauth_missing' or
-        refused.msg != nodes[0] ~ ' requires a password, and ' ~ second ~ ' has no masterauth: once demoted, ' ~ second ~ ' could not follow. ' ~
-        'CONFIG SET masterauth (and masteruser) ' ~ everywhere
+        refused.msg != nodes[0] ~ ' requires a password, and ' ~ second ~ ' has no masterauth: once demoted, ' ~ second ~
+        ' could not log in to the new master. CONFIG SET masterauth (and masteruser) ' ~ everywhere
       vars: &local
         ansible_connection: local
         ansible_python_interpreter: "{{ ansible_playbook_python }}"

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 HOST_TOO_SLOW = re.compile(
-    "it was left to Sentinel: (this host did not promote within|each poll of all Sentinels took longer|.* did not (report its epoch|accept the announcement))"
+    "the promotion was left to Sentinel: (this host was not ready|each poll of all|.* (not report its epoch|(not confirm|accepted) the announcement))"
 )
 """Matches what a result says if this machine was too slow for the module to promote in time. The scenario ``failover`` has the same words."""
 

@@ -7,7 +7,7 @@ all:
     scenario_number: 1
     # The reason that a result gives if this machine was too slow for the module to promote in time. Then Sentinel promotes, in its own time.
     host_too_slow: >-
-      ^it was left to Sentinel: (this host did not promote within|each poll of all Sentinels took longer|.* did not (report its epoch|accept the announcement))
+      ^the promotion was left to Sentinel: (this host was not ready|each poll of all|.* (not report its epoch|(not confirm|accepted) the announcement))
     # How long writes may have stood still, in seconds. `load_moves` has the results of the moves in question.
     longest_gap_s: "{{ 0.5 if load_moves | map(attribute='promotion') | unique == ['program'] else 4 }}"
     read_the_state: |

@@ -41,7 +41,7 @@
   vars:
     # On a busy host the leading Sentinel may have promoted another replica, too. The run makes that one a replica again, and says so.
     unproven: "{{ load_moves | rejectattr('lossless') }}"
-    announced: "{{ load_moves | map(attribute='notes') | flatten | select('search', 'may resynchronize in full') }}"
+    announced: "{{ load_moves | map(attribute='notes') | flatten | select('search', 'demoted it, and may need a full resync|full resync: its offset grew') }}"
     # If Sentinel makes it a replica, the result has no such note. Its history is thrown away, on the node that had followed it, too.
-    with_two_histories: "{{ unproven | selectattr('lossless_reason', 'search', 'was made a master too') }}"
+    with_two_histories: "{{ unproven | selectattr('lossless_reason', 'search', 'was a master too') }}"
   when: load_moves is defined

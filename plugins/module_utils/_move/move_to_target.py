@@ -60,7 +60,9 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
     """Run a second switchover to the requested node, and merge its result with ``ended``, the result of the first."""
     here, request = run.record.new_master, run.request
     run.timeline.add(
-        EntryKind.GOES_ON, here, f"{here} became the master, but another node was asked for: it is moved again"
+        EntryKind.GOES_ON,
+        here,
+        f"the master is now {here}, not the requested node, so it is moved again",
     )
     further = replace(
         run,
@@ -141,6 +143,10 @@ def _refusal(run: Run) -> FailoverError | None:
     except RefusedError as refused:
         return refused
     if plan.action != Action.MOVE:
-        return failure("master_changed", f"{snapshot.master_address} is not to be moved ({plan.action})")
+        return failure(
+            "master_changed",
+            f"the deployment has changed since the first switchover: Sentinel reports {snapshot.master_address} as the"
+            f" master, and a new plan has the action '{plan.action}'",
+        )
     run.shared = replace(run.shared, snapshot=snapshot)
     return None

@@ -339,7 +339,7 @@ class Record:
 
     def not_disconnected(self, address: Address, why: str) -> None:
         """Record as unfinished work that the clients of a demoted master could not be disconnected."""
-        text = f"the connections of {address} could not be closed, its configuration not rewritten: {why}"
+        text = f"the connections of {address} could not be closed, and its new role may not be saved: {why}"
         self._leave_until_done("disconnect", address, text)
 
     def _leave_until_done(self, task: str, address: Address, text: str) -> None:
@@ -385,4 +385,7 @@ class Record:
 
 def why_two_masters(other: Address) -> str:
     """Return the message that writes may be lost because the replica ``other`` also acted as a master."""
-    return f"{other} was made a master too: writes that it took before it became a replica again may be lost"
+    return (
+        f"{other} was a master too, or a Sentinel tried to make it one: any writes that it accepted in that role may"
+        " be lost"
+    )

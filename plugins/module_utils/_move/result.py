@@ -15,7 +15,7 @@ from typing import Any
 from .._model.command_line import Remedy
 from .._model.errors import FailoverError
 from .._model.former_keys import agree_ms, with_former_steps, with_what
-from .._model.notes import PAUSED_TWICE, UNWRITABLE_REMEDY
+from .._model.notes import IF_LOADMODULE, PAUSED_TWICE, UNWRITABLE_REMEDY
 from .._model.outcome import Outcome
 from .._model.text_enum import text_or_none
 from .._plan.plan import Action
@@ -110,7 +110,7 @@ def _with_causes(record: Record, error: FailoverError) -> FailoverError:
         only_files = is_general and not record.unsettled
         remedy = UNWRITABLE_REMEDY if only_files else Remedy(remedy, UNWRITABLE_REMEDY)
     elif record.unsaved:
-        remedy = Remedy(remedy, f"Send CONFIG REWRITE to {', '.join(map(str, record.unsaved))}.")
+        remedy = Remedy(remedy, f"Send CONFIG REWRITE to {', '.join(map(str, record.unsaved))}. {IF_LOADMODULE}.")
     # With any other error, the node that refused writes may not be the master any more.
     if outage := record.stuck or (record.refusal if error.code in NAME_WHAT_IS_LEFT else None):
         seen["outage"] = outage.message
@@ -143,7 +143,7 @@ def result_of_both_moves(first: Mapping[str, Any], second: Mapping[str, Any]) ->
     both["write_gap_ms"], pause_notes = _gap_of_both(first, second)
     notes = [*first["notes"], *second["notes"], *pause_notes]
     if second["outcome"] in (Outcome.REFUSED, Outcome.ABORTED):
-        notes.append(f"the second move was not made: {_why_not(second)}")
+        notes.append(f"the second switchover, to the requested node, was not made: {_why_not(second)}")
         # A rollback can lose what the replica took while it was a master.
         loss = _proof_of_both(first, second) if second["lossless"] is False else {}
         return {**first, **both, **loss, "notes": list(dict.fromkeys(notes))}

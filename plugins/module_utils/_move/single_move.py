@@ -136,7 +136,7 @@ def _why_misplaced(run: Run) -> str:
     if request.target is None and run.same_now(request.expected_master, master):
         # An interrupted run, or somebody else, was about to make this node the master, and the caller wants the master
         # moved away from it.
-        return ", which it should have left"
+        return ", although expected_master asked for a switchover away from that node"
     return ""
 
 
@@ -153,7 +153,10 @@ def _end(run: Run, may_fail_back: bool = True) -> list[dict[str, Any]]:
     record, ended_at = run.record, run.timeline.utc_at(run.clock.now_s())
     record.end(ended_at, failback_of(run, record.new_master) if record.moved and may_fail_back else None)
     if record.failback and record.can_rewrite_no_file:
-        run.note("the failback has rewrite_config=false; remove that if you change the files or make them writable")
+        run.note(
+            "the failback command has rewrite_config=false, because no node could rewrite its configuration file;"
+            " remove that option if you edit the files or make them writable"
+        )
     return run.timeline.as_result()
 
 

@@ -230,7 +230,7 @@ class Stranded:
         commands = sorted(name for name, at_s in self._accepted_at_s.items() if self._polled_at_s < at_s + QUIET_S)
         who = clients_in_words(self._last)
         if not commands:
-            return f"{self.address} still refused writes after {took_s:.1f} s, of {who}: {advice}"
+            return f"{self.address} still refused writes after {took_s:.1f} s, sent on {who}: {advice}"
         # These clients get no error, so nobody else will tell the operator.
         return warning(
             f"clients still sent {joined(commands)} to {self.address} after {took_s:.1f} s ({who}), which a replica"

@@ -178,7 +178,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
     )
     unwanted = _unwanted_hidden(move)
     if unwanted and move.promoter.by == PromotedBy.SENTINEL:
-        text = f"is not shown by Sentinel, which might promote it instead of {target.address}"
+        text = f"is not listed by any Sentinel, but Sentinel might promote it instead of {target.address}"
         raise refuse([hidden_check(unwanted, text)])
     return move
 
@@ -188,8 +188,8 @@ def _risks_to_data(snapshot: Snapshot, old_master: Address, target: Comparison) 
     replica, master = snapshot.node(target.address), snapshot.node(old_master)
     if replica and master and runs_older_version(snapshot, target.address, old_master):
         yield warning(
-            f"{target.address} may lack writes: it runs {replica.program},"
-            f" and skips what it does not know of {master.program}"
+            f"{target.address} may lack writes: it runs {replica.program}, and skips any command that it does not know"
+            f" from its master, which runs {master.program}"
         )
     if replica and (unsure := [it.address for it in own_nodes(snapshot) if can_copy(it, replica) is None]):
         yield warning(unknown_format(replica.program, joined(unsure)))
@@ -226,8 +226,9 @@ def _aof_note(snapshot: Snapshot, target: Address, passed_over: Address) -> str:
 
 def _aof_warning(replica: Address) -> str:
     return warning(
-        f"{replica} is still writing its append-only file. If that is its first since a full resync, and it crashes as"
-        " the master before it has finished, it restarts with old data, and its replicas copy that.",
+        f"{replica} is still writing its append-only file. If this is the first such file since a full resync, a crash"
+        " before the file is complete would restart the new master with old data, and its replicas would resync from"
+        " it.",
         "To avoid this risk, switch over when its INFO shows aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0.",
     )
 
@@ -315,13 +316,14 @@ def _choose(
             [
                 refusal(
                     "avoid_leaves_nobody",
-                    f"every replica of {snapshot.master_name} is on a host to avoid ({', '.join(request.avoid)})",
+                    f"every replica of {snapshot.master_name} that Sentinel lists is on a host to avoid"
+                    f" ({', '.join(request.avoid)})",
                     _avoid_remedy(snapshot, request, eligibility),
                 )
             ]
         )
     if not allowed:
-        raise refuse([hidden_check(eligibility, "is not listed by any Sentinel, so Sentinel cannot promote it")])
+        raise refuse([hidden_check(eligibility, "is not listed by any Sentinel, so this run cannot choose it")])
     suited, notes = best_suited(snapshot, request, allowed, compared)
     if not suited:
         raise refuse(_why_no_replica_is_eligible(snapshot, request, allowed, compared))
@@ -367,8 +369,8 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
             [
                 refusal(
                     "target_unknown",
-                    f"{target} is not a replica of {snapshot.master_name};"
-                    f" its replicas are {', '.join(sorted(str(it.address) for it in eligibility))}",
+                    f"{target} is not a known replica of {snapshot.master_name}; its replicas are"
+                    f" {', '.join(sorted(str(it.address) for it in eligibility))}",
                     "Name a replica as Sentinel shows it (topology_info lists them).",
                 )
             ]
@@ -384,7 +386,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
             ]
         )
     if named.hidden:
-        raise refuse([hidden_check([named], "is not listed by any Sentinel, so Sentinel cannot promote it")])
+        raise refuse([hidden_check([named], "is not listed by any Sentinel, so this run cannot choose it")])
     if not named.eligible:
         raise refuse(
             [

@@ -25,11 +25,13 @@ MAX_GROUPS = 50
 """The maximum number of rows in the table of clients. One more row sums up the rest."""
 LONGEST_NAME = 80
 OTHER_HOSTS = "other hosts"
-_UNKNOWN_LIBRARY_BEHAVIOR = Library("depends on the library, and some wait for seconds: name it with client_libraries")
+_UNKNOWN_LIBRARY_BEHAVIOR = Library(
+    "depends on the library, and some wait for seconds: name the library in client_libraries"
+)
 _CLIENT_RESENDS_MESSAGE = (
     "usually no error outside transactions: resends after a reconnect delay that adds to the pause"
 )
-_WRITES_REFUSED_MESSAGE = "every write can fail until the move is over, with NOREPLICAS or READONLY"
+_WRITES_REFUSED_MESSAGE = "every write can fail until the switchover is over, with NOREPLICAS or READONLY"
 _HANDSHAKE_COMMANDS = frozenset({"NULL", "auth", "ping", "info", "role", "replconf", "psync", "quit"})
 """Values of ``cmd`` in ``CLIENT LIST`` that do not prove an application's traffic.
 
@@ -119,7 +121,7 @@ def _expected_errors(rows: Sequence[ClientRow], release: Release, fence_refuses:
     if release.workers_left:
         blocked = "too many to close: most blocking reads fail with UNBLOCKED"
     effects = (
-        (sees if in_use else f"idle; if it writes during the move: {library.sees}", others),
+        (sees if in_use else f"idle; if it writes during the switchover: {library.sees}", others),
         (library.stays_if, library.stays_if and others),
         (PROXY_DELAY, has_proxy and others),
         (blocked, any(row.is_blocked for row in rows)),
@@ -159,8 +161,8 @@ def unmatched_entry_warnings(master: NodeView | None, entries: Sequence[str]) ->
         (rule,) = parse_library_rules([entry])
         if not rule.is_default and not any(rule.matches(host, user) for host, user in connected):
             yield warning(
-                f"entry {position} of client_libraries matches no listed connection of the master."
-                " Check its host or user: a client that is taken for another library can apply a write twice"
+                f"entry {position} of client_libraries matches no listed connection of the master. Check its host or"
+                " user: a client whose library is misidentified can apply a write twice"
             )
 
 
@@ -172,28 +174,27 @@ def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Itera
     has_run = master.profile.commands if master is not None and master.profile is not None else frozenset()
     if hosts := _celery_hosts(rows):
         yield (
-            f"Celery workers seem to run on {_truncated_host_list(hosts)}."
-            " A worker can lose a task that it fetches as writes stop:"
-            " pause the consumers during the move (docs/reference/clients.md)"
+            f"Celery workers seem to run on {_truncated_host_list(hosts)}. A worker can lose a task that it fetches as"
+            " writes stop: pause the consumers during the switchover (docs/reference/clients.md)"
         )
     if hosts := _stream_listener_hosts(rows, has_run):
         yield warning(
-            f"if a Spring stream listener runs on {_truncated_host_list(hosts)},"
-            " one refused read ends its subscription for good."
-            " Register it with cancelOnError(e -> false), or restart it after the move (docs/reference/clients.md)"
+            f"if a Spring stream listener runs on {_truncated_host_list(hosts)}, one refused read ends its"
+            " subscription for good. Register it with cancelOnError(e -> false), or restart it after the switchover"
+            " (docs/reference/clients.md)"
         )
     hosts = {row.host for row in rows_of(master) if library_name(row).lower() in ("", "redisson")}
     if hosts and has_run >= _REDISSON_LOCK_COMMANDS:
         yield warning(
-            f"if Redisson runs on {_truncated_host_list(hosts)},"
-            " a lock that is taken or released during the move can stay locked."
-            " Release it as docs/reference/clients.md shows, or pause that work for the move"
+            f"if Redisson runs on {_truncated_host_list(hosts)}, a lock that is taken or released during the"
+            " switchover can stay locked. Release it as docs/reference/clients.md shows, or pause that work for the"
+            " switchover"
         )
     if hosts := _redisson_consumer_hosts(rows):
         yield warning(
-            f"if Redisson runs on {_truncated_host_list(hosts)}, a thread that waits in take() can throw,"
-            " or wait for ever."
-            " Use poll() with a timeout in a loop, or restart the consumers after the move (docs/reference/clients.md)"
+            f"if Redisson runs on {_truncated_host_list(hosts)}, a thread that waits in take() can throw, or wait for"
+            " ever. Use poll() with a timeout in a loop, or restart the consumers after the switchover"
+            " (docs/reference/clients.md)"
         )
 
 

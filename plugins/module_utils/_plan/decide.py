@@ -204,8 +204,8 @@ def _explain_repairs(snapshot: Snapshot, repairs: list[Repair]) -> str:
     """Say why a run only repairs. Our temporary settings prove an interruption, but a chain of replicas does not."""
     if any(repair.settings for repair in repairs):
         return (
-            "an interrupted run left its settings, and may have moved the master already. This run only restores the"
-            " settings"
+            "nodes have the temporary settings of a switchover, so an interrupted run may have moved the master"
+            " already. This run only restores the settings"
         )
     nodes = (snapshot.node(repair.address) for repair in repairs)
     chains = "; ".join(

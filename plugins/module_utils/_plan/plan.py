@@ -187,7 +187,9 @@ class Plan:
         """Describe, for an error message, what Sentinel does if the run stops after demoting the master."""
         if self.self_recovery_ms is None:
             return "the write pause may never end: Sentinel may or may not promote a replica"
-        return f"Sentinel promotes a replica by itself within {self.self_recovery_ms // 1000} s of the demotion"
+        return (
+            f"Sentinel normally promotes a replica by itself within {self.self_recovery_ms // 1000} s of the demotion"
+        )
 
     def as_result(self) -> dict[str, Any]:
         """Return the plan as a dictionary, for the ``plan`` key of the module's result."""

@@ -67,7 +67,8 @@ def choose_promoter(
     scripted = scripted_sentinels(snapshot)
     if scripted and wish != PromotedBy.MODULE:
         reason = (
-            f"Sentinel {scripted[0]} has a client-reconfig-script, which is called as leader only if Sentinel promotes"
+            f"Sentinel {scripted[0]} has a client-reconfig-script, which gets the role argument 'leader' only if"
+            " Sentinel promotes"
         )
         return Promoter(PromotedBy.SENTINEL, reason, by_sentinel)
     closed = ""
@@ -77,7 +78,7 @@ def choose_promoter(
             first = [leader, *(other for other in leaders if other != leader)]
             eligible = tuple(other for other in first if not _closed(snapshot, candidate, other, unsubscribed))
             return Promoter(PromotedBy.MODULE, f"the module can notify Sentinel {leader} and the others", eligible)
-    return Promoter(PromotedBy.SENTINEL, closed or "no Sentinel is eligible to lead", by_sentinel)
+    return Promoter(PromotedBy.SENTINEL, closed or "no Sentinel is eligible to lead the failover", by_sentinel)
 
 
 def scripted_sentinels(snapshot: Snapshot) -> list[Address]:
@@ -91,6 +92,9 @@ def _closed(snapshot: Snapshot, candidate: Address, leader: Address, unsubscribe
     Return an empty string if it could. The announcement is a hello message, which every reachable Sentinel must get.
     """
     if leader in unsubscribed:
-        return f"Sentinel {leader} sends no events, so the epoch of its failover cannot be read"
+        return (
+            f"the module could not subscribe to the events of Sentinel {leader}, so it cannot read the epoch of a"
+            " failover"
+        )
     routes = routes_to(snapshot, candidate, leader)
     return next((route.message for route in routes.values() if isinstance(route, NoRoute)), "")

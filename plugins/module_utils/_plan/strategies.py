@@ -188,15 +188,17 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
             raise refuse([replace(rejected, name="target_not_steerable")], blockers)
         unsuited = ", ".join(map(str, move.harmful_rivals))
         way_out = (
-            f"set replica-priority 0 on what cannot take over: {unsuited}" if must_avoid else "omit target and avoid"
+            f"set replica-priority 0 on the replicas that must not become the master: {unsuited}"
+            if must_avoid
+            else "omit target and avoid"
         )
         named = ", ".join(map(str, not_overridable))
         raise refuse(
             [
                 refusal(
                     "target_not_steerable",
-                    f"Sentinel might choose {named} instead of {move.target.address},"
-                    " and its priority cannot be set from here",
+                    f"Sentinel might choose {named} instead of {move.target.address}, and this host cannot set"
+                    " replica-priority there to prevent that",
                     f"Let this host reach the replicas with a user that may CONFIG SET, or {way_out}.",
                 ),
                 *blockers,
@@ -330,7 +332,7 @@ def _follow_checks(master: NodeView, candidate: NodeView) -> list[Check]:
             refusal(
                 "masterauth_missing",
                 f"{candidate.address} requires a password, and {master.address} has no masterauth: once demoted,"
-                f" {master.address} could not follow",
+                f" {master.address} could not log in to the new master",
                 "CONFIG SET masterauth (and masteruser) on every node, the master too,"
                 f" and {how_to_save(master, candidate)}.",
             )
@@ -375,14 +377,14 @@ def _fence_notes(master: NodeView) -> list[str]:
     commands = ", ".join(master.unpausable_commands)
     if not (master.write_pause and commands):
         return []
-    risk = f"it has run {commands}, with which a pause can crash it"
+    risk = f"it has run {commands}, which can crash some server or module versions during CLIENT PAUSE"
     if not master.may_be_paused:
-        return [f"writes on {master.address} are refused, not paused: {risk}"]
+        return [f"writes on {master.address} are refused, not paused, during the switchover: {risk}"]
     return [
         warning(
             f"writes on {master.address} are paused, although {risk}.",
             "Send no such command during the switchover, or permit the collection's user CONFIG GET and CONFIG SET,"
-            " so that it can refuse writes instead.",
+            " so that the run can stop writes with min-replicas-to-write instead.",
         )
     ]
 
@@ -414,7 +416,7 @@ def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], bl
         promotion_reason="Sentinel promotes in this strategy",
         down_after_ms=move.snapshot.down_after_ms,
         master_reachable=node is not None and node.reachable,
-        notes=tuple(f"not fenced: {check.detail}" for check in blockers),
+        notes=tuple(f"the module cannot stop writes itself: {check.detail}" for check in blockers),
     )
 
 
@@ -426,7 +428,7 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
             [
                 refusal(
                     "strategy_unavailable",
-                    f"no eligible Sentinel supports COORDINATED ({versions}); Valkey 9 does",
+                    f"no eligible Sentinel supports COORDINATED, which needs Valkey 9 (they run {versions})",
                     "Use strategy=fenced.",
                 )
             ]
@@ -452,9 +454,9 @@ def _rejected_login_warnings(blockers: list[Check]) -> list[str]:
 def _plain(move: Move, blockers: list[Check]) -> Plan:
     _require_acceptance(move)
     loss = (
-        "the master is down: what it had not replicated is lost"
+        "the Sentinels see the master down: any write that it had not replicated is lost"
         if is_down(move.snapshot)
-        else "writes that the old master acknowledges meanwhile are lost"
+        else "writes that the old master acknowledges between the promotion and its own demotion are lost"
     )
     plan = _by_sentinel(move, Strategy.PLAIN, list(move.leaders), blockers)
     return replace(plan, write_pause_ms=PLAIN_WRITE_PAUSE_MS, notes=(*plan.notes, loss))
@@ -494,17 +496,18 @@ def _require_acceptance(move: Move) -> None:
             ]
         )
     if is_stalled(snapshot, address):
-        text = f"the master {address} accepts connections, and no Sentinel sees it down"
+        text = f"the master {address} accepts connections but does not answer this host, and no Sentinel sees it down"
         raise refuse([refusal("master_not_down", text, _lossless_remedy(snapshot))])
     if heard_ms < DEAD_AFTER_MS or request.expected_master is None:
         raise refuse(
             [
                 refusal(
                     "master_not_down",
-                    f"the master {address} cannot be queried from here, and no Sentinel majority sees it down;"
-                    f" a Sentinel last reached it {heard_ms} ms ago",
-                    _lossless_remedy(snapshot) + " To move it sooner, give expected_master;"
-                    f" that is accepted once no Sentinel has reached it for {DEAD_AFTER_MS // 1000} s.",
+                    f"the master {address} cannot be queried from here, and not every Sentinel reports it as down by"
+                    f" quorum (o_down); a Sentinel last reached it {heard_ms} ms ago",
+                    _lossless_remedy(snapshot)
+                    + " To fail over sooner, give expected_master: the run then goes ahead once no Sentinel has"
+                    f" reached the master for {DEAD_AFTER_MS // 1000} s.",
                 )
             ]
         )
@@ -527,7 +530,7 @@ def _no_lossless_way(snapshot: Snapshot, blockers: list[Check]) -> RefusedError:
     ``blockers`` are the failed checks that keep the module from stopping writes. If the master is up, the message lists
     only these, because fixing them is all that the user has to do.
     """
-    detail = "no lossless strategy is available, and the master is not down"
+    detail = "no lossless strategy is available, and not every Sentinel reports the master as down by quorum (o_down)"
     last = refusal("no_lossless_way", detail, _lossless_remedy(snapshot))
     return refuse(blockers, consequences=[last]) if _master_answers(snapshot) else refuse([*blockers, last])
 
@@ -544,9 +547,9 @@ def _lossless_remedy(snapshot: Snapshot) -> str:
             " and with SENTINEL FAILOVER alone acknowledged writes would be lost."
         )
     return (
-        f"If the master is up, make it reachable from here. If it is down, wait, and check with topology_info: "
-        f"Sentinel notices that {snapshot.down_after_ms // 1000} s "
-        "after the last answer, and then moves the master by itself within some seconds."
+        "If the master is up, make it reachable from here. If it is down, wait, and check with topology_info:"
+        f" Sentinel notices that {snapshot.down_after_ms // 1000} s after the last answer, and then normally fails"
+        " over by itself within seconds."
     )
 
 

@@ -287,12 +287,13 @@ def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | No
     if unpromoted is not None:
         _require_unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted)
         note = (
-            f"an interrupted run had told a Sentinel of {announced.promoted}, and had not promoted it;"
-            " a repeated switchover resumes from there"
+            f"a Sentinel reports {announced.promoted} as the master, but that node is still a replica, probably after"
+            " an interrupted run; a repeated switchover resumes from there"
         )
     elif _unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted):
         note = (
-            f"an interrupted run had promoted {announced.promoted} and told some Sentinels; this run tells the others"
+            f"{announced.promoted} is the master already, but only some Sentinels report it, perhaps after an"
+            " interrupted run; this run tells the others"
         )
     else:
         raise refuse([expected_mismatch(f"the master is {announced.promoted}", request.expected_master)])
@@ -304,7 +305,7 @@ def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | No
         others=known_replicas(snapshot, (announced.old_master, announced.promoted)),
         leaders=announced.aware,
         promotion=PromotedBy.MODULE,
-        promotion_reason="an interrupted run had begun to tell the Sentinels",
+        promotion_reason="a Sentinel reports the new master already, so no further failover is needed",
         promoted=unpromoted is None,
         epoch=announced.epoch,
         down_after_ms=snapshot.down_after_ms,
@@ -323,8 +324,8 @@ def _require_unfinished_move_matches_request(
     """
     expected = _unfinished_move_matches_request(snapshot, request, old_master, promoted)
     if not expected and not snapshot.same(request.expected_master, promoted):
-        was = f"the master was {old_master}, which an interrupted run has demoted"
-        remedy = f"To finish that move, run again with expected_master={old_master}."
+        was = f"the master was {old_master}, which is now a replica of {promoted}, perhaps after an interrupted run"
+        remedy = f"To finish that switchover, run again with expected_master={old_master}."
         raise refuse([expected_mismatch(was, request.expected_master, remedy)])
 
 
@@ -375,18 +376,22 @@ def plan_to_finish_move(
         return None
     _require_unfinished_move_matches_request(snapshot, request, old_master, promoted)
     shown = next((address for address in known_replicas(snapshot, ()) if snapshot.same(address, promoted)), promoted)
-    who = "a failover under another name" if other_names(snapshot) else "an interrupted run"
+    cause = "a failover under another master name" if other_names(snapshot) else "an interrupted run"
     if node.was_never_followed:
-        who = "somebody"
+        cause = "a restart or a manual REPLICAOF"
     leaders = eligible_leaders(snapshot, shown)
     promoter = find_promoter(snapshot, request, shown, leaders, unsubscribed)
-    notes = [f"{who} had demoted {old_master} to make {shown} the master; a repeated switchover resumes from there"]
+    notes = [
+        f"the Sentinels report {old_master} as the master, but it is a replica of {shown}, perhaps after {cause}; a"
+        " repeated switchover resumes from there"
+    ]
     if candidate.is_master and request.promotion != PromotedBy.SENTINEL:
         # That master takes writes. A failover for the sake of a script could promote a third node, and lose them.
         promoter = choose_promoter(snapshot, shown, [it.address for it in leaders], PromotedBy.MODULE, unsubscribed)
         if promoter.by == PromotedBy.MODULE and scripted_sentinels(snapshot):
             notes.append(
-                f"{shown} is a master already; telling the Sentinels so calls no client-reconfig-script as leader"
+                f"{shown} is a master already; the run only announces it, so no Sentinel calls its"
+                " client-reconfig-script as leader"
             )
     return Plan(
         Action.FINISH,

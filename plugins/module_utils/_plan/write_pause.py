@@ -132,11 +132,12 @@ def with_slow_disk(plan: Plan, saving_ms: int) -> Plan | None:
     )
     pause_ms = plan.write_pause_ms + disk_wait_ms
     note = (
-        f"a Sentinel needed at least {saving_ms} ms to save its file, so its disk is slow or its host is busy:"
-        f" expect a write pause of about {pause_ms} ms"
+        f"a Sentinel took an extra {saving_ms} ms for a command that saves its configuration file, perhaps because its"
+        f" disk is slow or a host is busy: expect a write pause of about {pause_ms} ms"
     )
     if plan.fence == FenceKind.PAUSE and pause_ms > plan.lease_ms:
         note = warning(
-            f"{note}, more than the lease of {plan.lease_ms} ms. Put the configuration files on a faster disk"
+            f"{note}, more than the CLIENT PAUSE timeout of {plan.lease_ms} ms. If the disk is slow, put the"
+            " configuration files on a faster disk"
         )
     return replace(plan, write_pause_ms=pause_ms, disk_wait_ms=disk_wait_ms, notes=(*plan.notes, note))

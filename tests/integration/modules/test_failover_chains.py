@@ -127,7 +127,7 @@ def test_rerun_does_not_report_lossless_after_old_master_did_full_resync(copying
     let_go(replicas)
     result = run_module("failover", **options(copying))
     assert (result["outcome"], result["lossless"]) == ("switched", False), str(result)
-    assert any("it has copied" in note for note in result["notes"]), str(result)
+    assert any("done a full resync from" in note for note in result["notes"]), str(result)
 
 
 @pytest.mark.ci
@@ -183,7 +183,7 @@ def test_new_master_demoted_by_concurrent_failover_is_promoted_again(copying: De
 
     result = run_failover_with_hooks({"follow": lead_each_to_the_other}, options(copying))
     assert (result["outcome"], result["lossless"]) == ("switched", False), str(result)
-    assert "another failover has made" in result["lossless_reason"]
+    assert "perhaps through another failover" in result["lossless_reason"]
     assert copying.master().port == result["new_master"]["port"]
 
 

@@ -91,4 +91,7 @@ def test_full_resync_during_switchover_is_reported_in_notes() -> None:
             other.command("REPLICAOF", target.host, target.port)
 
         result = move(deployment, {"agreed": lose_history}, target=target.address)
-    assert any("full sync" in note for note in result["notes"]), result["notes"]
+    assert any(
+        note.startswith(("the replicas asked for", "1 of the replicas", "2 of the replicas")) and "full resync" in note
+        for note in result["notes"]
+    ), result["notes"]

@@ -234,7 +234,7 @@ def test_module_promotes_replica_when_acl_denies_slaveof_to_sentinel(deployment:
     allow(deployment.nodes(), SENTINELS_OWN_USER)
     assert (result["outcome"], result["lossless"]) == ("switched", True), str(result)
     assert result["write_gap_ms"] < 10_000
-    assert any("failed to promote" in note for note in result["notes"])
+    assert any("in time, so this run did" in note for note in result["notes"])
 
 
 def of_sentinel_or_replica(entry: Any) -> bool:

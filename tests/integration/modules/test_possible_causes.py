@@ -74,7 +74,7 @@ def test_full_resync_of_an_old_master_that_ended_ahead_gets_no_backlog_advice() 
         )
         assert deployment.master() is new, result
         checks = ask(deployment, "health_check", phase="after", baseline=baseline)["checks"]
-    (note,) = (it for it in result["notes"] if "needed a full sync" in it)
+    (note,) = (it for it in result["notes"] if "needed a full resync" in it)
     (remedy,) = (it["remedy"] for it in checks if it["name"] == "resynchronised")
     assert [("ended ahead" in it, "repl-backlog-size" in it) for it in (note, remedy)] == [(True, False)] * 2
 

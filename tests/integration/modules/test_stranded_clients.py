@@ -109,7 +109,7 @@ def test_switchover_does_not_repeat_disconnects_when_old_master_has_only_readers
         old.command("CONFIG", "RESETSTAT")
         result = ask(deployment)
     assert result["outcome"] == "switched"
-    assert not [entry for entry in result["timeline"] if "clients come back" in entry["detail"]]
+    assert not [entry for entry in result["timeline"] if "clients that come back" in entry["detail"]]
     assert old.command("INFO", "commandstats")["cmdstat_client|kill"]["calls"] == 2, "normal clients and subscribers"
 
 

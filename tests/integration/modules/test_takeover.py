@@ -172,7 +172,7 @@ def test_coordinated_switchover_skips_replica_with_too_low_maxclients(may_set: b
         options = {"strategy": "coordinated", "redis_username": "ops", "redis_password": "secret"}
         if not may_set:
             remedy = refused(deployment, "target_not_steerable", **options)["remedy"]
-            assert f"set replica-priority 0 on what cannot take over: {small.address}" in remedy
+            assert f"set replica-priority 0 on the replicas that must not become the master: {small.address}" in remedy
             small.command("CONFIG", "SET", "replica-priority", "0")
 
         def has_moved() -> bool:

@@ -152,7 +152,7 @@ def test_failover_under_one_master_name_is_completed_for_second_name_without_los
     assert "master_name=other" in behind["remedy"]
     result = module("failover", deployment, master_name="other")
     assert result["outcome"] == "switched", str(result)
-    assert "a failover under another name had demoted" in result["notes"][0]
+    assert "perhaps after a failover under another master name" in result["notes"][0]
     assert result["new_master"] == {"host": new.host, "port": new.port}
     assert named(deployment, "other") == named(deployment, "mymaster") == [new.address] * 3
     assert (new.command("ROLE")[0], new.command("GET", "written")) == ("master", "meanwhile")

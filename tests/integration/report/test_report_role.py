@@ -180,7 +180,7 @@ def test_reports_of_real_runs_show_outcome_and_contain_no_password(tmp_path: Pat
         assert "every Sentinel reports the new master" in switched
         assert "Checks after" in switched
         assert "Dry run, nothing was changed." in made[f"planned.{ending}"]
-        assert "127.0.0.1:1 is not a replica of mymaster" in made[f"refused.{ending}"]
+        assert "127.0.0.1:1 is not a known replica of mymaster" in made[f"refused.{ending}"]
         assert "Checks after" not in made[f"refused.{ending}"]
     assert PASSWORD not in ended.output
     assert all(PASSWORD not in text for text in made.values())

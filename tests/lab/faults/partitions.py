@@ -427,7 +427,7 @@ def sentinel_promoted_first(result: Mapping[str, Any]) -> bool:
     show that nothing was written there, unless the run itself has made it a replica again.
     """
     promoted = any(note.startswith("Sentinel promoted ") and " instead of " in note for note in result["notes"])
-    shown = result["lossless"] or "was made a master too" in result["lossless_reason"]
+    shown = result["lossless"] or "was a master too" in result["lossless_reason"]
     return bool(promoted and result["outcome"] == "incomplete" and shown)
 
 

@@ -14,7 +14,7 @@ from lab.servers.process import Process
 
 _COMMAND = re.compile(r"CONFIG SET \S+ [^\s,]+|CONFIG REWRITE|SENTINEL SET \S+ \S+ \d+")
 _SLOW_SAVE = re.compile(
-    r"(warning|\[WARNING\]): a Sentinel needed at least \d+ ms to save its file, [^.]*\. Put the configuration files on a faster disk"
+    r"(warning|\[WARNING\]): a Sentinel took an extra \d+ ms for [^.]*\. If the disk is slow, put the configuration files on a faster disk"
 )
 
 

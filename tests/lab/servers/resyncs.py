@@ -13,7 +13,7 @@ def expected_full_syncs(result: dict[str, Any]) -> int:
 
     Such a master may replicate a ping or a Sentinel's hello just as it is demoted.
     """
-    announcement = "{host}:{port} ended at offset".format(**result["old_master"])
+    announcement = "{host}:{port} may need a full resync: its offset grew".format(**result["old_master"])
     return int(result["plan"]["fence"] == "min_replicas" and any(it.startswith(announcement) for it in result["notes"]))
 
 
@@ -22,7 +22,7 @@ def assert_no_needless_full_sync(result: dict[str, Any]) -> None:
     by_port = {row["port"]: row["resync"] for row in result["replicas"]}
     old_master_first = [by_port.pop(result["old_master"]["port"]), *by_port.values()]
     if expected_full_syncs(result):
-        assert any(note.startswith("1 of the replicas needed a full sync") for note in result["notes"]), str(result)
+        assert any(note.startswith("1 of the replicas needed a full resync") for note in result["notes"]), str(result)
         # If the sync begins and ends between two polls, the module cannot tell whose it was.
         assert old_master_first in (["full", "partial"], ["unknown", "unknown"]), str(result)
     else:

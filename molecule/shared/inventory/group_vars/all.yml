@@ -58,7 +58,7 @@ node_cli: "{{ ['redis-cli', '-p', node_port | string] + node_cli_options }}"
 sentinel_cli: "{{ ['redis-cli', '-p', sentinel_port | string] + sentinel_cli_options }}"
 
 # On a busy host the leading Sentinel may have promoted another replica beside that of the run. Then `lossless_reason` of the result has these words.
-of_a_second_master: was (made a master too|a master for a moment, too)
+of_a_second_master: was a (master too|second master)
 
 # Options for the modules: the Sentinels of a deployment, at the addresses where the controller reaches them.
 deployment_hosts: "{{ groups[deployment] | sort }}"

@@ -61,7 +61,9 @@ def save_role(run: Run, address: Address) -> None:
     try:
         rewrite(run, run.pool.node(address))
     except LinkError as error:
-        run.record.not_saved(address, f"CONFIG REWRITE ({error.message}); after a restart it has its old role")
+        run.record.not_saved(
+            address, f"CONFIG REWRITE was not confirmed ({error.message}), so a restart may bring back its old role"
+        )
 
 
 def save_other_roles(run: Run, addresses: Iterable[Address]) -> None:

@@ -204,7 +204,7 @@ def wait_until_clients_left(run: Run) -> bool:
         run.stranded = run.refused_clients = None
         run.shared.take_over(stranded)
         return False
-    report = Wait(run, f"clients come back to {stranded.address}, and are disconnected").report
+    report = Wait(run, f"watching for clients that come back to the old master {stranded.address}").report
     if note := stranded.wait(run.pool.node(stranded.address), run.stop_requested, report):
         run.note(note)
     run.stranded, run.refused_clients = None, stranded.still_refused

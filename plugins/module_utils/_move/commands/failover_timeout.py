@@ -47,7 +47,10 @@ def _restore(run: Run, sentinel: Address, milliseconds: int) -> None:
         run.pool.sentinel(sentinel).query(*_setting(run, milliseconds))
     except ServerError as error:
         run.record.setting_not_restored()
-        run.left(f"set failover-timeout {milliseconds} on Sentinel {sentinel}: {error}")
+        run.left(
+            f"set failover-timeout {milliseconds} on Sentinel {sentinel}, because this run could not restore it:"
+            f" {error}"
+        )
 
 
 def _setting(run: Run, milliseconds: int) -> tuple[object, ...]:

@@ -404,9 +404,12 @@ class SettingsFence(Fence):
                 error = again
         # The error says that writes are refused. If a later call lifted the fence, the result would be wrong.
         self._up = False
-        settings = settings_in_words(self._settings)
+        settings = " and CONFIG SET ".join(f"{name} {value}" for name, value in self._settings)
         raise failure(
-            "fence_left", f"writes on {self.address} are still refused: {error}", settings=settings
+            "fence_left",
+            f"{self.address} may still refuse writes, because this run could not restore its"
+            f" min-replicas-to-write: {error}",
+            settings=settings,
         ) from error
 
 

@@ -86,7 +86,7 @@ def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, po
     words = [f"Sentinel {address} {text}" for address, text in found.items()]
     words += [f"Sentinel {address} does not answer" for address in poll.unreachable]
     if epoch <= max((reply.entry.config_epoch for reply in poll.replies.values()), default=0):
-        words.append(f"a Sentinel has an epoch that is not lower than {epoch}")
+        words.append(f"a Sentinel already has config-epoch {epoch} or higher")
     return "; ".join(words)
 
 

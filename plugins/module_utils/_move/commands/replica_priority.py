@@ -82,8 +82,8 @@ class PriorityOverrides:
             except ServerError as error:
                 self._run.record.setting_not_restored()
                 self._run.left_or_noted(
-                    f"{override.address}: set replica-priority back to {override.priority} ({error.message});"
-                    " the next run does it"
+                    f"{override.address}: set replica-priority back to {override.priority}, or let the next run do"
+                    f" that; this run could not restore it ({error.message})"
                 )
                 continue
             self._run.timeline.add(
@@ -105,6 +105,6 @@ class PriorityOverrides:
         if self._raised:
             raised = ", ".join(str(override.address) for override in self._raised)
             self._run.note(
-                f"replica-priority of {raised} stays raised,"
-                f" so that Sentinel chooses {self._run.record.new_master}; the next run restores it"
+                f"replica-priority of {raised} stays raised, so that Sentinel prefers {self._run.record.new_master};"
+                " the next run restores it"
             )

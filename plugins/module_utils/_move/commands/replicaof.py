@@ -42,7 +42,7 @@ def repoint_if_safe(run: Run, plan: Plan, address: Address, master: Address) -> 
         now = replication(run, address, timeout_s=FAST_ANSWER_S + 2 * max(run.round_trips) / 1000)
     except ServerError as error:
         run.note(
-            f"{address} could not be told to follow {master} ({error.message}); Sentinel will reconfigure it later"
+            f"{address} could not be told to follow {master} ({error.message}); Sentinel should reconfigure it later"
         )
         return False
     if left_alone := unsafe_to_repoint(run, plan, master, {address: now}):
@@ -67,8 +67,8 @@ def let_follow(run: Run, address: Address, before: Replication, master: Address)
     except ServerError as error:
         # Perhaps only the reply is lost.
         run.note(
-            f"{address} did not confirm that it follows {master} ({error.message});"
-            " Sentinel will reconfigure it later if necessary"
+            f"{address} did not confirm that it follows {master} ({error.message}); if necessary, Sentinel should"
+            " reconfigure it later"
         )
         return
     run.timeline.add(EntryKind.FOLLOWING, address, f"{address} was told to follow {master}")
@@ -114,14 +114,14 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
         address,
         f"{address} was a master too, and its offset had grown by {written_bytes} bytes",
     )
-    run.note(f"{address} was a master for a moment, too, and may resynchronize in full")
+    run.note(f"{address} was a second master until this run demoted it, and may need a full resync")
     if run.same_now(address, run.record.old_master) and (written_bytes <= 0 or own.second_offset < 0):
         # A master without replicas does not count its writes, so its offset proves nothing after a restart.
         run.record.deny_lossless(why_two_masters(address))
     elif written_bytes > 0:
         run.record.deny_lossless(
-            f"{address} was a master for a moment, too, and its offset grew by {written_bytes} bytes:"
-            " writes among them are lost"
+            f"{address} was a second master, and its offset grew by {written_bytes} bytes: any writes that it accepted"
+            " in that time are lost"
         )
 
 
@@ -144,7 +144,7 @@ def unsafe_to_repoint(
         named = [reply.reported for reply in poll_sentinels(run).replies.values()]
         found.update(
             {
-                address: "a Sentinel reports it by now"
+                address: "a Sentinel now reports it as the master"
                 for address in known
                 if any(run.same_now(address, it) for it in named)
             }
@@ -192,7 +192,8 @@ def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> st
     ):
         return ""
     return (
-        "it did not answer when the run began, and has another replid now"
+        "it did not answer when the run began, and its replication id is unknown, so it may belong to another"
+        " deployment"
         if now.master
-        else "it is a master with another replid"
+        else "it is a master with an unknown replication id, so it may have restarted or belong to another deployment"
     )

@@ -66,7 +66,8 @@ def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover,
     ordered = _ordered_by(run, led)
     if ordered is None:
         run.record.explain_promotion(
-            f"Sentinel {led.leader} was slow to accept the announcement, and had promoted no replica"
+            f"Sentinel {led.leader} did not confirm the announcement of the new master in time, and was not seen to"
+            " promote a replica"
         )
     return promote_announced(run, plan, demotion, led.leader, epoch, ordered)
 
@@ -147,12 +148,12 @@ def promote_announced(
             _withdraw(run, plan, epoch, f"{attempts.node} stopped answering before its promotion was sent")
             run.announced_not_promoted = attempts.node
             return None
-        wait.pending = f"a Sentinel reports {plan.replica_to_promote}, and no node is seen to be a master"
+        wait.pending = f"{plan.replica_to_promote} was announced as the master, but no node is seen in that role yet"
     raise_if_cut_off(run, plan, is_demoted=True)
     raise failure(
         "promotion_timeout",
-        f"a Sentinel reports {plan.replica_to_promote},"
-        f" and {attempts.node} was not seen as a master within {run.request.timeout_s:g} s",
+        f"{plan.replica_to_promote} was announced to Sentinel as the master, but {attempts.node} was not seen as a"
+        f" master within {run.request.timeout_s:g} s",
     )
 
 
@@ -185,7 +186,9 @@ def _announce_afresh(run: Run, plan: Plan, epoch: int) -> int | None:
     epoch, accepted = announce_anew(run, plan.replica_to_promote, epoch)
     if not accepted:
         raise failure(
-            "promotion_in_doubt", f"no Sentinel accepted {plan.replica_to_promote} again, so it was not promoted"
+            "promotion_in_doubt",
+            f"no Sentinel confirmed the repeated announcement of {plan.replica_to_promote} as the master, so that"
+            " node was not promoted",
         )
     return epoch
 
@@ -221,7 +224,8 @@ def _later_master(run: Run, plan: Plan, poll: SentinelPoll, epoch: int) -> Addre
     if run.same_now(named, plan.old_master):
         raise failure(
             "promotion_in_doubt",
-            f"{plan.replica_to_promote} was not seen as a master, and Sentinel has failed over to {plan.old_master}",
+            f"{plan.replica_to_promote} was not seen as a master, and a Sentinel reports {plan.old_master} as the"
+            " master again, with a newer epoch",
         )
     return named
 
@@ -243,7 +247,8 @@ def _find_or_promote_master(run: Run, plan: Plan, demotion: Demotion, attempts: 
     if masters[:1] == [plan.old_master]:
         raise failure(
             "promotion_in_doubt",
-            f"a Sentinel reports {node}, and {plan.old_master} is a master again; {node} was not promoted",
+            f"{plan.replica_to_promote} was announced to Sentinel as the master, but {plan.old_master} is a master"
+            f" again, so the run gave up promoting {node}",
         )
     if not masters and (_promote(run, attempts) if node in answers else _is_followed(run, plan, demotion, node)):
         masters = [node]
@@ -292,7 +297,10 @@ def _announce_to_all(
         return epoch, (*named, *publish_hello(run, routes, epoch, master))
     epoch, accepted = announce_anew(run, master, epoch)
     if not accepted:
-        raise failure("promotion_in_doubt", f"{master} is a master, and a Sentinel reports {plan.replica_to_promote}")
+        raise failure(
+            "promotion_in_doubt",
+            f"{master} is a master, but a Sentinel may still report {plan.replica_to_promote} as the master",
+        )
     return epoch, accepted
 
 
@@ -300,7 +308,7 @@ def _give_up(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: boo
     """Point the Sentinels back to the old master, because the replica has crashed or refuses to be promoted."""
     keep_data_if_crashed(run, plan)
     node = attempts.node
-    why = f"{node} has crashed as it was promoted" if crashed else f"{node} refuses to be promoted"
+    why = f"{node} seems to have crashed during its promotion" if crashed else f"{node} refuses to be promoted"
     _withdraw(run, plan, epoch, why)
     if crashed and attempts.may_have_arrived:
         run.record.may_have_lost(f"{why}: if it took writes in that moment, they may be lost")
@@ -309,5 +317,7 @@ def _give_up(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: boo
 def _withdraw(run: Run, plan: Plan, epoch: int, why: str) -> None:
     """Replace the hello of ``epoch`` by one that names the old master."""
     if not announce_anew(run, plan.old_master, epoch)[1]:
-        raise failure("promotion_in_doubt", f"{why}, and a Sentinel reports {plan.replica_to_promote}")
-    run.record.note_failed_promotion(f"{why}, so the Sentinels were told of {plan.old_master} again")
+        raise failure(
+            "promotion_in_doubt", f"{why}, and a Sentinel may still report {plan.replica_to_promote} as the master"
+        )
+    run.record.note_failed_promotion(f"{why}, so this run pointed the Sentinels back to {plan.old_master}")

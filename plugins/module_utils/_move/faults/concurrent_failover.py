@@ -15,6 +15,7 @@ from ..._client.clients import point_to
 from ..._model.address import Address
 from ..._model.errors import FailoverError, ReplyError, ServerError, failure
 from ..._state.commands import is_reachable
+from ..._state.saving import how_to_rewrite
 from ..commands.config_files import rewrite
 from ..commands.disconnect_clients import close_connections
 from ..context import Run
@@ -50,7 +51,7 @@ def poll_until_decided(run: Run, master: Address) -> SentinelPoll:
         leaders = [*poll.undecided(), *silent]
         if not leaders or successor(run, master, poll) is not None:
             break
-        wait.pending = f"a Sentinel has begun a failover of {master}, and has promoted no replica yet"
+        wait.pending = f"a Sentinel has begun a failover of {master}, and reports no promotion yet"
     return poll
 
 
@@ -127,8 +128,10 @@ def _save_role_and_disconnect(run: Run, demoted: Address) -> None:
         _wait_until_not_reported(run, demoted)
         close_connections(run, client)
     except ServerError as error:
+        saving = f"{how_to_rewrite(run.snapshot.node(demoted))}, " if run.request.rewrite_config else ""
         run.left(
-            f"{demoted}: send CONFIG REWRITE, CLIENT KILL TYPE normal and CLIENT KILL TYPE pubsub ({error.message})"
+            f"{demoted}: send {saving}CLIENT KILL TYPE normal and CLIENT KILL TYPE pubsub, because this run could not"
+            f" finish that after demoting the node ({error.message})"
         )
 
 
@@ -177,7 +180,7 @@ def yield_to_concurrent_failover(run: Run, master: Address, begun: str) -> Failo
     _keep_trying_to_demote(run, master, poll)
     run.record.master_is(other)
     run.record.may_have_lost(
-        f"another failover has replaced {master} without pausing writes: the last writes to it may be lost"
+        f"another failover has replaced {master} while it could accept writes: the last writes to it may be lost"
     )
     return failure(
         "rival_won", f"{begun}; that failover has promoted {other}, and the last writes to {master} may be lost"

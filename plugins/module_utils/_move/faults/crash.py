@@ -53,7 +53,8 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
             return _wait_until_given_up(run, plan, replica, leader)
     except RefusedError as error:
         run.record.note_failed_promotion(
-            f"{replica} has crashed while Sentinel {leader} promoted it, and {leader} has not given up: {error.message}"
+            f"{replica} seems to have crashed while Sentinel {leader} promoted it, and this run could not end that"
+            f" failover: {error.message}"
         )
     return False
 
@@ -70,7 +71,8 @@ def _wait_until_given_up(run: Run, plan: Plan, replica: Address, leader: Address
             if not run.same_now(poll.replies[leader].reported, plan.old_master):
                 return False  # It has seen the replica as a master before that was told to follow the old one.
             run.record.note_failed_promotion(
-                f"{replica} has crashed while Sentinel {leader} promoted it; this run made {leader} give up"
+                f"{replica} seems to have crashed while Sentinel {leader} promoted it; this run made {leader} give up"
+                " that failover"
             )
             return True
     return False
@@ -118,7 +120,10 @@ def _keep_data(run: Run, old_master: Address) -> None:
             why = error.message
         else:
             return
-    run.note(f"{old_master} could not be kept from copying an older state: {why}")
+    run.note(
+        f"{old_master} could not be detached from a node that may have lost its data, so a full resync may overwrite"
+        f" the data on {old_master}: {why}"
+    )
 
 
 def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> None:
@@ -151,7 +156,11 @@ def spare_last_copy(run: Run, plan: Plan, master: Address, final: Position) -> N
     if isinstance(old, Replication) and not old.holds(final):
         return
     kept = isinstance(old, Replication) and run.same_now(old.master, old_master)
-    state = "still has its data, and follows itself" if kept else "may copy it at any moment"
+    state = (
+        "still has its data, and was made a replica of itself to prevent a resync"
+        if kept
+        else "may lose its own data in a full resync at any moment"
+    )
     run.record.deny_lossless(restarted)
     raise failure("new_master_restarted", f"{restarted}; {old_master} {state}", old_master=old_master, master=master)
 
@@ -163,7 +172,7 @@ def demote_if_restarted(run: Run, replica: Address, master: Address) -> None:
     """
     if role(run, replica) == "master" and has_restarted(run, replica):
         run.record.may_have_lost(
-            f"{replica} has restarted and was a master for a moment: writes that it accepted then are lost"
+            f"{replica} has restarted and was a master for a moment: any writes that it accepted then are lost"
         )
         try:
             run.pool.node(replica).execute_once("REPLICAOF", master.host, master.port)

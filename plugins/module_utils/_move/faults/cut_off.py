@@ -23,4 +23,6 @@ def raise_if_cut_off(run: Run, plan: Plan, is_demoted: bool) -> None:
         "promotion_timeout",
         f"no new master was seen within {run.request.timeout_s:g} s, and no Sentinel answers:"
         f" this host may have lost its network{demoted}",
+        remedy="Restore this host's connection to the Sentinels, or use a host that reaches them, and run again at"
+        " once: that run finishes the switchover if it is still unfinished.",
     )

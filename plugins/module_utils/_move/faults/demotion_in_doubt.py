@@ -99,7 +99,10 @@ def _require_no_copy(run: Run, plan: Plan, now: Replication, poll: SentinelPoll)
         and before.replication is not None
         and has_copied(now, before.replication.backlog_first_offset)
     ):
-        copied = f"has copied {plan.replica_to_promote}, and may have lost writes after offset {now.position}"
+        copied = (
+            f"seems to have done a full resync from {plan.replica_to_promote}, and may have lost writes after offset"
+            f" {now.position}"
+        )
         # That is so even if the roll-back fails.
         run.record.may_have_lost(f"{plan.old_master} {copied}")
         roll_back(run, plan, poll)

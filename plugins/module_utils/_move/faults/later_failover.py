@@ -32,9 +32,8 @@ def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -
         now_master, epoch = _leave_one_master(run, master, now_master, epoch)
         wrong = _wrong_roles(run, master, now_master)
     run.record.deny_lossless(
-        f"after the move to {master}, Sentinel has failed over to {now_master} (epoch {epoch}):"
-        f" the last writes that {master} "
-        "acknowledged may be lost"
+        f"after the switchover to {master}, Sentinel has failed over to {now_master} (epoch {epoch}): the last writes"
+        f" that {master} acknowledged may be lost"
     )
     run.left(wrong or f"the master is {now_master} by now")
     run.record.master_is(now_master)

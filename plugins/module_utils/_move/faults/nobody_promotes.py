@@ -46,13 +46,13 @@ def roll_back_if_safe(
     may_act.update(dict.fromkeys(silent, "does not answer"))
     promoted = _promoted_ones(run, plan, bool(triggered) or candidate_was_master, dead)
     if candidate_was_master and not promoted:
-        promoted = [f"{plan.replica_to_promote} was a master"]
+        promoted = [f"{plan.replica_to_promote} was a master earlier, and may have accepted writes"]
     if may_act or promoted:
         reasons = [f"Sentinel {address} {text}" for address, text in may_act.items()]
         replica = plan.strategy == Strategy.FENCED and role(run, plan.old_master) == "replica"
         stays = f"; {plan.old_master} stays a replica" if replica else ""
         return failure("promotion_in_doubt", "; ".join([*reasons, *promoted]) + stays)
-    detail = "; ".join(run.record.promotion_failures) or "no Sentinel could be reached"
+    detail = "; ".join(run.record.promotion_failures) or "no Sentinel was seen to carry out SENTINEL FAILOVER"
     if plan.strategy != Strategy.FENCED:
         return failure("trigger_refused", detail)
     if dead:

@@ -64,7 +64,10 @@ def _lift(run: Run, replica: Address, settings: FenceSettings) -> None:
         run.pool.node(replica).query_many(restoring_commands(settings))
     except ServerError as error:
         run.record.setting_not_restored()
-        run.left(f"set {settings_in_words(settings)} on {replica}: {error.message}")
+        run.left(
+            f"set {settings_in_words(settings)} on {replica}, because this run could not restore these settings:"
+            f" {error.message}"
+        )
     else:
         # Sentinel's order rewrites the file, with the fence in it.
         save_role(run, replica)

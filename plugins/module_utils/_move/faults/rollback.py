@@ -104,10 +104,10 @@ def _failed(run: Run, plan: Plan, error: ServerError, at_risk: Position | None) 
     message = f"{plan.old_master} could not be made a master again: {error.message}"
     if "is loading" in error.message:
         message = run.record.may_have_lost(
-            f"{message}; its data are being replaced, and writes that only it had are lost"
+            f"{message}; it is loading data after a full resync or a restart, so writes that only it had may be lost"
         )
     elif at_risk is not None:
-        message = run.record.may_have_lost(f"{message}; if it copies a replica, writes that only it has are lost")
+        message = run.record.may_have_lost(f"{message}; if it does a full resync, writes that only it has are lost")
     return failure("roll_back_failed", message, if_left_alone=plan.if_left_alone)
 
 
@@ -150,5 +150,6 @@ def _why_not_kept(run: Run, plan: Plan, at_risk: Position | None) -> str:
     except ServerError as error:
         return f"it is not known whether it has kept its last writes ({error.message})"
     return (
-        f"it no longer has all that it had at offset {at_risk}: it has copied {plan.replica_to_promote}, or restarted"
+        f"its replication history no longer includes offset {at_risk}: it may have lost writes in a full resync from"
+        f" {plan.replica_to_promote}, or in a restart"
     )

@@ -53,7 +53,7 @@ class SplitBrain:
 
     def __str__(self) -> str:
         apart = ", ".join(f"Sentinel {sentinel} reports {named}" for sentinel, named in self.others.items())
-        return f"{apart}, the others report {self.master}, all of epoch {self.epoch}"
+        return f"{apart}, while others report {self.master}, all with epoch {self.epoch}"
 
 
 @dataclass(frozen=True)
@@ -89,11 +89,14 @@ def find_split(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> Spl
 def record_split(run: Run, split: SplitBrain) -> None:
     """Record a split brain in the timeline, and that clients may have written to the wrong master."""
     for sentinel, named in split.others.items():
-        detail = f"reports {named} of epoch {split.epoch}, of which others report {split.master}"
+        detail = f"reports {named} with epoch {split.epoch}, while others report {split.master} with the same epoch"
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, sentinel, detail)
     if run.record.demoted_first:
         # Otherwise ``lossless`` is false already, for a reason that costs more writes.
-        why = "Sentinels of one epoch reported two masters: what clients of the other one wrote may be lost"
+        why = (
+            "split brain: Sentinels reported two masters with the same epoch, so writes to one of these nodes may be"
+            " lost"
+        )
         run.record.deny_lossless(why)
 
 
@@ -111,7 +114,9 @@ def resolve_split(run: Run, split: SplitBrain) -> Resolution:
     epoch = split.epoch + 1
     if not reserve_on_all(run, routes_to(run.snapshot, split.master), epoch):
         return Resolution(
-            None, f"the Sentinels were not corrected: not every Sentinel has read that epoch {epoch} is taken"
+            None,
+            f"the Sentinels were not corrected: that needs the new epoch {epoch}, which not every Sentinel has"
+            " confirmed",
         )
     kept, why_none = _node_to_keep(run, split)
     if kept is None:
@@ -123,7 +128,7 @@ def resolve_split(run: Run, split: SplitBrain) -> Resolution:
 
 def split_error(run: Run, split: SplitBrain, resolution: Resolution) -> FailoverError:
     """Return the error that says that Sentinels still report two masters."""
-    hint = f": {resolution.should_be} should be" if resolution.should_be else ""
+    hint = f" (it should be {resolution.should_be})" if resolution.should_be else ""
     return failure("sentinels_split", f"{split}; {resolution.why_not}", name=run.request.master_name, hint=hint)
 
 
@@ -188,9 +193,11 @@ def _announce(run: Run, split: SplitBrain, kept: Address, epoch: int) -> Resolut
     dissenting = _wait_for_the_others(run, kept, [sentinel for sentinel in run.sentinels if sentinel not in accepted])
     if dissenting:
         who = ", ".join(map(str, dissenting))
-        return Resolution(None, f"this run told them of epoch {epoch}, but Sentinel {who} does not report {kept}", kept)
+        return Resolution(
+            None, f"this run announced the master with epoch {epoch}, but Sentinel {who} does not report {kept}", kept
+        )
     run.record.split_resolved()
-    run.note(f"{split}; this run told them of epoch {epoch}, and now all of them report {kept}")
+    run.note(f"{split}; this run announced one master with epoch {epoch}, and now all Sentinels report {kept}")
     return Resolution(kept)
 
 

@@ -38,7 +38,9 @@ def end_for_crashed_replica(
         return False
     if reply.entry.failover_state == "wait_promotion" and not run.record.loss:
         # The order has gone out. The replica may have been a master between two questions of this run.
-        run.record.may_have_lost(f"if {replica} took writes as a master before it crashed, they may be lost")
+        run.record.may_have_lost(
+            f"{replica} seems to have crashed during its promotion: if it took writes as a master, they may be lost"
+        )
     return make_leader_give_up(run, plan, replica, led.leader, reply.entry.failover_timeout_ms)
 
 
@@ -73,8 +75,8 @@ def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
     ):
         accepted = publish_hello(run, routes, epoch, master)
         run.note(
-            f"Sentinel {led.leader} led the failover and stopped responding;"
-            f" this run told {', '.join(map(str, accepted)) or 'no other'} of {master}"
+            f"Sentinel {led.leader} led the failover and then dropped it or stopped responding; this run announced the"
+            f" new master {master}, which {', '.join(map(str, accepted)) or 'no other Sentinel'} accepted"
         )
 
 
@@ -103,12 +105,12 @@ def promote_for_leader(run: Run, plan: Plan, led: LedFailover, poll: SentinelPol
         make_master(run, chosen)
     except ServerError as error:
         run.record.note_failed_promotion(
-            f"Sentinel {led.leader} failed to promote {chosen}, and this run failed too ({error.message})"
+            f"Sentinel {led.leader} did not promote {chosen} in time, and this run failed too ({error.message})"
         )
         return False
     run.note(
-        f"Sentinel {led.leader} failed to promote {chosen}, so this run did:"
-        " check the permissions of the Sentinels on it"
+        f"Sentinel {led.leader} did not promote {chosen} in time, so this run did. Check that the Sentinels can reach"
+        " that node, and that their user has the permissions to promote it"
     )
     return True
 

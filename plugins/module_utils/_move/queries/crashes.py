@@ -101,12 +101,12 @@ def why_data_are_in_doubt(run: Run, plan: Plan, master: Address) -> str:
         return ""
     if new.has_broken_with(old.replication):
         return (
-            f"the new master {master} does not continue the writes of {plan.old_master}:"
-            " it has restarted, perhaps without its data, or it has copied a node that has"
+            f"the new master {master} does not continue the replication history of {plan.old_master}: it may have"
+            " restarted without its data, or have done a full resync from a node that did"
         )
     if not is_reachable(run.snapshot, master) and new.began_behind(old.replication):
         return (
-            f"the new master {master} was away when this run began, and lacks earlier writes:"
-            " it may have restarted with old data"
+            f"the new master {master} was unreachable when this run began, and lacks earlier writes: it may have"
+            " restarted with old data"
         )
     return ""

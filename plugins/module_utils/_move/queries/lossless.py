@@ -26,7 +26,8 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
     """Record which node is the master now, and whether it has every acknowledged write."""
     record = run.record
     if not run.same_now(promotion.master, record.new_master):
-        run.note(f"Sentinel promoted {promotion.master} instead of {record.new_master}")
+        promoter = "Sentinel" if promotion.by == PromotedBy.SENTINEL else "this run"
+        run.note(f"{promoter} promoted {promotion.master} instead of {record.new_master}")
     record.promoted(promotion, demoted_first=demotion is not None)
     if demotion is None:
         return
@@ -38,7 +39,10 @@ def record_promotion(run: Run, promotion: Promotion, demotion: Demotion | None) 
     elif skipped := skipped_writes(run.snapshot.node(promotion.master)):
         record.deny_lossless(f"{promotion.master} may lack writes: as a replica {skipped}")
     elif promotion.by == PromotedBy.SENTINEL and (source := _restarted_source(run, promotion.master, demotion)):
-        record.deny_lossless(f"{promotion.master} may have copied what {source} had after a restart")
+        record.deny_lossless(
+            f"{promotion.master} may lack writes: {source} has restarted, and may have passed on old data in a full"
+            " resync"
+        )
     elif any(run.same_now(promotion.master, replica) for replica in demotion.caught_up):
         record.prove_lossless(demotion.proof)
     else:
@@ -69,8 +73,9 @@ def notice_unflagged_writes(run: Run, old_master: Address) -> None:
         now = {}
     if names := sorted(name.upper() for name in {*before, *now} if before.get(name) != now.get(name)):
         run.record.deny_lossless(
-            f"clients may have sent {', '.join(names)} to {old_master} after its demotion. RediSearch 2 accepts that"
-            " on a replica, so check the dictionaries and aliases on the new master"
+            f"{old_master} has run {', '.join(names)}, and this run cannot tell whether all calls came before its"
+            " demotion. RediSearch 2 accepts such writes even on a replica, so check the dictionaries and aliases on"
+            " the new master"
         )
 
 

@@ -111,8 +111,8 @@ def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
     if answer.has_applied(wanted):
         return ""
     if answer.replid != wanted.replid:
-        return "it follows another replid: its master has restarted, or is another one"
-    return f"applied {answer.applied_offset} of {wanted}, link {'up' if answer.link_up else 'down'}"
+        return "its replication id differs from the master's: a node may have restarted or changed its role"
+    return f"applied offset {answer.applied_offset} of {wanted}, link {'up' if answer.link_up else 'down'}"
 
 
 def why_not_following(run: Run, node: Address, answer: Replication, master: Address, new: Replication | None) -> str:

@@ -42,7 +42,9 @@ def require_replica(run: Run, plan: Plan, demotion: Demotion) -> Replication | N
             return None
         raise not_triggered(f"{old_master} did not report whether it is still a replica ({error.message})") from error
     if now.is_master:
-        raise not_triggered(f"somebody has made {old_master} a master again")
+        raise not_triggered(
+            f"{old_master} is a master again, perhaps after a restart or another client's REPLICAOF NO ONE"
+        )
     return now
 
 
@@ -66,8 +68,10 @@ def require_no_own_writes(
     of_masters = [it.replid for it in answers if isinstance(it, Replication) and it.is_master]
     only_followed = old_master.replid in of_masters and old_master.continues(demotion.final)
     if not (only_followed and concurrent_failovers(run, poll, plan.old_master)):
-        why = "has been a master again since it was demoted, or somebody has promoted another node"
-        raise not_triggered(f"{plan.old_master} {why}: its offset has grown to {old_master.position}")
+        why = "it may have been a master again, or another node may have been promoted"
+        raise not_triggered(
+            f"the offset of {plan.old_master} has grown to {old_master.position} since its demotion: {why}"
+        )
 
 
 def not_triggered(why: str) -> FailoverError:

@@ -36,8 +36,8 @@ def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
         )
         raise failure(
             "another_run",
-            f"another run of the module is moving {run.request.master_name}: its connection to {client.address}"
-            f" comes from {other.address} and is {other.age_s} s old{urgent if is_unfinished else ''}",
+            f"another run of the module holds the lock on {run.request.master_name}: its connection to"
+            f" {client.address} comes from {other.address} and is {other.age_s} s old{urgent if is_unfinished else ''}",
             connection=other.id,
             node=client.address,
         )

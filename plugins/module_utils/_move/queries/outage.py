@@ -43,8 +43,11 @@ def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
 
 def _why_none_follow(master: Address, answer: Replication) -> str:
     if answer.attached:
-        return ": their logs say why they do not"
-    return f". None is connected: check that no firewall keeps them from its port {master.port}, and read their logs"
+        return ": look in their logs for the reason why they do not"
+    return (
+        f". None is connected: check that no firewall keeps them from the new master's port {master.port}, and read"
+        " their logs"
+    )
 
 
 def ask_if_writable(run: Run, master: Address) -> None:

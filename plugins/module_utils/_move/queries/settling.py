@@ -81,7 +81,10 @@ class NodeStates:
         """Return the nodes that the run is still waiting for, possibly including ``master``, each with its problem."""
         lacking = {address: text for address, text in self.states.items() if text and address not in self.excused}
         if self.silent_since_s is not None and not self.heard_of:
-            return {master: "it does not answer, and no Sentinel has reached it since", **lacking}
+            return {
+                master: "it does not answer, and no Sentinel was seen to reach it since it stopped answering",
+                **lacking,
+            }
         return lacking if self.demoted is None else {master: f"it is a replica of {self.demoted.master}", **lacking}
 
 
@@ -160,7 +163,9 @@ def _ask_sentinels_about_nodes(run: Run, master: Address, waiting: NodeStates) -
             waiting.states[address] = "it cannot be queried from here, and the Sentinels see it down"
             waiting.dead.add(address)
         else:
-            waiting.states[address] = "it cannot be queried from here, and no Sentinel shows that it follows"
+            waiting.states[address] = (
+                "it cannot be queried from here, and no Sentinel shows that it follows the new master"
+            )
 
 
 def notice_silence(run: Run, master: Address, waiting: NodeStates, poll: SentinelPoll) -> None:
@@ -253,7 +258,7 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
         run.note(f"it is not known how the replicas resynchronized: {error}")
     for address in waiting.ignored:
         if waiting.states.get(address):
-            run.note(f"{address} was down before and is not waited for")
+            run.note(f"{address} was down before the switchover and is not waited for")
     for address in waiting.left_to_sentinel:
         if waiting.states.get(address):
             run.note(
@@ -265,9 +270,9 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
         # The master counts syncs, not replicas. One that cannot load the data asks again and again.
         is_repeated = count > max(1, len(waiting.syncing))
         what = (
-            f"the replicas asked for {count} full syncs"
+            f"the replicas asked for {count} full resyncs"
             if is_repeated
-            else f"{count} of the replicas needed a full sync"
+            else f"{count} of the replicas needed a full resync"
         )
         run.note(f"{what}{named}. {_full_resync_advice(run, master, waiting)}")
     partial = full is not None and full <= len(waiting.syncing)

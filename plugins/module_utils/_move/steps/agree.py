@@ -193,7 +193,10 @@ def wait_for_leaders_hello(
             if is_silent or has_forgotten_failover(run, plan, led, poll):
                 announce_for_leader(run, plan, led)
                 return True
-    run.note(f"{LEADER_SILENCE_S:g} s after the promotion, Sentinel {led.leader} had not announced {promotion.master}")
+    run.note(
+        f"{LEADER_SILENCE_S:g} s after the promotion, Sentinel {led.leader} was not yet seen to have announced"
+        f" {promotion.master} as the master"
+    )
     return True
 
 

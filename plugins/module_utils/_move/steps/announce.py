@@ -108,7 +108,9 @@ def announce_to_leader(
         if _since_trigger_ms(run, led) > LATEST_HELLO_MS:
             # A late hello makes the leader forget a replica that it has promoted. Only this run could correct that, so
             # writes would be lost if it died.
-            return led, f"this host did not promote within {LATEST_HELLO_MS:g} ms of the trigger"
+            return led, (
+                f"this host was not ready to promote within {LATEST_HELLO_MS:g} ms of sending SENTINEL FAILOVER"
+            )
         return _end_failover(
             run, plan, replace(led, hello_epoch=epoch), {led.leader: routes[led.leader]}, epoch, checks
         )
@@ -139,12 +141,15 @@ def _end_failover(
     )
     checks.ineligible = _why_ineligible(run, replica, answers[replica])
     if not accepted_by(run, route, answers, epoch, replica):
-        return led, f"Sentinel {led.leader} did not accept the announcement of the new master"
+        return led, f"Sentinel {led.leader} did not confirm the announcement of the new master"
     led = replace(led, accepted=True)
     # A leader accepts a hello even after it has ordered the promotion of another replica.
     if state_before in BEFORE_ORDER and _events_show_no_order(run, led):
         return led, ""
-    return led, f"Sentinel {led.leader} did not accept the announcement in time, or its events did not show that"
+    return led, (
+        f"Sentinel {led.leader} accepted the announcement of the new master, but may already have begun to promote a"
+        " replica"
+    )
 
 
 def _events_show_no_order(run: Run, led: LedFailover) -> bool:

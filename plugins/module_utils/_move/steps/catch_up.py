@@ -103,7 +103,7 @@ def _not_caught_up(run: Run, plan: Plan, fence: Fence, behind: Mapping[Address, 
         return yield_to_concurrent_failover(run, plan.old_master, begun)
     return failure(
         "catch_up_timeout",
-        f"not caught up within {plan.fence_budget_ms} ms: {each(behind)}",
+        f"not every replica was seen to catch up within {plan.fence_budget_ms} ms: {each(behind)}",
         {
             "wanted_offset": fence.position.offset,
             "behind": {str(address): text for address, text in behind.items()},

@@ -43,7 +43,11 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
         except LeaseExpiredError:
             # A master that is demoted ahead of its replica asks that replica for a full copy. The copy would overwrite
             # the late writes.
-            _record_pause(run, lift_fence(run, fence), "the write pause expired before the demotion")
+            _record_pause(
+                run,
+                lift_fence(run, fence),
+                "the attempt was given up, because CLIENT PAUSE could have expired before the demotion",
+            )
             return None
         if final is None or (_has_fallen_back(fence, final) and has_restarted(run, plan.old_master)):
             return _after_restart(run, plan, fence, poll)
@@ -52,7 +56,7 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
         # it has caught up.
         if behind and not (fence.held and _all_have_applied(run, plan, behind, fence.position)):
             run.timeline.add(
-                EntryKind.LATE_WRITES, plan.old_master, f"{plan.old_master} ended at {final}; {each(behind)}"
+                EntryKind.LATE_WRITES, plan.old_master, f"{plan.old_master} ended at offset {final}; {each(behind)}"
             )
             roll_back(run, plan, poll, fence.position if fence.held else final)
             _record_pause(run, round((run.clock.now_s() - fence.raised_at_s) * 1000, 1), "the attempt was rolled back")
@@ -70,8 +74,8 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
                 f"after which {plan.old_master} acknowledged no write"
             )
             run.note(
-                f"{plan.old_master} ended at offset {final} by itself (expired keys or a ping) and may"
-                " resynchronize in full"
+                f"{plan.old_master} may need a full resync: its offset grew to {final} without any client write,"
+                " probably through expired keys or a ping"
             )
         if release.workers_left:
             effect = f"up to {release.workers_left} blocking reads failed with UNBLOCKED"
@@ -97,8 +101,8 @@ def _after_restart(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll) -> De
     data.
     """
     why = run.record.may_have_lost(
-        f"{plan.old_master} has restarted during its demotion:"
-        f" any write that it acknowledged after offset {fence.position} is lost"
+        f"{plan.old_master} has restarted during its demotion: any write that it acknowledged after offset"
+        f" {fence.position} may be lost"
     )
     run.timeline.add(EntryKind.DEMOTED, plan.old_master, why)
     return Demotion(fence.position, (plan.replica_to_promote, *plan.other_candidates), "", poll)
@@ -163,8 +167,8 @@ def _demote_once(
         if fence.demoted:
             raise demotion_in_doubt(
                 plan,
-                f"{plan.old_master} had stopped being a master before it was made a replica of"
-                f" {plan.replica_to_promote}: {error}",
+                f"{plan.old_master} was made a replica of {plan.replica_to_promote}, but its final offset as a master"
+                f" is unknown: {error}",
             ) from error
         raise failure("demotion_refused", str(error)) from error
     except LinkError as error:

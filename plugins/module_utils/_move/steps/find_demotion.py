@@ -63,8 +63,8 @@ def _demotion(run: Run, plan: Plan) -> Demotion:
             # The candidate may have much more than the old master, which would then overwrite it.
             raise failure(
                 "master_changed",
-                f"{plan.old_master} is a replica of {candidate} and has another replid;"
-                " it may have restarted without its data",
+                f"{plan.old_master} is a replica of {candidate} and has a different replication id; it may have"
+                " restarted without its data",
             )
         raise _roll_back_for_lagging(run, plan, candidate, final.position)
     return Demotion(final.position, (), "", poll, candidate_is_master=True)
@@ -78,12 +78,12 @@ def _demotion_in_sync(run: Run, plan: Plan, poll: SentinelPoll, final: Replicati
     """
     candidate = plan.replica_to_promote
     if why := _why_end_is_unknown(run, plan, final):
-        run.note(f"{plan.old_master} no longer shows its final offset as master: {why}")
+        run.note(f"the final offset that {plan.old_master} had as the master cannot be verified: {why}")
     if behind := _preferred_and_behind(run, plan, found, final.position):
         raise _roll_back_for_lagging(run, plan, behind, final.position)
     if why:
         return Demotion(final.position, (), "", poll, found.is_master)
-    proof = f"{candidate} has everything up to offset {final.offset}, where {plan.old_master} ended"
+    proof = f"{candidate} has everything up to offset {final.offset}, the last that {plan.old_master} reached"
     return Demotion(final.position, (candidate,), proof, poll, found.is_master)
 
 
@@ -93,7 +93,7 @@ def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
     Return an empty string if there is no sign of that.
     """
     if has_copied(old_master):
-        return f"its backlog suggests that it has copied {plan.replica_to_promote} since, or restarted"
+        return f"its backlog suggests that it has since done a full resync from {plan.replica_to_promote}, or restarted"
     try:
         calls = parse_info(run.pool.node(plan.old_master).query("INFO", "commandstats"))
     except ServerError as error:
@@ -103,7 +103,7 @@ def _why_end_is_unknown(run: Run, plan: Plan, old_master: Replication) -> str:
     was_demoted = any(f"cmdstat_{command}" in calls for command in ("replicaof", "slaveof", "failover"))
     known = run.snapshot.node(plan.old_master)
     if not was_demoted or (known is not None and known.was_never_followed):
-        return "it has restarted, or its statistics were reset"
+        return "its statistics suggest that it has restarted, or that they were reset"
     return ""
 
 
@@ -166,8 +166,8 @@ def _roll_back_for_lagging(run: Run, plan: Plan, lacking: Address, final: Positi
         The error that says what became of the old master.
     """
     missing = (
-        f"{lacking} lacks writes that {plan.old_master} had acknowledged before an interrupted run"
-        f" demoted {plan.old_master}"
+        f"{lacking} was not seen to reach the offset of the demoted master {plan.old_master}, so it may lack"
+        " acknowledged writes"
     )
     everyone = [view.address for view in run.snapshot.present_sentinels]
     for wait in run.polling_loop(SENTINEL_POLL_S, LEADER_SILENCE_S):
@@ -178,7 +178,7 @@ def _roll_back_for_lagging(run: Run, plan: Plan, lacking: Address, final: Positi
         if not poll.unreachable:
             roll_back(run, plan, poll, final)
             run.record.master_is(plan.old_master)
-            run.record.add_repair(f"{plan.old_master} made the master again")
+            run.record.add_repair(f"{plan.old_master} was made the master again")
             return failure("late_writes", f"{missing}; {plan.old_master} is the master again")
         wait.pending = each(poll.unreachable, "Sentinel ")
     return failure(

@@ -50,8 +50,8 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
         for address, it in before.items():
             if not isinstance(it, Replication):
                 run.note(
-                    f"{address} could not be told to follow {promotion.master} ({it.message});"
-                    " Sentinel will reconfigure it later"
+                    f"{address} could not be told to follow {promotion.master} ({it.message}); Sentinel should"
+                    " reconfigure it later"
                 )
         for address, text in unsafe_to_repoint(run, plan, promotion.master, known).items():
             run.note(f"{address} was not told to follow {promotion.master}: {text}")

@@ -64,7 +64,10 @@ def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:
     node = run.snapshot.node(master)
     paused = node.info.get("paused_actions", "none") if node is not None else "none"
     if paused != "none" or any("b" in row.flags and row.command == "publish" for row in rows):
-        run.note(f"another client has paused writes on {master}; the move ends it")
+        run.note(
+            f"writes on {master} seem to be paused already, perhaps by another client's CLIENT PAUSE; a switchover can"
+            " end that pause"
+        )
 
 
 def lock_new_master(run: Run, master: Address) -> None:
@@ -77,4 +80,4 @@ def lock_new_master(run: Run, master: Address) -> None:
     try:
         run.pool.lock(master).set_name(LOCK_NAME)
     except ServerError as error:
-        run.note(f"a concurrent run cannot be locked out of {master} ({error.message})")
+        run.note(f"the new master {master} could not be locked against concurrent runs ({error.message})")

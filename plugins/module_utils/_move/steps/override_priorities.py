@@ -66,14 +66,14 @@ def override_priorities(
             if eligible := _eligible_leaders(run, plan):
                 return plan, eligible
             plan = plan if in_sync is None else _with_rejoined(run, plan, raised, in_sync)
-            wait.pending = f"no Sentinel shows yet that {wanted} is up and preferred"
+            wait.pending = f"the Sentinels do not all show yet that {wanted} is up and preferred"
         poll = poll_sentinels(run)
         if poll.unreachable:
             raise sentinels_missing(poll)
         raise failure(
             "steering_not_shown",
-            f"no Sentinel showed within {OVERRIDE_WAIT_S:g} s that {wanted} is up and preferred to "
-            + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "no other"),
+            f"the Sentinels did not all show within {OVERRIDE_WAIT_S:g} s that {wanted} is up and preferred to "
+            + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "every other replica"),
         )
 
 

@@ -78,11 +78,14 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
     why = (
         f"this host's latency is too high: a round trip takes {run.round_trips.trigger_ms:.0f} ms,"
         f" and the module promotes only up to {farthest_ms(plan):g} ms"
-        + (" where it cannot steer Sentinel by replica-priority" if plan.any_candidate else "")
+        + (" if it cannot use replica-priority to make Sentinel choose the same replica" if plan.any_candidate else "")
     )
     try:
         other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.unsubscribed or ())
     except RefusedError as refused:
-        run.note(f"{why}. It tries anyway, because Sentinel cannot be made to choose: {refused.message}")
+        run.note(
+            f"{why}. The module tries to promote anyway, because the promotion cannot be left to Sentinel:"
+            f" {refused.message}"
+        )
         return plan
     return replace(_within_deadline(run, other), promotion_reason=why) if other.strategy == plan.strategy else plan

@@ -73,7 +73,7 @@ def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | No
     other = with_single_choice(snapshot, other) if run.round_trips.is_distant else other
     other = with_distance(other, run.round_trips)
     run.snapshot, run.request = snapshot, request
-    run.note(f"{other.new_master} is promoted in place of {plan.new_master}: {refused.message}")
+    run.note(f"{other.new_master} is chosen in place of {plan.new_master}: {refused.message}")
     run.record.planned(other)
     return other
 
@@ -104,7 +104,7 @@ def replicas_in_sync(run: Run, plan: Plan) -> Plan:
             },
         )
     for address, text in behind.items():
-        run.note(f"{address} lags and is not waited for ({text})")
+        run.note(f"{address} was not seen to catch up and is not waited for ({text})")
     return without(plan, behind)
 
 

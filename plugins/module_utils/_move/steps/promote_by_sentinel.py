@@ -97,8 +97,8 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
     raise_if_cut_off(run, plan, is_demoted=demotion is not None)
     raise failure(
         "promotion_timeout",
-        f"no Sentinel reported a new master within {run.request.timeout_s:g} s,"
-        f" and Sentinel {led.leader} has not given up",
+        f"no Sentinel reported a new master within {run.request.timeout_s:g} s, and Sentinel {led.leader} was not seen"
+        " to abort its failover",
     )
 
 
@@ -191,7 +191,7 @@ def _gave_up(run: Run, plan: Plan, led: LedFailover, poll: SentinelPoll) -> bool
         return False
     aborted = run.timeline.events(led.sent_at_s, "-failover-abort", run.request.master_name)
     if aborted:
-        run.record.note_failed_promotion(f"Sentinel {aborted[0][0]}: {aborted[0][1].channel}")
+        run.record.note_failed_promotion(f"Sentinel {aborted[0][0]} aborted the failover: {aborted[0][1].channel}")
         return True
     waited = run.clock.now_s() > led.sent_at_s + LEADER_SILENCE_S
     roles = replica_roles(run, plan) if waited else {}

@@ -42,7 +42,7 @@ def raise_fence(run: Run, plan: Plan, fence: Fence) -> None:
         if fence.position.replid != run.checked_replid:
             pause_ms = lift_fence(run, fence)
             why = (
-                f"{fence.address} has a new replication id: it has restarted or been a replica,"
-                " and may lack its last writes"
+                f"{fence.address} has a new replication id: it probably has restarted or been a replica, and may lack its"
+                " last writes"
             )
             raise failure("master_changed", run.record.may_have_lost(why), {"stood_ms": pause_ms})

@@ -301,7 +301,7 @@ def _promote_again(run: Run, master: Address, waiting: _Settling, poll: Sentinel
         why = f"{master} has restarted, as a replica of {waiting.demoted.master}"
         run.record.deny_lossless(f"{why}: writes that it had acknowledged before that may be lost")
         return
-    demoted = f"another failover has made {master} a replica of {waiting.demoted.master}"
+    demoted = f"{master} has become a replica of {waiting.demoted.master}, perhaps through another failover"
     run.record.deny_lossless(f"{demoted}: writes that {master} had acknowledged before that may be lost")
     waiting.promoted_again = waiting.promoted_again or restore_reported_master(run, poll, master, demoted)
 
@@ -337,7 +337,7 @@ def _leave(run: Run, master: Address, nodes: Mapping[Address, str], sentinels: M
     Both map an address to its problem. Also record it if ``master`` rejects writes for lack of replicas.
     """
     if run.record.refusal is not None:
-        run.left(f"{master}: it needs more replicas")
+        run.left(f"{master}: it needs more replicas for its min-replicas-to-write")
     for address, text in nodes.items():
         run.left(f"{address}: {text}")
     for address, text in sentinels.items():

@@ -43,10 +43,16 @@ def _agreed_master(run: Run, plan: Plan) -> Address | None:
             return next((it for it in (*plan.others, plan.old_master) if run.snapshot.same(it, named)), named)
         if notice_stuck_leader(run, poll):
             raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} cannot end")
-        wait.pending = f"the failover led by Sentinel {plan.leaders[0]} is still in progress"
+        wait.pending = (
+            f"the failover led by Sentinel {plan.leaders[0]} is still in progress, or not every Sentinel has confirmed"
+            " its result"
+        )
     fences = [it.address for it in plan.repairs if is_fence(it)]
     fenced = [
         f"{address} refuses writes until the settings left by an interrupted run are restored" for address in fences
     ]
-    late = f"the failover led by Sentinel {plan.leaders[0]} has not ended within {run.request.timeout_s:g} s"
+    late = (
+        f"the failover led by Sentinel {plan.leaders[0]} has not ended within {run.request.timeout_s:g} s, or not"
+        " every Sentinel has confirmed its result"
+    )
     raise failure("joined_failover_unfinished", "; ".join([late, *fenced]))

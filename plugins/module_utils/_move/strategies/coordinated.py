@@ -43,7 +43,9 @@ ROLE_WAIT_S = 11.0
 
 def coordinated(run: Run, plan: Plan) -> None:
     """Switch over with Valkey 9's ``SENTINEL FAILOVER ... COORDINATED``, in which master and replica swap roles."""
-    run.record.deny_lossless("the servers handed over at equal offsets (COORDINATED); this run could not verify that")
+    run.record.deny_lossless(
+        "with COORDINATED, the servers are meant to hand over at equal offsets; this run could not verify that"
+    )
     with priority_overrides(run) as raised:
         plan, (leader, *_others) = override_priorities(run, plan, raised)
         poll = _wait_until_heard(run, plan, leader)
@@ -93,7 +95,7 @@ def _warn_of_postponed_failovers(run: Run, poll: SentinelPoll) -> None:
             f" send every Sentinel SENTINEL SET {run.request.master_name}"
             f" failover-timeout {SHORT_TIMEOUT_MS}, and set it back to {usual_ms} after {blocked_s} s."
         )
-    text = f"after a failed handover, Sentinel starts no automatic failover of {run.request.master_name}"
+    text = f"after a failed handover, Sentinel may start no automatic failover of {run.request.master_name}"
     run.note(warning(f"{text} for {blocked_s} s (twice failover-timeout), even if the master dies.", remedy))
 
 
@@ -113,17 +115,19 @@ def _is_still_master(run: Run, master: Address) -> bool:
             return False
         if any(it.info_age_ms < 1000 * (poll.sent_at_s - began_s) for it in entries):
             return True
-        wait.pending = f"the failover was given up, and no Sentinel has heard the role of {master} since"
+        wait.pending = f"the failover was given up, and no Sentinel has read the role of {master} since"
     return False
 
 
 def _in_doubt(run: Run, plan: Plan, error: FailoverError) -> UnknownOutcomeError:
     """Extend ``error`` to say that there may be no master, and how to get one back with ``FAILOVER ABORT``."""
-    doubt = run.record.may_have_lost(f"it is not known whether {plan.old_master} is still a master, or any node is one")
+    doubt = run.record.may_have_lost(
+        f"it is not known whether {plan.old_master} is still a master, or whether there is any master"
+    )
     way_back = (
-        f"If no node is a master, and INFO replication on {plan.old_master} still shows"
-        " failover-in-progress after a short wait,"
-        " send it FAILOVER ABORT: that makes it the master again. Its log says why it could not hand over."
+        f"If no node is a master, and INFO replication on {plan.old_master} still shows failover-in-progress after a"
+        " short wait, send it FAILOVER ABORT: that makes it the master again. Look in its log for the reason why it"
+        " could not hand over."
     )
     remedy = Remedy(way_back, error.remedy)
     return UnknownOutcomeError(error.code, f"{error.message}; {doubt}", remedy, error.phase, error.seen)
@@ -148,4 +152,6 @@ def _wait_until_heard(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
         heard_ms = poll.replies[leader].entry.last_ok_ping_ms
         if heard_ms < 1000 * (poll.sent_at_s - began_s):
             return poll
-    raise failure("master_silent", f"Sentinel {leader} last heard {plan.old_master} {heard_ms} ms ago")
+    raise failure(
+        "master_silent", f"Sentinel {leader} last got a valid PING reply from {plan.old_master} {heard_ms} ms ago"
+    )

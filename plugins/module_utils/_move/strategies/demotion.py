@@ -11,6 +11,7 @@ from __future__ import annotations
 from ..._model.errors import AbortedError, FailoverError, LinkError, failure
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Plan
+from ..._state.saving import how_to_rewrite
 from ..commands.config_files import rewrite
 from ..commands.disconnect_clients import FencedClients
 from ..commands.fence import fence_of
@@ -75,8 +76,8 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     if not fence.demoted:
         raise failure(
             "fence_lapsed",
-            f"the write pause on {plan.old_master} (lease {plan.lease_ms} ms) expired before the demotion,"
-            f" in the last of {FENCE_ATTEMPTS} attempts",
+            f"the write pause on {plan.old_master} (CLIENT PAUSE for {plan.lease_ms} ms) left too little time for the"
+            f" demotion, in the last of {FENCE_ATTEMPTS} attempts",
         )
     scripts = (
         " (before Redis 6.2.6 scripts can write despite min-replicas-to-write)"
@@ -85,9 +86,8 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
     )
     raise failure(
         "late_writes",
-        f"in the last of {FENCE_ATTEMPTS} attempts,"
-        f" {plan.old_master} had acknowledged writes that its replicas had not received{scripts}; "
-        f"{plan.old_master} is the master again",
+        f"in the last of {FENCE_ATTEMPTS} attempts, a replica was not seen to have every write that {plan.old_master}"
+        f" had acknowledged{scripts}; {plan.old_master} is the master again",
     )
 
 
@@ -111,8 +111,8 @@ def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
         rewrite(run, run.pool.node(plan.old_master))
     except LinkError as error:
         run.left(
-            f"{plan.old_master}: CONFIG REWRITE ({error.message});"
-            " its file may still have the raised min-replicas-to-write"
+            f"{plan.old_master}: send {how_to_rewrite(run.snapshot.node(plan.old_master))}, because its file may still"
+            f" have the raised min-replicas-to-write, and this run could not rewrite it ({error.message})"
         )
 
 

@@ -31,7 +31,10 @@ def join(run: Run, plan: Plan) -> None:
         UnknownOutcomeError: The failover has not ended in time, or there is no master and the move cannot be finished.
     """
     run.record.move_begun(plan.leaders[0])
-    run.record.deny_lossless(f"a failover that this run did not begin (Sentinel {plan.leaders[0]} led it) was joined")
+    run.record.deny_lossless(
+        f"this run only waited for a failover that it did not begin (led by Sentinel {plan.leaders[0]}), so it cannot"
+        " tell whether writes were lost"
+    )
     new_master = wait_for_failover(run, plan)
     if new_master is None or run.same_now(new_master, plan.old_master):
         _finish_failed_failover(run, plan)
@@ -67,7 +70,9 @@ def _finish_failed_failover(run: Run, plan: Plan) -> None:
     try:
         left = prepare(run, listen=True)
     except RefusedError as refused:
-        raise failure("promotion_in_doubt", f"{no_master}; it cannot be finished: {refused.message}") from refused
+        raise failure(
+            "promotion_in_doubt", f"{no_master}; this run cannot finish the switchover: {refused.message}"
+        ) from refused
     if left.action != Action.FINISH:
         run.record.master_is(None)
         raise failure("promotion_in_doubt", no_master)

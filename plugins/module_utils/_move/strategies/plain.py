@@ -22,7 +22,7 @@ def plain(run: Run, plan: Plan) -> None:
     run.record.deny_lossless(
         "SENTINEL FAILOVER alone leaves the old master writable until Sentinel demotes it"
         if plan.master_reachable
-        else "the old master could not be queried; what it had acknowledged and not replicated is lost"
+        else "the old master could not be queried; any write that it had acknowledged and not replicated is lost"
     )
     with priority_overrides(run) as raised:
         plan, leaders = override_priorities(run, plan, raised)

@@ -81,7 +81,7 @@ def by_module(
     routes = routes_to(run.snapshot, plan.replica_to_promote, led.leader)
     led, obstacle = announce_to_leader(run, plan, led, routes, checks, reserved)
     if obstacle or led.hello_epoch is None:
-        run.record.explain_promotion(f"it was left to Sentinel: {obstacle}")
+        run.record.explain_promotion(f"the promotion was left to Sentinel: {obstacle}")
         if run.round_trips.is_distant:
             run.note(f"the write pause may exceed its forecast, because the run had to wait for Sentinel: {obstacle}")
         return by_sentinel(run, plan, leaders, None, demotion, led)
@@ -187,14 +187,12 @@ def _promote_another_replica(run: Run, plan: Plan, demotion: Demotion) -> Promot
     Raises:
         UnknownOutcomeError: There is none, or the Sentinels could not be told.
     """
-    copied = f"{plan.old_master} has copied what {plan.replica_to_promote} had after a restart"
+    copied = f"{plan.old_master} seems to have lost writes in a full resync from a replica that has restarted"
     answers = replications(run, demotion.caught_up, FAST_ANSWER_S)
     kept = [it for it, reply in answers.items() if isinstance(reply, Replication) and reply.holds(demotion.final)]
     have = [address for address in kept if has_restarted(run, address) is False]
     if not have:
-        run.record.may_have_lost(
-            f"{copied}, and no other replica was seen to have the writes before that: all data may be lost"
-        )
+        run.record.may_have_lost(f"{copied}, and no other replica was seen to have those writes: all data may be lost")
         raise failure("promotion_in_doubt", run.record.loss)
     demote_if_restarted(run, plan.replica_to_promote, have[0])
     make_master(run, have[0])
@@ -202,7 +200,9 @@ def _promote_another_replica(run: Run, plan: Plan, demotion: Demotion) -> Promot
     promotion = by_hello(run, replace(plan, new_master=have[0]), replace(demotion, candidate_is_master=True))
     if promotion is None:
         raise failure(
-            "promotion_in_doubt", f"{copied}. {have[0]} has every write and is a master now, and no Sentinel knows it"
+            "promotion_in_doubt",
+            f"{copied}. {have[0]} has every write and is a master now, but this run could not announce it to the"
+            " Sentinels",
         )
     run.note(f"{copied}. So {have[0]}, which still had every write, became the master")
     return promotion

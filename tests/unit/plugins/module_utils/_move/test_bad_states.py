@@ -113,11 +113,14 @@ def test_other_sentinels_get_no_hello_while_leader_is_frozen() -> None:
 @pytest.mark.parametrize(
     ("fault", "reason"),
     [
-        (Fault("stall", TRIGGER, L0, delay_s=0.15), "this host did not promote within 100 ms of the trigger"),
+        (
+            Fault("stall", TRIGGER, L0, delay_s=0.15),
+            "this host was not ready to promote within 100 ms of sending SENTINEL FAILOVER",
+        ),
         (Fault("lose_before", "INFO server", R, alone=True, times=2), f"{R} could not be queried before its promotion"),
         (
             Fault("lose_before", NEW_MASTER_HELLO, L0),
-            f"Sentinel {L0} did not accept the announcement of the new master",
+            f"Sentinel {L0} did not confirm the announcement of the new master",
         ),
     ],
     ids=["slow", "silent replica", "lost hello"],
@@ -126,7 +129,7 @@ def test_result_explains_why_promotion_was_left_to_sentinel(fault: Fault, reason
     world = World(1)
     world.faults.append(fault)
     result = run(world)
-    assert result["promotion_reason"] == f"it was left to Sentinel: {reason}"
+    assert result["promotion_reason"] == f"the promotion was left to Sentinel: {reason}"
     # Tests on real servers recognise these words. If this machine was too slow, they move the master once more.
     assert bool(HOST_TOO_SLOW.match(result["promotion_reason"])) == ("queried" not in reason)
     assert_moved(world, result, "sentinel")
@@ -191,7 +194,9 @@ def test_switchover_is_slow_but_lossless_if_leader_cannot_resolve_new_master() -
     result = run(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("switched", None, True)
     assert result["write_gap_ms"] > 30_000
-    assert any(f"Sentinel {L0} had not announced replica.example:6379" in note for note in result["notes"])
+    assert any(
+        f"Sentinel {L0} was not yet seen to have announced replica.example:6379" in note for note in result["notes"]
+    )
     assert named(world) == {R}
     world.advance(60.0)
     assert len(masters(world)) == 1
@@ -381,7 +386,7 @@ def test_unexplained_offset_growth_on_demoted_master_stops_switchover(meanwhile:
     world = stalled_after_the_demotion(meanwhile)
     result = run(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "promotion_in_doubt", None)
-    assert "its offset has grown to" in result["msg"]
+    assert f"the offset of {OM} has grown to" in result["msg"]
     assert not world.sent(TRIGGER)
 
 
@@ -619,9 +624,9 @@ def stuck(world: World) -> None:
     [
         (
             lambda world: world.faults.append(Fault("lose_before", "SENTINEL MASTER", L0, times=999)),
-            "not every Sentinel has read that epoch 4 is taken",
+            "epoch 4, which not every Sentinel has confirmed",
         ),
-        (lambda world: world.cut_off.add(L2), "not every Sentinel has read that epoch 4 is taken"),
+        (lambda world: world.cut_off.add(L2), "epoch 4, which not every Sentinel has confirmed"),
         (stuck, f"Sentinel {L2} leads a failover"),
         (lambda world: world.cut_off.add(R), f"{R} did not report its role"),
         (lambda world: world.promote(world.nodes[OM]), f"{R} is a replica, and these nodes are masters: {OM}"),
@@ -701,7 +706,7 @@ def test_resumed_switchover_reports_second_master_promoted_by_manual_failover(se
     assert (result["outcome"], result["new_master"]) == ("switched", R.as_result())
     assert world.violations, "both took writes"
     assert result["lossless"] is False
-    assert f"{S} was made a master too" in result["lossless_reason"]
+    assert f"{S} was a master too" in result["lossless_reason"]
 
 
 # ---- killed at any message -----------------------------------------------------------------------------------------

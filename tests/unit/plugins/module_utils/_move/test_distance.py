@@ -185,7 +185,9 @@ def test_run_that_loses_its_network_says_so_and_the_next_one_gets_past_its_lock(
     world.faults.append(
         Fault("run", word, alone=word == PROMOTE, action=lambda: world.cut_off.update(world.distance_s))
     )
-    assert f"may have lost its network; {OM} was demoted" in run(world, target=R, timeout_s=5.0)["msg"]
+    result = run(world, target=R, timeout_s=5.0)
+    assert f"may have lost its network; {OM} was demoted" in result["msg"]
+    assert result["remedy"].startswith("Restore this host's connection")
     world.cut_off.clear()
     if word == PROMOTE:
         FakePool(world).lock(OM).set_name(LOCK_NAME)

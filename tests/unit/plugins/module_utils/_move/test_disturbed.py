@@ -157,7 +157,7 @@ def test_run_tries_to_promote_new_master_again_after_second_failover_demotes_it(
     world.faults.append(Fault("run", "CONFIG REWRITE", OM, alone=True, action=lead_each_to_the_other))
     result = run(world, timeout_s=5.0)
     assert result["lossless"] is False
-    assert f"another failover has made {R} a replica of {S}" in result["lossless_reason"]
+    assert f"{R} has become a replica of {S}" in result["lossless_reason"]
     if refused:
         assert (result["outcome"], result["error"]) == ("incomplete", "left_to_do")
         assert f"{R}: it is a replica of {S}" in result["msg"]
@@ -286,7 +286,7 @@ def test_unresolvable_late_sentinel_disagreement_is_reported_as_sentinels_split(
     result = run(world, timeout_s=15.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "sentinels_split", False)
     assert f"Sentinel {L2} reports {S}" in result["msg"]
-    assert "not every Sentinel has read that epoch" in result["msg"]
+    assert "which not every Sentinel has confirmed" in result["msg"]
 
 
 def test_wait_for_stuck_external_failover_times_out(

@@ -155,7 +155,7 @@ def test_full_resync_before_rollback_is_reported_as_data_loss() -> None:
     assert_truthful(world, result)
     pages = render(read_run(result, {}, {}))
     for page in (pages.html, pages.markdown):
-        assert "it no longer has all" in page
+        assert "its replication history no longer includes" in page
         assert "Acknowledged writes may be lost." in page
 
 
@@ -175,8 +175,8 @@ def test_rollback_fails_and_reports_loss_if_master_is_loading_full_resync() -> N
     world.faults.append(Fault("refuse", "REPLICAOF NO ONE", OM, alone=True, error="LOADING Redis is loading"))
     result = run(world)
     assert (result["error"], result["lossless"]) == ("roll_back_failed", False)
-    assert "writes that only it had are lost" in result["msg"]
-    assert "writes that only it had are lost" in result["lossless_reason"]
+    assert "writes that only it had may be lost" in result["msg"]
+    assert "writes that only it had may be lost" in result["lossless_reason"]
     assert run(world)["lossless"] is False
 
 
@@ -200,5 +200,5 @@ def test_equal_offsets_after_full_resync_are_not_taken_as_proof_of_no_loss(fault
     result = run(world, target=R)
     assert world.lost() > 0
     assert result["lossless"] is False
-    assert f"it has copied {R}" in " ".join([result["lossless_reason"], *result["notes"]])
+    assert f"done a full resync from {R}" in " ".join([result["lossless_reason"], *result["notes"]])
     assert [address.as_result() for address in masters(world)] == [result["new_master"]]

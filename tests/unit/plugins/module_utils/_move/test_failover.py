@@ -680,7 +680,7 @@ def test_lagging_auto_selected_replica_is_replaced_by_another(promotion: str) ->
     world.nodes[R].delay_s = 2.0
     result = run(world, catch_up_timeout_s=0.5, promotion=promotion)
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", S.as_result(), True)
-    assert any(note.startswith(f"{S} is promoted in place of {R}") for note in result["notes"])
+    assert any(note.startswith(f"{S} is chosen in place of {R}") for note in result["notes"])
     assert world.writes_refused_s < 2
     assert_never_split(world)
     assert world.lost() == 0
@@ -712,7 +712,7 @@ def test_switchover_does_not_wait_for_lagging_non_target_replica() -> None:
     world.nodes[S].delay_s = 3.0
     result = run(world, target=R)
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", R.as_result(), True)
-    assert any(str(S) in note and "lags" in note for note in result["notes"])
+    assert any(str(S) in note and "was not seen to catch up" in note for note in result["notes"])
     assert world.writes_refused_s < 0.4
     assert world.lost() == 0
 
@@ -1506,7 +1506,7 @@ def test_catch_up_check_rejects_offsets_of_different_replid() -> None:
     before_the_fence(world, "recheck", restart)
     result = run(world)
     assert (result["outcome"], result["error"]) == ("aborted", "catch_up_timeout")
-    assert "another replid" in result["msg"]
+    assert "its replication id differs" in result["msg"]
     assert om.is_master
 
 
@@ -1515,7 +1515,7 @@ def test_switchover_notes_existing_write_pause_of_another_client() -> None:
     world.nodes[OM].held.append("publish")
     result = run(world)
     assert result["outcome"] == "switched"
-    assert any("another client has paused writes" in note for note in result["notes"])
+    assert any("seem to be paused already" in note for note in result["notes"])
 
 
 def test_disconnect_grace_period_applies_only_to_newly_connected_applications() -> None:
@@ -1578,7 +1578,7 @@ def test_rollback_by_rerun_is_reported_as_change() -> None:
     world = killed_with_writes_behind_its_fence()
     result = run(world, target=R)
     assert (result["outcome"], result["changed"]) == ("aborted", True)
-    assert result["repaired"] == [f"{OM} made the master again"]
+    assert result["repaired"] == [f"{OM} was made the master again"]
     assert result["new_master"] == OM.as_result()
 
 
@@ -1593,7 +1593,7 @@ def test_rerun_reports_unreplicated_writes_and_promotes_nothing_if_sentinel_is_u
         world.faults.append(Fault("run", "INFO replication", OM, alone=True, action=lambda: world.cut_off.add(L2)))
     result = run(world, target=R, **request_of)
     assert (result["outcome"], result["error"], result["changed"]) == ("unknown", "writes_missing", True)
-    assert f"{R} lacks writes that {OM} had acknowledged" in result["msg"]
+    assert f"{R} was not seen to reach the offset of the demoted master {OM}" in result["msg"]
     assert f"Sentinel {L2}" in result["msg"]
     assert masters(world) == []
     assert not world.sent(TRIGGER)
@@ -1746,7 +1746,7 @@ def test_result_names_no_master_if_joined_failover_fails_and_target_is_dead() ->
     world.at(world.now_s + 3.0, lambda: restart(world, leader))
     result = run(world, target=R)
     assert (result["outcome"], result["error"], result["new_master"]) == ("unknown", "promotion_in_doubt", None)
-    assert f"without moving {OM}, which is a replica; it cannot be finished" in result["msg"]
+    assert f"without moving {OM}, which is a replica; this run cannot finish the switchover" in result["msg"]
 
 
 def test_run_aborts_if_joined_failover_ends_with_master_unchanged() -> None:
@@ -1833,7 +1833,7 @@ def test_failover_is_not_retried_after_operator_promotes_old_master_again() -> N
     world = World(1)
     result = run_with_a_stuck_leader(world, give_up)
     assert (result["outcome"], result["error"], result["lossless"]) == ("unknown", "promotion_in_doubt", None)
-    assert f"somebody has made {OM} a master again" in result["msg"]
+    assert f"{OM} is a master again, perhaps after" in result["msg"]
     assert len(world.sent(TRIGGER)) == 1
     assert masters(world) == [OM]
     assert_never_split(world)
@@ -1861,7 +1861,7 @@ def test_lost_writes_are_reported_when_run_demotes_manually_restored_master() ->
     world.faults.append(Fault("run", TRIGGER, action=interfere))
     result = run(world, promotion="sentinel")
     assert (result["outcome"], result["new_master"], result["lossless"]) == ("switched", S.as_result(), False)
-    assert result["lossless_reason"].startswith(f"{OM} was a master for a moment, too, and its offset grew by ")
+    assert result["lossless_reason"].startswith(f"{OM} was a second master, and its offset grew by ")
     assert world.lost() > 0, "not by this run"
 
 
@@ -1913,7 +1913,7 @@ def test_no_failover_is_triggered_if_demoted_master_briefly_took_writes_again() 
     after_the_demotion(world, stand_still)
     result = run(world, target=R)
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt")
-    assert "has been a master again" in result["msg"]
+    assert "may have been a master again" in result["msg"]
     assert not world.sent(TRIGGER)
     again = run(world, target=R)
     assert (again["outcome"], again["error"]) == ("aborted", "late_writes"), "it has what nobody else has"
@@ -2039,7 +2039,7 @@ def test_module_promotes_replica_if_sentinel_lacks_permission(lost_orders: int) 
         sentinel.powerless = True
     result = run(world, target=R, promotion="sentinel")
     assert (result["outcome"], result["lossless"]) == ("switched", True), result
-    assert any("so this run did: check the permissions" in note for note in result["notes"])
+    assert any("so this run did. Check that the Sentinels" in note for note in result["notes"])
     assert world.nodes[R].rewritten_master is None, "it stays a master after a restart"
     assert masters(world) == [R]
     assert world.writes_refused_s < 6 + 3 * lost_orders

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.errors import (
     ReplyError,
@@ -176,6 +178,11 @@ def test_failure_to_restore_min_replicas_settings_raises_fence_left() -> None:
     world.nodes[OM].alive = True
     fence.lift_if_up()
     assert world.nodes[OM].fenced, "the error stays true"
+    commands = re.findall(r"CONFIG SET \S+ \d+", caught.value.remedy)
+    assert len(commands) == 2
+    for command in commands:
+        FakePool(world).node(OM).query(*command.split())
+    assert not world.nodes[OM].fenced
 
 
 def test_writes_resume_even_if_client_unpause_is_lost() -> None:

@@ -177,7 +177,11 @@ def test_refused_second_switchover_is_reported_with_reason() -> None:
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "master_elsewhere", True)
     assert result["new_master"] == S.as_result()
     assert f"the master is {S}, not {R}" in result["msg"]
-    assert [note for note in result["notes"] if note.startswith("the second move was not made: ") and "NOPERM" in note]
+    assert [
+        note
+        for note in result["notes"]
+        if note.startswith("the second switchover, to the requested node, was not made: ") and "NOPERM" in note
+    ]
     assert steps(result).count("fence") == 1
     assert_never_split(world)
 
@@ -235,7 +239,7 @@ def test_cancelled_second_switchover_reports_leftover_priority_override() -> Non
     result = run_told(world, lambda _entry: None, lambda: bool(cut), target=R, promotion="sentinel")
     assert (result["outcome"], result["new_master"]) == ("incomplete", S.as_result())
     assert world.nodes[OM].settings["replica-priority"] == "1000000100"
-    assert "the second move was not made: the run was cancelled" in result["notes"]
+    assert "the second switchover, to the requested node, was not made: the run was cancelled" in result["notes"]
     assert [note for note in result["notes"] if note.startswith(f"{OM}: set replica-priority back to 100")]
 
 
@@ -521,7 +525,7 @@ def test_cancelled_run_skips_second_switchover() -> None:
     result = fail_over(Run(pool, Request(NAME, target=R), clock, Timeline(clock), lambda: bool(asked)))
     pool.close()
     assert (result["outcome"], result["new_master"]) == ("incomplete", S.as_result())
-    assert "the second move was not made: the run was cancelled" in result["notes"]
+    assert "the second switchover, to the requested node, was not made: the run was cancelled" in result["notes"]
 
 
 def test_rerun_completes_interrupted_switchover_then_switches_to_new_target() -> None:

@@ -348,7 +348,7 @@ def test_promotion_event_for_another_replica_is_reported_as_possible_loss() -> N
     world.faults.append(Fault("run", "CLIENT KILL TYPE normal", OM, action=promote_for_a_moment))
     result = run(world, target=R)
     assert (result["outcome"], result["lossless"]) == ("switched", False)
-    assert f"{S} was made a master too" in result["lossless_reason"]
+    assert f"{S} was a master too" in result["lossless_reason"]
 
 
 # ---- the files -------------------------------------------------------------------------------------------------------

@@ -65,7 +65,7 @@ def test_master_restart_is_detected_by_replid_when_uptime_looks_normal() -> None
     world.nodes[R].started_at_s = 0.0
     result = run(world)
     assert (result["outcome"], result["error"]) == ("refused", "master_changed")
-    assert "has another replid" in result["msg"]
+    assert "has a different replication id" in result["msg"]
     assert masters(world) == []
 
 
@@ -253,7 +253,7 @@ def test_old_master_keeps_its_data_if_sentinel_promotes_empty_replica() -> None:
     result = run(world, promotion="sentinel")
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
     assert (result["new_master"], result["way_back"]) == (R.as_result(), None)
-    assert f"{OM} still has its data, and follows itself" in result["msg"]
+    assert f"{OM} still has its data, and was made a replica of itself" in result["msg"]
     second = run(world, target=R)
     assert not second["repaired"], "a second run leaves it alone, too"
     assert any(
@@ -286,7 +286,7 @@ def test_old_master_keeps_its_data_if_sentinel_promotes_returning_stale_replica(
     world.at(world.now_s + 0.1, lambda: world.restart(world.nodes[R], OM, saved))
     result = run(world, promotion="sentinel")
     assert (result["error"], result["new_master"]) == ("new_master_restarted", R.as_result())
-    assert f"{OM} still has its data, and follows itself" in result["msg"]
+    assert f"{OM} still has its data, and was made a replica of itself" in result["msg"]
     world.advance(5)
     assert dict(world.nodes[OM].data)["history-0"] == world.acknowledged["history-0"]
 
@@ -297,7 +297,7 @@ def test_run_fails_if_target_resynced_from_old_master_that_restarted_empty() -> 
     result = run(world)
     assert "history-0" not in held_by_the_master(world)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "new_master_restarted", False)
-    assert f"does not continue the writes of {OM}" in result["lossless_reason"]
+    assert f"does not continue the replication history of {OM}" in result["lossless_reason"]
 
 
 @pytest.mark.parametrize(("kill", "action"), [("kill_before", "finish"), ("kill_after", "join")])
@@ -338,7 +338,7 @@ def test_result_warns_that_unreachable_old_master_may_resync_from_empty_master()
     world = world_whose_replica_dies("send_slaveof_noone", (0.1, OM), (R,), *faults)
     result = run(world, promotion="sentinel")
     assert result["error"] == "new_master_restarted"
-    assert f"{OM} may copy it at any moment" in result["msg"]
+    assert f"{OM} may lose its own data in a full resync at any moment" in result["msg"]
 
 
 def test_manually_restored_old_master_stays_master_after_target_dies() -> None:
@@ -429,7 +429,7 @@ def test_run_announces_new_master_if_leader_dies_after_promotion(state: str) -> 
     world.faults.append(Fault("run", TRIGGER, action=die_once_the_replica_is_a_master))
     result = run(world, promotion="sentinel", target=R)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
-    assert any("stopped responding; this run told" in note for note in result["notes"])
+    assert any("stopped responding; this run announced the new master" in note for note in result["notes"])
     assert world.writes_refused_s < 4
     assert_never_split(world)
     assert masters(world) == [R]
@@ -457,7 +457,7 @@ def test_run_announces_new_master_if_leader_restarts_and_forgets_promotion(chose
     world.faults.append(Fault("run", TRIGGER, action=on_trigger))
     result = run(world, promotion="sentinel")
     assert (result["outcome"], result["lossless"]) == ("switched", True)
-    assert any("this run told" in note for note in result["notes"])
+    assert any("this run announced the new master" in note for note in result["notes"])
     world.advance(60)
     assert_never_split(world)
     assert masters(world) == [chosen]

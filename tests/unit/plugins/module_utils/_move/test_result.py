@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.former_keys import is_only_former
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import has_only_saved_roles
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.notes import IF_LOADMODULE, has_only_saved_roles
 from unit.builders import OM, R
 from unit.faults import Fault
 from unit.runs import masters, run
@@ -120,4 +120,4 @@ def test_remedy_names_node_whose_config_rewrite_got_no_reply() -> None:
     world.faults.append(Fault("lose_before", "CONFIG REWRITE", R, alone=True, times=99))
     result = run(world, target=R)
     assert result["error"] == "left_to_do"
-    assert result["remedy"].endswith(f"Send CONFIG REWRITE to {R}.")
+    assert result["remedy"].endswith(f"Send CONFIG REWRITE to {R}. {IF_LOADMODULE}.")

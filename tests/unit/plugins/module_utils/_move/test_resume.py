@@ -146,7 +146,7 @@ def test_resume_announces_nothing_if_operator_restored_old_master() -> None:
     world.faults.append(Fault("run", HELLO, L0, action=lambda: world.promote(world.nodes[OM])))
     result = run(world)
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt"), result
-    assert f"somebody has made {OM} a master again" in result["msg"]
+    assert f"{OM} is a master again, perhaps after" in result["msg"]
     assert not [commands for _s, _to, commands in world.exchanges if NEW_MASTER_HELLO in str(commands)]
     assert not world.sent(TRIGGER)
 

@@ -230,3 +230,13 @@ def test_failover_command_arriving_after_automatic_failover_leaves_one_master(pr
     result = run(world, promotion=promotion)
     assert (result["error"], result["lossless"]) == ("moved_on", False)
     assert [address.as_result() for address in masters(world)] == [result["new_master"]]
+
+
+def test_advice_for_replaced_master_omits_config_rewrite_if_rewrite_config_is_false() -> None:
+    world = world_that_refuses_the_trigger()
+    after_the_demotion(
+        world,
+        Fault("stall", ROLL_BACK, OM, delay_s=UNTIL_SENTINEL_HAS_PROMOTED_S),
+        Fault("refuse", "CLIENT KILL", OM),
+    )
+    assert any(note.startswith(f"{OM}: send CLIENT KILL") for note in run(world, rewrite_config=False)["notes"])

@@ -373,7 +373,7 @@ def test_plain_failover_before_sdown_needs_expected_master_and_3s_without_ping_r
     else:
         error = refusal(heard(ms), strategy="plain", expected_master=expected)
         assert error.code == "master_not_down"
-        assert ("strategy=plain" if ms >= 3000 else "by itself within some seconds") in error.remedy
+        assert ("strategy=plain" if ms >= 3000 else "by itself within seconds") in error.remedy
 
 
 @pytest.mark.parametrize("avoid", [("10.9.9.9",), ("nobody", "10.0.0.99")])
@@ -762,7 +762,7 @@ def test_reconfig_script_does_not_force_failover_if_replica_is_already_promoted(
     candidate = master_node(R) if is_master else replica_node(R)
     it = plan(snapshot(told, nodes=(DEMOTED, candidate, replica_node(S))), promotion=wish)
     assert (it.action, it.promotion) == ("finish", by)
-    assert ("no client-reconfig-script as leader" in it.notes[-1]) == (by == "program")
+    assert ("no Sentinel calls its client-reconfig-script as leader" in it.notes[-1]) == (by == "program")
 
 
 def test_interrupted_switchover_is_resumed_even_if_another_target_is_requested() -> None:
@@ -870,7 +870,7 @@ def test_coordinated_fallback_needs_accept_loss_if_small_replica_cannot_be_depri
     seen = without_a_pause(unfit, refused={"CONFIG SET": "NOPERM"})
     refused = refusal(seen)
     assert refused.code == "target_not_steerable"
-    assert f"set replica-priority 0 on what cannot take over: {R}" in refused.remedy
+    assert f"set replica-priority 0 on the replicas that must not become the master: {R}" in refused.remedy
     assert plan(seen, accept_loss=True).strategy == "coordinated"
 
 
@@ -901,10 +901,10 @@ def test_plan_is_refused_when_master_is_near_maxclients(used: str, expected: str
 @pytest.mark.parametrize(
     ("version", "down_after_ms", "if_killed_ms", "if_left_alone"),
     [
-        ((7, 0, 0), 1000, 31_000, "Sentinel promotes a replica by itself within 31 s of the demotion"),
-        ((6, 2, 6), 4000, 34_000, "Sentinel promotes a replica by itself within 34 s"),
+        ((7, 0, 0), 1000, 31_000, "Sentinel normally promotes a replica by itself within 31 s of the demotion"),
+        ((6, 2, 6), 4000, 34_000, "Sentinel normally promotes a replica by itself within 34 s"),
         ((6, 2, 6), 3999, None, "the write pause may never end"),
-        ((6, 0, 16), 5000, None, "Sentinel promotes a replica by itself within 35 s"),
+        ((6, 0, 16), 5000, None, "Sentinel normally promotes a replica by itself within 35 s"),
     ],
 )
 def test_plan_bounds_write_outage_after_kill_only_if_sentinel_can_end_it(
