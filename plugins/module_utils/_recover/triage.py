@@ -20,7 +20,7 @@ from .._client.clients import point_to
 from .._client.job import Job
 from .._client.polling import polling_loop
 from .._model.address import Address
-from .._model.errors import ServerError, failure
+from .._model.errors import FailoverError, ServerError, failure
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.notes import warning
@@ -383,10 +383,10 @@ class Triage:
             )
             if not why:
                 break
-            self._require_no_crash_loop(CRASH_LOOP_STARTS)
+            if crash_loop := self._crash_loop_error(CRASH_LOOP_STARTS):
+                raise crash_loop
             reporter.report(Wait(why, job.deadline_s - job.clock.now_s()))
-        else:
-            self._require_no_crash_loop(CRASH_LOOP_STARTS - 1)
+        self._warn_if_loading_began_again()
         if moving := why_failing_over(self.evidence.snapshot):
             raise failure("failover_started", moving, remedy="Wait until it has finished, and rerun.")
         if stalled:
@@ -401,11 +401,15 @@ class Triage:
     def _is_master_loading(self) -> bool:
         return self.evidence.agreed_master is not None and is_loading(self.evidence.agreed_master)
 
-    def _require_no_crash_loop(self, starts: int) -> None:
-        """Fail if the master is loading, and has begun to do so at least ``starts`` times during this run."""
+    def _crash_loop_error(self, starts: int) -> FailoverError | None:
+        """Return an error if the master is loading, and has begun to do so at least ``starts`` times in this run."""
         count = len(self._loading_run_ids)
-        if count >= starts and self._is_master_loading and (choice := self.choice()):
-            raise self.advice.crash_loop_error(choice.master, count)
+        choice = self.choice() if count >= starts and self._is_master_loading else None
+        return None if choice is None else self.advice.crash_loop_error(choice.master, count)
+
+    def _warn_if_loading_began_again(self) -> None:
+        if error := self._crash_loop_error(CRASH_LOOP_STARTS - 1):
+            self.job.note(warning(f"{error.message}. If you did not restart it, it may keep crashing.", error.remedy))
 
     def wait_before(self, choice: Choice) -> Wait | None:
         """Return the wait for Sentinel's failover, or for the master's return, that precedes a promotion or refusal."""

@@ -70,10 +70,11 @@ def may_copy_old_data_at_once(replica: NodeView, has_aof: bool | None) -> bool:
     """Return whether the master could restart with old data and overwrite ``replica`` before the run can react.
 
     With an append-only file, the master returns with current data. With a delay before full resyncs, the run has time
-    to react. ``has_aof`` is what Sentinel remembers of that file. The rest is assumed to be as on the replica.
+    to react. The master is assumed to have the replica's settings. ``has_aof``, which Sentinel remembers, can only add
+    doubt: a file that the master alone had may come from a ``CONFIG SET``, which a restart undoes.
     """
     is_delayed = replica.config.get(DISKLESS) == "yes" and (replica.number(SYNC_DELAY) or 0) >= REACTION_S
-    return not (is_delayed or (has_append_only_file(replica) if has_aof is None else has_aof))
+    return not (is_delayed or (has_append_only_file(replica) and has_aof is not False))
 
 
 def needs_hold_meanwhile(replica: NodeView, outage: Outage) -> bool:

@@ -79,6 +79,8 @@ def test_cache_of_reachable_master_needs_no_connection():
 
 def test_recover_refuses_lagging_replica_until_target_is_given():
     model = dead_master(ahead=90)
+    for node in model.nodes.values():
+        node.appendonly = "yes"
     refused = model.recover()
     assert (refused["error"], "90 bytes behind" in refused["msg"], model.orders) == ("loss_not_accepted", True, [])
     assert f"{B} was at least 90 bytes behind" in model.recover(target=B)["lossless_reason"]
@@ -108,7 +110,7 @@ def test_malformed_cache_is_named_once_and_refuses_only_without_another(garbling
 
 
 @pytest.mark.parametrize(
-    ("restarts_s", "loading_s", "is_loop"), [((3, 6), 5, True), ((3,), 60, True), ((3,), 5, False)]
+    ("restarts_s", "loading_s", "is_loop"), [((3, 6), 5, True), ((3,), 600, False), ((3,), 5, False)]
 )
 def test_recover_refuses_crash_loop_but_waits_out_one_restart(restarts_s, loading_s, is_loop):
     model = dead_master()
@@ -116,6 +118,17 @@ def test_recover_refuses_crash_loop_but_waits_out_one_restart(restarts_s, loadin
     model.events = [(model.time_s + it, lambda: model.start(0, True, "append-only", loading_s)) for it in restarts_s]
     result = model.recover()
     assert ("times during this run" in result["msg"], len(printed_commands(result["msg"]))) == (is_loop, is_loop)
+    assert bool(result.get("failed")) == is_loop
+    warnings = [note for note in result["notes"] if "may keep crashing" in note]
+    assert [len(printed_commands(it)) for it in warnings] == [1] * (loading_s > model.timeout_s)
+
+
+def test_replica_is_held_although_sentinel_remembers_an_append_only_file():
+    """If it came from CONFIG SET, the master returns empty."""
+    model, users = dead_master(ahead=90), []
+    model.events = [(model.time_s + 3, lambda: users.append(model.node(1).settings["masteruser"]))]
+    model.recover()
+    assert users[0].startswith("redis_ha.sentinel:hold")
 
 
 def held_master(loading_s, is_newest=True):
