@@ -70,6 +70,17 @@ def test_stall_does_not_promote_a_replica_without_persistence() -> None:
         assert "replica-priority 1\n" in volatile.config_path.read_text()
 
 
+def test_run_that_rewrites_no_file_warns_if_sentinel_has_saved_a_raised_priority() -> None:
+    with Deployment("redis-7.0", down_after_ms=30_000) as deployment:
+        deployment.ask_every_second()
+        _master, other, target = deployment.nodes()
+        asked = options(deployment, target=target.address, promotion="sentinel", rewrite_config=False)
+        result = run_module("failover", **asked)
+        assert result["outcome"] == "switched", result
+        assert "replica-priority 1000000100\n" in other.config_path.read_text()
+        assert any(f"file of {other.address}" in it and "change it to 100." in it for it in result["notes"]), result
+
+
 def test_headline_names_both_pauses_if_sentinel_promotes_on_an_avoided_host() -> None:
     with Deployment(node_config=first_replica_preferred, host=HOSTS, down_after_ms=10_000) as deployment:
         deployment.ask_every_second()

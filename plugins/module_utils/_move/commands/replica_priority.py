@@ -15,6 +15,7 @@ from ..._client.config_file import read_role_changes
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
 from ..._model.errors import AbortedError, RefusedError, ReplyError, ServerError, failure
+from ..._model.notes import warning
 from ..._model.role_changes import RoleChanges
 from ..._plan.plan import PriorityOverride
 from ..context import Run
@@ -73,13 +74,19 @@ class PriorityOverrides:
                 continue
             self._run.timeline.add(EntryKind.PRIORITY_RAISED, override.address, f"replica-priority {override.raised}")
 
-    def restore(self) -> None:
-        """Restore each ``replica-priority``, also in any configuration file that may have the raised value."""
+    def restore(self, is_last_try: bool = True) -> None:
+        """Restore each ``replica-priority``, also in any configuration file that may have the raised value.
+
+        A replica that fails is reported after the last try, and otherwise left for the next: it may be restarting.
+        """
         raised, self._raised = self._raised, []
         for override in raised:
             try:
                 self._restore(override)
             except ServerError as error:
+                if not is_last_try:
+                    self._raised.append(override)
+                    continue
                 self._run.record.setting_not_restored()
                 self._run.left_or_noted(
                     f"{override.address}: set replica-priority back to {override.priority}, or let the next run do"
@@ -99,6 +106,19 @@ class PriorityOverrides:
             if read_role_changes(client) == self._changes_before[override.address]:
                 return
         rewrite(self._run, client, setting)
+        if not self._run.request.rewrite_config:
+            self._warn_if_saved_by_sentinel(override, read_role_changes(client))
+
+    def _warn_if_saved_by_sentinel(self, override: PriorityOverride, now: RoleChanges) -> None:
+        before = self._changes_before[override.address]
+        if now.by_sentinels > before.by_sentinels and (now.rewrites is None or now.rewrites != before.rewrites):
+            self._run.note(
+                warning(
+                    f"Sentinel may have saved the temporary replica-priority {override.raised} in the configuration"
+                    f" file of {override.address}, and rewrite_config is false.",
+                    f"If the file has that value, change it to {override.priority}.",
+                )
+            )
 
     def leave(self) -> None:
         """Tell the user that the ``replica-priority`` changes stay in place until the next run restores them."""

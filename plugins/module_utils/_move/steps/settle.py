@@ -114,9 +114,9 @@ def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadli
         UnknownOutcomeError: Sentinels still report two masters.
     """
     master = run.record.new_master or plan.replica_to_promote
+    raised = raised or PriorityOverrides(run)
     with run.step(SETTLE):
-        if raised is not None:
-            raised.restore()
+        raised.restore(is_last_try=False)
         latest_s = run.clock.now_s() + run.request.timeout_s if deadline_s is None else deadline_s
         while True:
             waiting = _waiting(run, plan, master)
@@ -128,6 +128,7 @@ def settle(run: Run, plan: Plan, raised: PriorityOverrides | None = None, deadli
                 break
             master = ended
             run.record.sentinel_prevailed(master)
+        raised.restore()
         record_replicas(run, master, waiting)
         _notice_restart(run, plan, master, waiting)
         if ended is not None:

@@ -260,6 +260,13 @@ def test_far_module_leaves_the_promotion_to_sentinel_close_to_the_deadline() -> 
     assert_unharmed(world)
 
 
+def test_priority_that_cannot_be_restored_at_first_is_restored_at_the_end() -> None:
+    world = without_persistence_on_the_preferred_replica()
+    refusal = Fault("refuse", "CONFIG SET replica-priority", S, error="LOADING the dataset")
+    world.faults[:] = [Fault("run", TRIGGER, action=lambda: world.faults.append(refusal))]
+    assert (run(world)["outcome"], world.nodes[S].settings["replica-priority"]) == ("switched", "100")
+
+
 def test_run_warns_if_sentinel_cannot_be_kept_from_a_harmful_replica() -> None:
     for priority, master in (("100", S), ("111", R)):
         world = without_persistence_on_the_preferred_replica()
