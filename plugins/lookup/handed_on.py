@@ -43,11 +43,14 @@ _raw:
 import contextlib
 from typing import Any
 
+from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
+from ..plugin_utils._guard.delegated_facts import delegated_facts
 from ..plugin_utils._guard.hook_variables import note_changes, set_by_hooks, set_for_some
 from ..plugin_utils._guard.variables import evaluate
+from ..plugin_utils._roles import task_files
 from ..plugin_utils._roles.batch import result_source_host, results
 
 
@@ -66,10 +69,13 @@ class LookupModule(LookupBase):
         leader = result_source_host(batch, variables["inventory_hostname"])
         if not leader:
             return []
-        of_hooks = set_by_hooks(variables, leader) if batch["has_hooks"] else {}
+        playbooks = context.CLIARGS.get("args") or ()
+        hooks = task_files.find(batch["hooks"][leader], batch["role"], variables["ansible_search_path"], playbooks)
+        delegated = delegated_facts(self._loader, hooks["files"].values())
+        of_hooks = set_by_hooks(variables, leader, delegated) if batch["has_hooks"] else {}
         found: dict[Any, Any] = {}
         if "for_some" in terms:
-            rows = set_for_some(variables, leader) if batch["has_hooks"] else []
+            rows = set_for_some(variables, leader, delegated) if batch["has_hooks"] else []
             unevaluated: dict[Any, Any] = {(host, name): raw for host, name, raw in rows}
         else:
             found, unevaluated = results(batch, variables["hostvars"].raw_get(leader)), of_hooks

@@ -37,7 +37,12 @@ def remember(task_vars: Mapping[str, Any], play: Any) -> None:
     for host in (leader, *_receivers(task_vars, leader)):
         # Unlike hostvars, this has the variables of the play.
         defined = list(map(str, Inventory(task_vars).variables(host, play=play)))
-        _file_of(host).write_text(json.dumps({"digests": _digests(task_vars, host), "defined": defined}), "utf-8")
+        saved = {
+            "digests": _digests(task_vars, host),
+            "defined": defined,
+            "ambiguous": _ambiguous_names(task_vars, host),
+        }
+        _file_of(host).write_text(json.dumps(saved), "utf-8")
 
 
 def note_changes(task_vars: Mapping[str, Any]) -> None:
@@ -52,34 +57,48 @@ def note_changes(task_vars: Mapping[str, Any]) -> None:
             _file_of(host).write_text(json.dumps({**saved, "changed": changed}), "utf-8")
 
 
-def set_by_hooks(task_vars: Mapping[str, Any], leader: str) -> dict[str, Any]:
+def set_by_hooks(task_vars: Mapping[str, Any], leader: str, delegated: set[str]) -> dict[str, Any]:
     """Return the unevaluated variables that hooks set on ``leader``, the host that ran the role for this one.
 
-    The current task copies them. A variable that a hook set host by host, with ``delegate_facts``, never replaces a
-    value: the hook may have set ``false`` to ``false`` there, which does not show as a change.
+    The current task copies them. ``delegated`` are the facts that the hooks set only with ``delegate_facts``.
     """
-    omitted = _set_host_by_host(task_vars, leader)
+    kept = _kept_names(task_vars, leader, delegated)
     # With run_once, Ansible gives what the task sets to the whole batch.
-    if not task_vars["__window_batch"]["is_once"]:
-        omitted &= _defined_names(task_vars["inventory_hostname"])
+    hosts = list(kept) if task_vars["__window_batch"]["is_once"] else [task_vars["inventory_hostname"]]
+    omitted = {name for host in hosts for name in kept.get(host, ())}
     values = task_vars["hostvars"].raw_get(leader)
     return {name: values[name] for name in _changed_names(leader) if name not in omitted}
 
 
-def set_for_some(task_vars: Mapping[str, Any], leader: str) -> list[tuple[str, str, Any]]:
+def set_for_some(task_vars: Mapping[str, Any], leader: str, delegated: set[str]) -> list[tuple[str, str, Any]]:
     """Return (host, name, unevaluated value) for the hosts that :func:`set_by_hooks` would leave without a variable.
 
     For example, a hook sets ``role`` on ``leader``, and delegates another value to a second host. The task that copies
-    to the whole batch must omit ``role``, but a third host that has no value still needs that of ``leader``.
+    to the whole batch must omit ``role``, but a third host still needs the value of ``leader``.
     """
     if not task_vars["__window_batch"]["is_once"]:
         return []
-    values, omitted = task_vars["hostvars"].raw_get(leader), _set_host_by_host(task_vars, leader)
-    return [
-        (host, name, values[name])
-        for host in _receivers(task_vars, leader)
-        for name in sorted(omitted - _defined_names(host))
-    ]
+    values, kept = task_vars["hostvars"].raw_get(leader), _kept_names(task_vars, leader, delegated)
+    omitted = {name for names in kept.values() for name in names}
+    return [(host, name, values[name]) for host, names in kept.items() for name in sorted(omitted - names)]
+
+
+def _kept_names(task_vars: Mapping[str, Any], leader: str, delegated: set[str]) -> dict[str, set[str]]:
+    """Map the other hosts to the variables that hooks have changed on ``leader``, but that they must not get."""
+    saved = {host: _saved(host) for host in _receivers(task_vars, leader)}
+    of_others = {name for it in saved.values() for name in it.get("changed", ())}
+    values, of_leader = task_vars["hostvars"].raw_get(leader), _changed_names(leader)
+    # A fact like is_master that was delegated to the leader says nothing of a host that has no value.
+    flags = {name for name in delegated if values.get(name) is True}
+    return {
+        host: {
+            *it.get("changed", ()),
+            *of_others.intersection(it.get("ambiguous", ())),
+            *delegated.intersection(it.get("defined", ())),
+            *flags,
+        }.intersection(of_leader)
+        for host, it in saved.items()
+    }
 
 
 def _receivers(task_vars: Mapping[str, Any], leader: str) -> list[str]:
@@ -89,18 +108,17 @@ def _receivers(task_vars: Mapping[str, Any], leader: str) -> list[str]:
     return [host for host in others if batch["is_once"] or batch["leaders"].get(host) == leader]
 
 
-def _set_host_by_host(task_vars: Mapping[str, Any], leader: str) -> set[str]:
-    """Return the variables that hooks have changed both on ``leader`` and on another host."""
-    of_others = {name for host in _receivers(task_vars, leader) for name in _changed_names(host)}
-    return of_others.intersection(_changed_names(leader))
-
-
 def _changed_names(host: str) -> list[str]:
     return list(_saved(host).get("changed", ()))
 
 
-def _defined_names(host: str) -> set[str]:
-    return {*_saved(host).get("defined", ()), *_changed_names(host)}
+def _ambiguous_names(task_vars: Mapping[str, Any], host: str) -> list[str]:
+    """List the facts of a host that a hook could set again unnoticed, because Python shares one object for the value."""
+    return [
+        str(name)
+        for name, it in Inventory(task_vars).set_by_tasks(host).items()
+        if it is None or isinstance(it, int) or (isinstance(it, str) and len(it) <= 1)
+    ]
 
 
 def _saved(host: str) -> dict[str, Any]:

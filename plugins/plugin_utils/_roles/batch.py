@@ -99,7 +99,8 @@ def plan(hostvars: HostVars, batch: Sequence[str], own: Result, has_identified: 
         "refusals": refusals,
         "is_once": has_one and not refusals,
         "stops_others": has_one and len(guards) < len(batch),
-        "has_hooks": any(_has_hooks(group[0]) for group in groups),
+        "has_hooks": any(_hooks(group[0]) for group in groups),
+        "hooks": {group[0].host: _hooks(group[0]) for group in groups},
     }
 
 
@@ -320,8 +321,8 @@ def _merge_values(option: str, given: Sequence[Any]) -> Any:
     return given[0] if f"_{option}" in _WHERE_TO_ACT else None
 
 
-def _has_hooks(member: Member) -> bool:
-    return any(value for variable, value in member.settings.items() if variable.endswith("_tasks"))
+def _hooks(member: Member) -> dict[str, Any]:
+    return {variable: value for variable, value in member.settings.items() if value and variable.endswith("_tasks")}
 
 
 def result_variable(role: str) -> str:

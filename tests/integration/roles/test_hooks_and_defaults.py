@@ -52,6 +52,34 @@ def test_delegated_fact_is_filled_in_only_on_hosts_without_a_value(own, run_once
     assert ended.shown("HAS") == ["east1 True east1 east1", "east2 False east2 east2", "east3 False default east1"]
 
 
+@pytest.mark.parametrize("run_once", [True, pytest.param(False, marks=exhaustive)])
+def test_flag_of_first_host_stays_there_and_shared_fact_replaces_old_values(own, run_once):
+    """Only the hook's file shows that `is_master` is set for each host, because it changes only on the first."""
+    delegated = {"delegate_to": "{{ item }}", "delegate_facts": True}
+    hook = [
+        {"set_fact": {"is_master": "{{ item == 'east1' }}"}, "loop": "{{ ansible_play_batch }}", **delegated},
+        {"set_fact": {"is_first": True}, "loop": ["east1"], **delegated},
+        {"set_fact": {"has_run": True, "kind": "usual"}},
+        {"set_fact": {"kind": "special"}, "loop": ["east2"], **delegated},
+    ]
+    own.write("hook.yml", hook)
+    shown = "{{ inventory_hostname }} {{ is_master }} {{ is_first | default('-') }} {{ has_run }} {{ kind }}"
+    ended = own.run(
+        play(
+            {"set_fact": {"is_master": False, "has_run": False, "kind": "outdated"}},
+            role_task("failover"),
+            {"debug": {"msg": f"HAS {shown}"}},
+            hosts="east",
+            vars={"failover_after_tasks": "hook.yml", "redis_ha_run_once": run_once},
+        )
+    )
+    assert ended.shown("HAS") == [
+        "east1 True True True usual",
+        "east2 False - True special",
+        "east3 False - True usual",
+    ]
+
+
 @pytest.mark.parametrize(
     ("avoid", "status", "master"),
     [(["east3"], 0, 0), pytest.param(["east2", "127.0.0.31"], 2, 1, marks=exhaustive)],
