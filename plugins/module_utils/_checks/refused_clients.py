@@ -43,7 +43,7 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
     ]
     unasked = [node.address for node in replicas if context.probes.clients.get(node.address) is None]
     if checks or not unasked:
-        return checks or [ok("no client sends writes to a replica")]
+        return checks or [ok("no client was seen to write to a replica")]
     return [not_known(f"{joined(unasked)} did not list their clients")]
 
 

@@ -245,7 +245,7 @@ class Moves:
 
     def _disconnect_clients(self, stranded: Stranded) -> str:
         with closing(self.pool.another()) as pool:
-            return stranded.wait(pool.node(stranded.address), self.stop_requested, lambda: None)
+            return stranded.wait(pool.node, self.stop_requested, lambda: None)
 
     def _work(self, waiting: queue.SimpleQueue[Row]) -> None:
         pool = self.pool.another()

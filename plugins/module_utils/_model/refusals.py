@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 
+from .libraries import ACTIVE_S
 from .replies import ClientRow
 
 _WRITES = re.compile(
@@ -33,7 +34,7 @@ PUBLISHING = frozenset({"publish", "spublish"})
 
 @dataclass(frozen=True)
 class Refusals:
-    """A node's counts of rejected commands and of connections, since its start or between two readings.
+    """A node's counts of rejected commands, connections and messages, since its start or between two readings.
 
     Attributes:
         writes: How many commands it has answered with ``-READONLY``. ``None`` before Redis 6.2, which does not count
@@ -42,12 +43,16 @@ class Refusals:
         connections: How many connections it has accepted.
         quits: How many connections were ended with ``QUIT``, as the health checks of proxies do. Counted from Redis 7.0
             on.
+        messages: How many messages were published on it, including those that it got from its master.
+        offset: Its replication offset.
     """
 
     writes: int | None = None
     commands: Mapping[str, int] = field(default_factory=dict)
     connections: int = 0
     quits: int = 0
+    messages: int = 0
+    offset: int = 0
 
     def since(self, earlier: Refusals) -> Refusals:
         """Return how much each counter has grown since an earlier reading."""
@@ -56,6 +61,8 @@ class Refusals:
             Counter(self.commands) - Counter(earlier.commands),
             self.connections - earlier.connections,
             self.quits - earlier.quits,
+            self.messages - earlier.messages,
+            self.offset - earlier.offset,
         )
 
 
@@ -63,18 +70,20 @@ REFUSAL_QUESTIONS: list[tuple[object, ...]] = [("INFO", "stats"), ("INFO", "erro
 
 
 def parse_refusals(info: Mapping[str, str]) -> Refusals:
-    """Read the sections ``stats``, ``errorstats`` and ``commandstats`` of a parsed ``INFO``."""
+    """Read the sections ``stats``, ``errorstats``, ``commandstats`` and ``replication`` of a parsed ``INFO``."""
     commands = {}
     for key, value in info.items():
         name = key.removeprefix("cmdstat_")
         if name != key:
             commands[name] = _count(value, "rejected_calls") + (name in MAY_WRITE) * _count(value, "failed_calls")
-    accepted = info.get("total_connections_received", "")
+    accepted, offset = info.get("total_connections_received", ""), info.get("master_repl_offset", "")
     return Refusals(
         writes=_count(info.get("errorstat_READONLY", ""), "count") if "total_error_replies" in info else None,
         commands=commands,
         connections=int(accepted) if accepted.isdecimal() else 0,
         quits=_count(info.get("cmdstat_quit", ""), "calls"),
+        messages=sum(_count(info.get(f"cmdstat_{name}", ""), "calls") for name in PUBLISHING),
+        offset=int(offset) if offset.isdecimal() else 0,
     )
 
 
@@ -104,6 +113,11 @@ def senders(rows: Collection[ClientRow], commands: Collection[str]) -> list[Clie
         return found
     subscribers = {(row.host, row.user) for row in rows if row.is_subscriber}
     return [row for row in found if row.name or row.library or (row.host, row.user) not in subscribers]
+
+
+def active_clients(rows: Iterable[ClientRow]) -> list[ClientRow]:
+    """Return the application connections that have just sent a command, and are not subscribers."""
+    return [row for row in rows if may_write(row) and row.idle_s <= ACTIVE_S]
 
 
 def clients_in_words(rows: Collection[ClientRow]) -> str:

@@ -19,21 +19,19 @@ from .._client.connection import Client
 from .._client.polling import polling_loop
 from .._model.address import Address
 from .._model.errors import ServerError
-from .._model.libraries import ACTIVE_S
 from .._model.notes import warning
 from .._model.refusals import (
     MAY_WRITE,
-    REFUSAL_QUESTIONS,
     Refusals,
+    active_clients,
     clients_in_words,
-    may_write,
-    parse_refusals,
     senders,
     writers,
 )
-from .._model.replies import ClientRow, parse_info
+from .._model.replies import ClientRow
 from .._model.wording import joined
 from .._plan.clients import group_key
+from .publishers import ANSWER_S, Publishers, read_refusals
 
 LONGEST_S = 15.0
 """The maximum time spent disconnecting stranded clients. keepalived needs up to ten seconds to move an address."""
@@ -50,22 +48,15 @@ SLOW_POLL_AFTER_S, SLOW_POLL_S = 7.0, 0.5
 
 A client that is still there after that may know no other address.
 """
-ANSWER_S = 1.0
+RARE_PUBLISHER_S = 5
+"""A client that publishes at least this often is waited for. It reconnects only with its next message."""
 MAX_UNEXPLAINED_POLLS = 3
 """After this many polls with rejected writes but no identifiable writer, all active connections are closed.
 
 ``CLIENT LIST`` shows only the last command of a connection, and that may be a read.
 """
 
-
-def read_refusals(client: Client) -> tuple[Refusals, bool]:
-    """Query a node's counters of rejected commands. Return them, and whether the node is a master.
-
-    Raises:
-        ServerError: The node cannot be queried.
-    """
-    info = parse_info("\n".join(client.query_many([*REFUSAL_QUESTIONS, ("INFO", "replication")], timeout_s=ANSWER_S)))
-    return parse_refusals(info), info.get("role") == "master"
+Connect = Callable[[Address], Client]
 
 
 def time_to_wait_s(rows: Sequence[ClientRow], now: Refusals, before: Refusals) -> float:
@@ -80,7 +71,7 @@ def time_to_wait_s(rows: Sequence[ClientRow], now: Refusals, before: Refusals) -
         before: The same counters when the run began.
     """
     refused = [name for name, count in now.commands.items() if count and name in MAY_WRITE]
-    active = [row for row in rows if may_write(row) and row.idle_s <= ACTIVE_S]
+    active = active_clients(rows)
     count = now.since(before).writes
     # Each client that leaves by itself was refused once, and has opened a connection to be refused again.
     has_stayed = bool(active) and (count or 0) > max(0, now.connections - before.connections)
@@ -101,6 +92,7 @@ class Stranded:
         longest_s: When to give up, counted from now.
         accepted: Commands that belong on the master although a replica accepts them, such as ``PUBLISH``. No counter
             tells them from replicated ones, so each poll lists the connections if any are given.
+        publishers: Finds the publishers that this list does not show.
 
     Attributes:
         closed: How many connections it has closed.
@@ -114,6 +106,7 @@ class Stranded:
         wait_s: float,
         longest_s: float,
         accepted: Collection[str] = (),
+        publishers: Publishers | None = None,
     ) -> None:
         self.address = address
         self._clock = clock
@@ -125,14 +118,14 @@ class Stranded:
         self.closed = self._unexplained = 0
         self._last: Sequence[ClientRow] = ()
         self._last_of_group: dict[tuple[str, str, str], tuple[float, ClientRow]] = {}
-        self._accepted = accepted
+        self._accepted, self._publishers = accepted, publishers
         self._accepted_at_s: dict[str, float] = {}
-        self._is_refusing = self._is_master = self._is_over = False
+        self._is_refusing = self._is_master = self._is_over = self._awaits_publishers = False
 
     @property
     def is_pending(self) -> bool:
         """Return whether polling should continue, because a client may still reconnect to the demoted master."""
-        return not self._is_over and self._polled_at_s < self._quiet_at_s
+        return not self._is_over and (self._polled_at_s < self._quiet_at_s or self._awaits_publishers)
 
     @property
     def still_refused(self) -> tuple[ClientRow, ...]:
@@ -140,7 +133,7 @@ class Stranded:
         recent = (row for at_s, row in self._last_of_group.values() if self._polled_at_s < at_s + QUIET_S)
         return tuple(recent) if self._is_refusing else ()
 
-    def poll_if_due(self, client: Client) -> None:
+    def poll_if_due(self, node: Connect) -> None:
         """Disconnect clients that wrote or published since the last poll, if the next poll is due.
 
         It never waits, and raises no error.
@@ -149,15 +142,22 @@ class Stranded:
         if self._is_over or now_s < self._poll_at_s:
             return
         self._polled_at_s = now_s
-        self._poll_at_s = now_s + (POLL_S if now_s - self._began_s < SLOW_POLL_AFTER_S else SLOW_POLL_S)
         try:
-            self._poll(client)
+            self._poll(node)
         except ServerError:
             # The run reports a node that does not answer. It refuses nobody meanwhile.
             self._is_refusing = False
+        self._awaits_publishers = (
+            self._publishers is not None
+            # A second more, because CLIENT LIST rounds idle times, and the client needs time to connect.
+            and self._quiet_at_s <= now_s < self._refused_at_s + RARE_PUBLISHER_S + 1
+            and self._publishers.are_missing(node(self._publishers.master))
+        )
+        is_slow = self._awaits_publishers or now_s - self._began_s >= SLOW_POLL_AFTER_S
+        self._poll_at_s = now_s + (SLOW_POLL_S if is_slow else POLL_S)
         self._is_over = self._is_master or now_s >= self._latest_s
 
-    def wait(self, client: Client, stop_requested: Callable[[], bool], meanwhile: Callable[[], None]) -> str:
+    def wait(self, node: Connect, stop_requested: Callable[[], bool], meanwhile: Callable[[], None]) -> str:
         """Keep disconnecting clients until the demoted master rejects no more writes, or time runs out.
 
         ``meanwhile`` is called before each sleep. Return a note for the user, or an empty string if no client
@@ -165,7 +165,7 @@ class Stranded:
         """
         for sleeps, _unused in enumerate(polling_loop(self._clock, self._until_next_poll_s, before_sleep=meanwhile)):
             if sleeps:
-                self.poll_if_due(client)
+                self.poll_if_due(node)
             if not self.is_pending or stop_requested():
                 break
         return self._note()
@@ -173,7 +173,8 @@ class Stranded:
     def _until_next_poll_s(self, _waited_s: float) -> float:
         return max(0.001, self._poll_at_s - self._clock.now_s())
 
-    def _poll(self, client: Client) -> None:
+    def _poll(self, node: Connect) -> None:
+        client = node(self.address)
         now, is_master = read_refusals(client)
         new, self._refusals = now.since(self._refusals), now
         if is_master:
@@ -185,6 +186,7 @@ class Stranded:
         unrefused = senders(listed, self._accepted)
         self._accepted_at_s.update({row.command.upper(): self._polled_at_s for row in unrefused})
         rows = list(dict.fromkeys([*(self._refused(listed, new) if new.writes != 0 else ()), *unrefused]))
+        rows = self._with_hidden_publishers(node, listed, rows)
         if rows:
             client.query_many(kill_commands(rows), ANSWER_S, keep_errors=True)
             self.closed += len(rows)
@@ -195,6 +197,19 @@ class Stranded:
             self._quiet_at_s = self._refused_at_s + QUIET_S
         self._is_refusing = bool(self.closed) and self._polled_at_s < self._quiet_at_s
 
+    def _with_hidden_publishers(
+        self, node: Connect, listed: list[ClientRow], found: list[ClientRow]
+    ) -> list[ClientRow]:
+        """Return ``found``, or all active connections if somebody publishes whom the last commands do not show."""
+        if (publishers := self._publishers) is None:
+            return found
+        if not found and publishers.use_replica(node(self.address), node(publishers.master), self._polled_at_s):
+            found = active_clients(senders(listed, {row.command for row in listed}))
+            self._accepted_at_s.update({"PUBLISH": self._polled_at_s} if found else {})
+        if found:
+            publishers.count_anew()
+        return found
+
     def _refused(self, rows: Sequence[ClientRow], new: Refusals) -> list[ClientRow]:
         found = writers(rows, new.commands)
         # A client that connects for each request is refused once for each connection, and needs no help.
@@ -203,7 +218,7 @@ class Stranded:
         if self._unexplained < MAX_UNEXPLAINED_POLLS:
             return found
         self._unexplained = 0
-        return [row for row in rows if may_write(row) and row.idle_s <= ACTIVE_S]
+        return active_clients(rows)
 
     def _note(self) -> str:
         if self._is_master:
@@ -213,6 +228,12 @@ class Stranded:
         took_s = self._refused_at_s - self._began_s
         if self._is_refusing:
             return self._note_of_those_who_stay(took_s)
+        if self._awaits_publishers and self._accepted_at_s:
+            return warning(
+                f"publishers still came back to {self.address} after {took_s:.1f} s ({clients_in_words(self._last)}),"
+                " and not all were seen on the new master. Its subscribers miss what is published on a replica.",
+                "Check that these clients connect to the new master.",
+            )
         effect, missed = "could not write", ""
         if self._accepted_at_s:
             effect = "stayed"

@@ -189,6 +189,46 @@ def test_publisher_behind_haproxy_reaches_the_subscribers_of_the_new_master(serv
         wait_until_heard_on_the_master(deployment, "news")
 
 
+@pytest.mark.parametrize(
+    ("commands", "every_s"),
+    [
+        (["PUBLISH news text", "EXISTS key"], 0.01),
+        (["EVAL \"return redis.call('publish', 'news', 'text')\" 0"], 0.01),
+        (["PUBLISH news text"], 1.8),
+    ],
+    ids=["a read after the message", "a script", "rare messages"],
+)
+def test_hidden_or_rare_publisher_behind_haproxy_reaches_the_new_master(
+    deployment: Deployment, commands: list[str], every_s: float
+) -> None:
+    with (
+        Haproxy(deployment, "check inter 2s") as proxy,
+        PersistentClient(proxy.host, proxy.port, commands, every_s),
+        deployment.master().client() as client,
+        client.pubsub() as subscriber,
+    ):
+        subscriber.subscribe("news")
+        wait_until_heard_on_the_master(deployment, "news")
+        assert ask(deployment)["outcome"] == "switched"
+        wait_until_heard_on_the_master(deployment, "news")
+
+
+@pytest.mark.parametrize("server", specs_to_test("redis-6.0", "redis-7.0", "valkey-9.1"))
+def test_replicated_messages_do_not_disconnect_a_reader_of_the_old_master(server: str) -> None:
+    with Deployment(server) as deployment:
+        old, new, _other = deployment.nodes()
+        with (
+            PersistentClient(new.host, new.port, ["PUBLISH news text"], every_s=0.001),
+            PersistentClient(old.host, old.port, ["EXISTS nothing"]) as reader,
+            old.client() as client,
+        ):
+            wait_for_success(deployment, reader)
+            client.publish("news", "this makes the run look for publishers")
+            result = ask(deployment, target=new.address)
+            wait_for_success(deployment, reader)
+    assert (result["outcome"], reader.connections, "PUBLISH" in str(result["notes"])) == ("switched", 2, False), result
+
+
 @pytest.mark.ci
 def test_publisher_that_stays_is_named_and_a_repeated_run_leaves_it_alone(deployment: Deployment) -> None:
     old = deployment.master()

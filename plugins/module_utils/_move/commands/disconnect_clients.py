@@ -21,15 +21,16 @@ from ..._client.pool import Message
 from ..._model.address import Address
 from ..._model.errors import ServerError
 from ..._model.libraries import ACTIVE_S, library_of, with_libraries
-from ..._model.refusals import PUBLISHING, may_write, parse_refusals, senders, writers
+from ..._model.refusals import PUBLISHING, Refusals, active_clients, parse_refusals, senders, writers
 from ..._model.release import may_split_transaction
 from ..._model.replies import ClientRow, parse_client_list
 from ..._plan.clients import with_arrivals
 from ..._plan.plan import Plan
 from ..._state.commands import CLOSING_COMMANDS, may
 from ..context import Run, Wait
+from ..publishers import ANSWER_S, Publishers, may_hide_publishers, read_refusals
 from ..queries.nodes import FAST_ANSWER_S
-from ..stranded import ANSWER_S, COMES_BACK_S, QUIET_S, Stranded, read_refusals, time_to_wait_s
+from ..stranded import COMES_BACK_S, QUIET_S, RARE_PUBLISHER_S, Stranded, time_to_wait_s
 from ..values import EarlyRelease
 from .fence import Fence
 
@@ -161,16 +162,24 @@ def _watch_for_reconnects(run: Run, client: Client, rows: Sequence[ClientRow], w
     wait_s = time_to_wait_s(rows, refusals, parse_refusals(known.info if known else {}))
     # Those that the demotion has closed may be on their way back, and not in ``rows``.
     before = with_libraries(run.clients, run.request.client_libraries)
-    if any(library_of(row).stays_if and may_write(row) and row.idle_s <= ACTIVE_S for row in before):
+    if any(library_of(row).stays_if for row in active_clients(before)):
         wait_s = max(wait_s, COMES_BACK_S)
     accepted = {*(PUBLISHING if with_publishers else ()), *(known.unflagged_writes if known else ())}
     sending = [*senders(rows, accepted), *senders(run.clients, accepted)]
+    publishers = _publishers(run, client.address, rows, refusals) if with_publishers else None
     # They get no error that would make them leave, so nothing shows beforehand whether they ask Sentinel.
-    if any(row.idle_s <= ACTIVE_S for row in sending):
+    if publishers or any(row.idle_s <= ACTIVE_S for row in sending):
         wait_s = QUIET_S
-    run.stranded = Stranded(
-        client.address, run.clock, refusals, wait_s, run.request.timeout_s, accepted if sending else ()
-    )
+    watched = accepted if sending or publishers else ()
+    run.stranded = Stranded(client.address, run.clock, refusals, wait_s, run.request.timeout_s, watched, publishers)
+
+
+def _publishers(run: Run, old_master: Address, rows: Sequence[ClientRow], counters: Refusals) -> Publishers | None:
+    """Return the watch for the old master's publishers, or ``None`` if there is no sign of any."""
+    seen = max(sum(row.idle_s <= RARE_PUBLISHER_S for row in senders(it, PUBLISHING)) for it in (rows, run.clients))
+    may_be_hidden = active_clients([*rows, *run.clients]) and may_hide_publishers(run.snapshot, old_master, counters)
+    master = run.record.new_master
+    return Publishers(master, len(run.snapshot.sentinels), seen) if master and (seen or may_be_hidden) else None
 
 
 def watch_old_master(run: Run, old_master: Address, with_publishers: bool = True) -> None:
@@ -191,7 +200,7 @@ def disconnect_stranded_if_due(run: Run) -> None:
     Call this in every wait loop after the switchover.
     """
     if run.stranded is not None:
-        run.stranded.poll_if_due(run.pool.node(run.stranded.address))
+        run.stranded.poll_if_due(run.pool.node)
 
 
 def wait_until_clients_left(run: Run) -> bool:
@@ -205,7 +214,7 @@ def wait_until_clients_left(run: Run) -> bool:
         run.shared.take_over(stranded)
         return False
     report = Wait(run, f"watching for clients that come back to the old master {stranded.address}").report
-    if note := stranded.wait(run.pool.node(stranded.address), run.stop_requested, report):
+    if note := stranded.wait(run.pool.node, run.stop_requested, report):
         run.note(note)
     run.stranded, run.refused_clients = None, stranded.still_refused
     return is_pending

@@ -106,7 +106,7 @@ def _send_stranded_away(run: Run, replica: Address) -> None:
     stranded, run.stranded = run.stranded, None
     if stranded is None:
         return
-    if note := stranded.wait(run.pool.node(replica), run.stop_requested, lambda: None):
+    if note := stranded.wait(run.pool.node, run.stop_requested, lambda: None):
         run.note(note)
     if stranded.closed:
         run.record.add_repair(f"{replica}: the connections of clients that still used it as the master were closed")

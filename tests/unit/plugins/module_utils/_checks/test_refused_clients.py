@@ -26,7 +26,7 @@ CASES = [
         name="refused_clients",
         context=after(clients={OM: (client("get"), client("exec"), client("set", idle_s=60)), S: ()}),
         status="ok",
-        details=("no client sends writes to a replica",),
+        details=("no client was seen to write to a replica",),
     ),
     case_after(
         id="writers",

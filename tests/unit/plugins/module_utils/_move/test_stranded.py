@@ -65,7 +65,7 @@ class OldMaster(Clock):
 
     def send_away(self, stop: bool = False, accepted: Sequence[str] = ()) -> str:
         stranded = Stranded(OM, self, Refusals(0, quits=3), COMES_BACK_S, 120, accepted)
-        return stranded.wait(self, lambda: stop, lambda: None)
+        return stranded.wait(lambda _address: self, lambda: stop, lambda: None)
 
 
 def test_only_writers_are_disconnected_from_old_master_until_they_stop_returning() -> None:
