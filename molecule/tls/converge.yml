@@ -106,7 +106,7 @@
         asked: "{{ item.sentinels | default(sentinels) }}"
         expected: "{{ item.msg | default('Sentinel ' ~ asked | join(': ' ~ each ~ '; Sentinel ') ~ ': ' ~ each) }}"
         # The reason for which the server refuses the certificate may arrive, or only the end of the connection.
-        said: "{{ refused.msg | replace('(it closed the connection)', '(' ~ item.or_closed | default('') ~ ')') }}"
+        said: "{{ refused.msg | replace('it closed the connection; perhaps ' ~ client_refused, client_refused ~ ' (' ~ item.or_closed | default('') ~ ')') }}"
       loop_control:
         label: "{{ item.name }}"
       loop:

@@ -341,7 +341,7 @@ class ActionModule(WindowAction):
             ("note", again and deadlines and "Add not_after for the next window."),
             (
                 "note",
-                withheld and f"Add these, which are left out as possible secrets: {', '.join(withheld)}",
+                withheld and f"Add these to the command, which omits them as possible secrets: {', '.join(withheld)}",
             ),
             *(("report", place) for place in reports),
         ]

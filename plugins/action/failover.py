@@ -38,7 +38,8 @@ class ActionModule(MoveOnceAction):
         if BEFORE not in task_vars or self._task.check_mode or not parse(Switchover, first).has_unknown_outcome:
             return first
         self._terminal.show(
-            f"The module did not finish: {first.get('msg') or NOT_KNOWN_WHY} It is run once more, to finish the move."
+            f"The module did not finish: {first.get('msg') or NOT_KNOWN_WHY} It is run once more, to finish the "
+            "switchover."
         )
         asked = self._task.args
 

@@ -53,6 +53,6 @@ class ActionModule(WindowAction):
             pending.store(self.history, stored.with_results(read_moves(self._task.args.get("results") or (), name)))
         except OSError as error:
             self._display.warning(
-                f"Cannot write to the folder of history_file ({error.strerror}). If this run is interrupted, "
-                "the history will lack its moves."
+                f"Cannot write to the folder of history_file ({error.strerror}). If this run is interrupted, the "
+                "history may lack its switchovers."
             )

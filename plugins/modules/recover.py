@@ -349,7 +349,7 @@ remedy:
       has the commands to bring them back into the deployment.
   returned: always
   type: str
-  sample: Fix it, and rerun.
+  sample: The recovery is unfinished. Check the servers named here, then run recover again.
 """
 
 from typing import Any

@@ -14,7 +14,7 @@ from typing import Any, Callable, NamedTuple
 from .._model.abridged import abridged
 from .._model.address import Address
 from .._model.notes import has_only_saved_roles, paused_for, warnings_of
-from .._model.wording import counted
+from .._model.wording import ACTION_WORDS, counted
 
 Result = Mapping[str, Any]
 
@@ -82,7 +82,8 @@ def _describe_switchover(result: Result, params: Result) -> str:
 
 def _describe_plan(plan: Result, name: str, old: str, new: str) -> str:
     if plan["action"] != "move":
-        return f"A run for {name} would {plan['action']}: {'; '.join(plan['notes'] or plan['repairs'])}".rstrip(": ")
+        details = "; ".join(plan["notes"] or plan["repairs"])
+        return f"A run for {name} would {ACTION_WORDS[plan['action']]}: {details}".rstrip(": ")
     stop_ms = plan["expected_write_stop_ms"]
     pause = f"; writes would pause for about {stop_ms:g} ms" if stop_ms else ""
     warned = "".join(f". Warning: {text.partition('. ')[0].rstrip('.')}" for text in warnings_of(plan))
@@ -160,7 +161,10 @@ def _brief_status(result: Result) -> dict[str, Any]:
 
 def _topology(result: Result, _params: Result) -> str:
     masters = result["masters"]
-    places = [f"{name} on {it['master']}" if it["master"] else f"{name} not agreed on" for name, it in masters.items()]
+    places = [
+        f"{name} on {it['master']}" if it["master"] else f"{name} (the Sentinels agree on no address)"
+        for name, it in masters.items()
+    ]
     return (
         f"{counted(len(masters), 'master')}: {abridged(places, MAX_NAMED)}"
         if masters

@@ -31,7 +31,11 @@ def find_server(pool: ConnectionPool, master_name: str, host: str) -> Address:
     found = [address for address in there if not snapshot.same(address, snapshot.master_address)] or there
     if len(found) == 1:
         return found[0]
-    cause = f"{len(found)} replicas of {master_name} are there" if found else f"no node of {master_name} is there"
+    cause = (
+        f"{len(found)} replicas of {master_name} are on that host"
+        if found
+        else (f"no node of {master_name} is known on that host")
+    )
     choices = ", ".join(map(str, sorted(found or listed.values())))
     raise invalid(f"the target {host} has no port, and {cause}: write one of {choices}")
 

@@ -168,7 +168,10 @@ class Job:
             if refusal is None:
                 self._has_rewritten = True
             elif has_no_file(refusal):
-                self.note(f"{address} has no configuration file: it loses its role when it restarts")
+                self.note(
+                    f"{address} has no configuration file: after a restart, it takes the role that its command line "
+                    "gives it"
+                )
             else:
                 raise refusal
 

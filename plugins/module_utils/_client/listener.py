@@ -126,5 +126,7 @@ class Listener:
             self._ended = True
             self._connection.disconnect()
             self._on_event(
-                self.address, time.monotonic(), Event("events-lost", "the Sentinel closed the connection", "", None)
+                self.address,
+                time.monotonic(),
+                Event("events-lost", "the connection to the Sentinel was lost", "", None),
             )

@@ -61,7 +61,7 @@ def refusal(error: BaseException) -> str:
     if "ALERT" in reason and ("CERT" in reason or "UNKNOWN_CA" in reason):
         return f"{_CLIENT_REFUSED} ({reason.partition('ALERT_')[2].lower().replace('_', ' ')})"
     if not isinstance(error, ssl.SSLError) or isinstance(error, (ssl.SSLEOFError, ssl.SSLZeroReturnError)):
-        return f"{_CLIENT_REFUSED} (it closed the connection)"
+        return f"it closed the connection; perhaps {_CLIENT_REFUSED}"
     return str(error)
 
 

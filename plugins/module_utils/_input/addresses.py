@@ -61,7 +61,7 @@ def entries(value: Any) -> tuple[Entry, ...]:
     _refuse_comment(structure(value))
     if has_credentials(value):
         raise InputError(
-            "it has a user, a password or further settings: write host:port alone, and give the login in "
+            "it seems to contain a user, a password or URL parameters: write host:port alone, and give the login in "
             "sentinel_username and sentinel_password, or in redis_username and redis_password"
         )
     found: list[Entry] = []

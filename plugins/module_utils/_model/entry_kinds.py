@@ -53,7 +53,7 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.REPAIRED: "temporary settings on the subject were restored, or it was pointed to the master",
     EntryKind.PRIORITY_RAISED: "the replica-priority of the subject was raised, so that Sentinel does not choose it",
     EntryKind.PRIORITY_RESTORED: "the replica-priority of the subject was restored",
-    EntryKind.SLOW_DISK: "the Sentinels were slow to save their files, so the write pause will be longer than planned",
+    EntryKind.SLOW_DISK: "the Sentinels were slow to save their files, so the write pause may be longer than planned",
     EntryKind.FENCE_RAISED: "the subject acknowledges no more writes",
     EntryKind.FENCE_LIFTED: "the subject takes writes again; nothing was moved",
     EntryKind.LATE_WRITES: "the subject had acknowledged more than a candidate has",
@@ -69,7 +69,7 @@ ENTRY_KINDS: dict[str, str] = {
     ),
     EntryKind.PROMOTED: "the subject became a master",
     EntryKind.ANNOUNCED: "the subject, a Sentinel, was told and reports the new master",
-    EntryKind.ANNOUNCE_FAILED: "the subject, a Sentinel, was told and does not report the new master",
+    EntryKind.ANNOUNCE_FAILED: "the subject, a Sentinel, has not confirmed the new master",
     EntryKind.STRAY_DEMOTED: "the subject, a master that no Sentinel reports, was made a replica",
     EntryKind.AGREED: "every Sentinel reports the subject",
     EntryKind.FOLLOWING: "the subject was told to follow the new master",
@@ -78,7 +78,7 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.NOT_SETTLED: "something is left to do",
     EntryKind.MOVED_ON: "Sentinel has failed over to the subject by itself",
     EntryKind.GOES_ON: "the subject became the master, but another node was asked for: the run moves the master again",
-    EntryKind.EVENTS_LOST: "the subject, a Sentinel, has stopped sending events",
+    EntryKind.EVENTS_LOST: "the events of the subject, a Sentinel, can no longer be received",
     EntryKind.WAITING: "the run has waited for more than two seconds; the detail says for what",
 }
 """Kind of a timeline entry of the module -> what it means.

@@ -50,14 +50,14 @@ class Section(NamedTuple):
     rows: dict[str, Row]
 
 
-_LOOK = "Check this server, and the deployment with `topology_info`, and run again."
+_LOOK = "Check that the server is running and reachable. See where the master is with `topology_info`, then run again."
 _LOOK_AT_NODE = "Check this node and run again."
 _REPORT = "Report it with `msg`, and run again."
 _REPORT_IN_FULL = (
-    "This is a bug of the module, not a fault of the servers: please report it with this message. Check the "
-    "deployment with topology_info, and run again: the next run finishes or undoes what this one has begun."
+    "This is probably a bug in the module: please report it with this message. Check the deployment with "
+    "topology_info, and run again: the next run finishes or undoes what this one has begun."
 )
-_SET_BY_HAND = "Set it by hand, or run again when the node is reachable."
+_SET_BY_HAND = "Fix the error on that node and run again, or make the change by hand."
 _EQUALISE = "Follow `remedy`, or add this code to `waivers`."
 _PERMIT = "Grant what `msg` names."
 _NAME_THE_HOST = "Name the host as Sentinel shows it."
@@ -111,7 +111,8 @@ SECTIONS = (
         "refused",
         {
             "sentinel_unreachable": Row(
-                "A Sentinel does not answer.", "Start it, or fix the network; behind NAT set `address_map`."
+                "A Sentinel does not answer.",
+                "Check that this Sentinel is running and reachable. Behind NAT, set `address_map`.",
             ),
             "sentinel_auth": Row(
                 "A Sentinel needs a password, or rejected the one that was given.",
@@ -124,12 +125,13 @@ SECTIONS = (
             "sentinel_not_permitted": Row(
                 "A [permission](permissions.md) is missing on a Sentinel.",
                 _PERMIT,
-                "Give the collection's user +sentinel|set on the Sentinels (docs/reference/permissions.md).",
+                "Check that the user in sentinel_username has +sentinel|set on the Sentinels "
+                "(docs/reference/permissions.md).",
             ),
             "sentinels_missing": Row(
                 "Too few Sentinels are reachable. A switchover needs all of them, unless you set `min_sentinels`.",
                 "Start them. If one is gone for good or has a new run id, run `forget`, or set `min_sentinels`.",
-                "Start it, or make it reachable, and run again.",
+                "Check that each Sentinel is running and reachable, then run again.",
             ),
             "master_unknown": Row(
                 "No Sentinel knows this master, or its address.", "Use a name that `topology_info` lists."
@@ -139,7 +141,7 @@ SECTIONS = (
                 "With different epochs, wait ten seconds. Otherwise follow `remedy`.",
             ),
             "sentinel_ids": Row(
-                "Two Sentinels have the same id, because a `sentinel.conf` was copied.",
+                "Two Sentinels have the same id, usually because a `sentinel.conf` was copied.",
                 "On all but one: stop it, remove `sentinel myid`, start it.",
             ),
             "too_many_servers": Row(
@@ -148,7 +150,7 @@ SECTIONS = (
             ),
             "tilt": Row(
                 "A Sentinel is in TILT mode: after a clock jump or a stall, it takes no action for 30 seconds.",
-                "Wait 30 s and run again.",
+                "A Sentinel leaves TILT mode 30 s after its last stall or clock jump. Wait for that, then run again.",
             ),
             "no_quorum": Row(
                 "A Sentinel cannot reach enough other Sentinels for the quorum or for a majority.",
@@ -219,11 +221,14 @@ SECTIONS = (
                 "Split brain: a second node is also a master. If Sentinel demotes it, the writes that it accepted are "
                 "lost.",
                 "Follow `remedy` at once.",
+                "A failover could erase the writes that only this node has. Run recover at once: it compares the "
+                "nodes' data before it chooses the master.",
             ),
             "other_names": Row(
                 "A server is monitored under [another "
                 "name](../internals/design.md#a-master-with-several-names-is-not-moved), or by an unknown Sentinel.",
-                "Point the applications to one name, then `SENTINEL REMOVE` the other.",
+                "Find out which Sentinels monitor this server, and under which names. If it has two names, point the "
+                "applications to one, then `SENTINEL REMOVE` the other.",
             ),
             "foreign_node": Row(
                 "A node belongs to another deployment, or has restarted as a second master. If Sentinel lists it, "
@@ -292,7 +297,7 @@ SECTIONS = (
             "no_suitable_replica": Row("No replica is eligible for promotion.", "Fix what `msg` names."),
             "target_down": Row(
                 "Sentinel considers the replica down, or cannot reach it.",
-                "Fix the network between it and Sentinel, or start it.",
+                "Check that the replica is running, and that Sentinel can reach it and log in to it.",
             ),
             "target_never_promoted": Row(
                 "The replica has `replica-priority 0`, which forbids its promotion.",
@@ -301,7 +306,8 @@ SECTIONS = (
             "target_stale": Row(
                 "Sentinel has had no recent `INFO` reply from the replica, so it would not promote it.",
                 "Fix the network between them.",
-                "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+                "Check the network between Sentinel and this replica, and that Sentinel's user may send INFO to it. "
+                "If the master is down, run again in a few seconds.",
             ),
             "target_link_down": Row(
                 "The replica's link to the master is down.",
@@ -309,14 +315,19 @@ SECTIONS = (
             ),
             "target_is_master": Row(
                 "The node is listed as a replica, but says that it is a master.",
-                "See `two_masters`.",
+                "Run `status_info` at once, and follow its remedy: if Sentinel demotes this node, the writes that it "
+                "accepted are lost.",
             ),
             "target_chained": Row(
                 "The replica replicates from another node, not from the master.",
-                "Let it follow the master.",
+                "Point it at the master with `REPLICAOF`, or choose another replica.",
             ),
-            "target_loading": Row("The replica is loading its data.", "Wait."),
-            "target_syncing": Row("The replica is doing a full resync.", "Wait."),
+            "target_loading": Row(
+                "The replica is loading its data.", "Wait until the replica is in sync, then run again."
+            ),
+            "target_syncing": Row(
+                "The replica is doing a full resync.", "Wait until the replica is in sync, then run again."
+            ),
             "target_too_small": Row(
                 "The master's data does not fit into the replica's `maxmemory`.",
                 "Raise its `maxmemory` to at least the master's.",
@@ -325,11 +336,12 @@ SECTIONS = (
                 "As master, the replica would refuse writes: it cannot save to disk, or is nearly full with "
                 "`noeviction`.",
                 "Fix its disk, or its `maxmemory-policy`.",
-                "Check its log and its disk, and let BGSAVE succeed on it. Or give it the maxmemory-policy of the "
-                "master.",
+                "If the replica cannot save, check its log and its disk, and let BGSAVE succeed on it. If its memory "
+                "is nearly full, raise its maxmemory, or give it the maxmemory-policy of the master.",
             ),
             "target_lagging": Row(
-                "The replica is more than `max_lag_bytes` behind the master.", "Wait, or raise `max_lag_bytes`."
+                "The replica is more than `max_lag_bytes` behind the master.",
+                "Wait until the replica has caught up, or raise `max_lag_bytes`.",
             ),
             "target_not_catching_up": Row(
                 "The replica is too slow to catch up within `catch_up_timeout`.",
@@ -395,7 +407,8 @@ SECTIONS = (
                 "it is set; never if it is 0). To close it at once, send CLIENT KILL ID {connection} to {node}.",
             ),
             "repair_failed": Row(
-                "An interrupted run left a temporary setting behind, and it could not be restored.", _SET_BY_HAND
+                "A temporary setting could not be restored, or a replica could not be pointed at the master.",
+                _SET_BY_HAND,
             ),
             "steering_failed": Row(
                 "The module could not change a `replica-priority`, which it does so that Sentinel picks the target.",
@@ -410,7 +423,8 @@ SECTIONS = (
                 "The servers answer [too slowly](../internals/protocol.md#if-the-pause-ends-too-early).",
                 "Run the module nearer to them, or raise `down-after-milliseconds` up to 8000.",
                 "Writes were not stopped. Run the module nearer to the servers, for example on the host of a "
-                "Sentinel. Or raise down-after-milliseconds: the pause lasts for a quarter of it, and 2 s at most.",
+                "Sentinel. Or, if down-after-milliseconds is below 8000, raise it: each CLIENT PAUSE lasts a quarter "
+                "of that time, and 2 s at most.",
             ),
             "too_late": Row(
                 "The deadline in `not_after` has passed.",
@@ -426,8 +440,8 @@ SECTIONS = (
             "master_silent": Row(
                 "The master has stopped answering, and may have just died.",
                 "Wait: Sentinel moves a dead master itself.",
-                "Nothing was started. Wait: Sentinel itself moves a dead master, some seconds after "
-                "down-after-milliseconds. Check with topology_info.",
+                "Nothing was started. If the master is dead and the Sentinels have a quorum, they normally fail over "
+                "a few seconds after down-after-milliseconds. If they do not, run status_info and follow its remedy.",
             ),
             "failover_started": Row(
                 "A Sentinel started its own failover after the checks.", "Check with `topology_info` and run again."
@@ -452,36 +466,40 @@ SECTIONS = (
                 "The pause [expired before the demotion](../internals/protocol.md#if-the-pause-ends-too-early) in the "
                 "last try.",
                 "Check for stalls of this host or a Sentinel, or do as for `too_far`.",
-                "Nothing was moved or lost. Check for stalls of this host and for a slow Sentinel, run the module "
-                "nearer to the servers, or raise down-after-milliseconds: the pause may last a quarter of it.",
+                "Nothing was moved or lost. Possible causes are a stall of the host that runs the module, a slow "
+                "network, or a slow Sentinel. Run again, if possible nearer to the servers. If "
+                "down-after-milliseconds is below 8000, raising it allows a longer pause.",
             ),
             "catch_up_timeout": Row(
                 "The replicas did not catch up in time.",
                 "Find what slows them, or raise `catch_up_timeout` up to half of `down-after-milliseconds`.",
-                "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows this replica, or raise "
-                "catch_up_timeout.",
+                "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows the replication, or "
+                "raise catch_up_timeout. Values above half of down-after-milliseconds have no further effect.",
             ),
             "late_writes": Row(
-                "The write pause ended early, so a replica that Sentinel could promote lacked some writes. The "
-                "rollback kept them.",
+                "A replica that Sentinel could promote lacked some writes, for example because the write pause ended "
+                "early. The rollback kept them.",
                 "Check for stalls of this host, or run at a quieter time.",
-                "Nothing was lost. The write pause ended too early: check for stalls of this host, raise "
-                "down-after-milliseconds, or rerun at a quieter time.",
+                "Nothing was lost. The write pause may have expired too early, for example because the host that "
+                "runs the module stalled. Run again at a quieter time. If down-after-milliseconds is below 8000, "
+                "raising it allows a longer pause.",
             ),
             "demotion_refused": Row(
                 "The master refused to become a replica.",
                 "Check the master.",
-                "Nothing was moved; writes continue. Check this node.",
+                "The master refused to become a replica, so nothing was moved. Fix that error, then run again.",
             ),
             "demotion_not_sent": Row(
                 "The command to become a replica could not be sent to the master.",
                 "Run again.",
-                "Nothing was moved; writes continue when the pause ends.",
+                "Nothing was moved: REPLICAOF could not be sent to the master. Check that the master is reachable "
+                "and accepts writes, then run again.",
             ),
             "demotion_lost": Row(
-                "The command to become a replica was sent, but the master did not run it.",
+                "The command to become a replica was sent, but the node is still a master.",
                 "Run again.",
-                "Nothing was moved; writes continue. Run again.",
+                "Nothing was moved: REPLICAOF was sent, but the node is still a master. If it has restarted, check "
+                "its data first. Then run again.",
             ),
             "rival_failover": Row(
                 "A Sentinel began a concurrent failover.",
@@ -491,8 +509,8 @@ SECTIONS = (
             "trigger_refused": Row(
                 "No Sentinel promoted the replica.",
                 "Check the Sentinels with `topology_info`.",
-                "Nothing was moved. Check the Sentinels with topology_info. After a failed failover, that Sentinel "
-                "starts no automatic one for twice failover-timeout.",
+                "Nothing was moved. Check the Sentinels with topology_info. A Sentinel whose failover has failed "
+                "starts no automatic failover until twice its failover-timeout has passed.",
             ),
             "joined_failover_failed": Row(
                 "The module waited for a failover that was already in progress, and it ended without a new master.",
@@ -530,26 +548,27 @@ SECTIONS = (
             ),
             "rival_won": Row(
                 "A concurrent failover promoted a replica. The old master's last writes may be lost.",
-                "Find out who began it. Rerun if the master is misplaced.",
+                "The Sentinels' logs show why that failover began. Check the new master's data, and run again if the "
+                "master should be elsewhere.",
             ),
             "writes_lost": Row(
                 "The reinstated master [has copied a replica that was "
                 "behind](../internals/protocol.md#if-the-pause-ends-too-early), has restarted, or does not say what "
                 "it has.",
                 "Check its data: writes may be missing.",
-                "The master was not moved, and writes continue. Check its data: the last writes before the demotion "
-                "may be missing, or all data if a node has restarted. Check for stalls of this host or of the network "
-                "before you run again.",
+                "The master was not moved. Check its data: the last writes before the demotion may be missing, or "
+                "all data if a node has restarted. Before you run again, check whether the network or the host that "
+                "runs the module has stalled.",
             ),
             "new_master_restarted": Row(
                 "The new master [may have lost its "
                 "data](../internals/protocol.md#if-the-new-master-has-lost-its-data) in a restart.",
                 "At once, before another run: `SAVE` on the old master, and copy its dump file. Then follow `remedy`.",
-                "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} copy "
-                "{master}. Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy "
-                "its dump file to another folder. Do not run again before that. Then check the data of {master}. If "
-                "they are complete, make {old_master} follow it with REPLICAOF. If not, the dump file has what is "
-                "missing.",
+                "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} resync "
+                "from {master}. Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and "
+                "copy its dump file to another folder. Do not run again before that. Then check the data of "
+                "{master}. If nothing is missing, make {old_master} follow it with REPLICAOF. Otherwise look for the "
+                "missing data in the dump file.",
             ),
             "new_master_restarted_and_copied": Row(
                 "The new master has restarted, and the old one may already have done a full resync from it.",
@@ -579,7 +598,7 @@ SECTIONS = (
                 "Check the status.",
             ),
             "fence_left": Row(
-                "An unreachable node still refuses writes ([repair by "
+                "An unreachable node may still refuse writes ([repair by "
                 "hand](../runbooks/run-interrupted.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
                 "Run again as soon as this node is reachable: the run restores min-replicas-to-write. By hand: CONFIG "
@@ -589,34 +608,36 @@ SECTIONS = (
                 "After an interrupted run, the replica lacks acknowledged writes, and an unreachable Sentinel may "
                 "promote it.",
                 "Bring that Sentinel back and run again at once, or these writes are lost.",
-                "Start this Sentinel, or make it reachable, and run again at once: the run makes {old_master} the "
-                "master again, and nothing is lost. If the process of this Sentinel has certainly ended, REPLICAOF NO "
-                "ONE on {old_master} does the same. If nobody does either, {if_left_alone}. If it promotes one, the "
-                "writes that only {old_master} has are lost.",
+                "Start this Sentinel, or make it reachable, and run again at once: unless a replica has been "
+                "promoted by then, the run makes {old_master} the master again, which keeps its writes. If the "
+                "process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If "
+                "nobody does either, {if_left_alone}. If Sentinel promotes a replica, the writes that only "
+                "{old_master} has are lost.",
             ),
             "demotion_in_doubt": Row(
                 "Contact was lost during the demotion. No write is lost unless one passed the fence or the master "
                 "crashed. [Sentinel usually steps in](../runbooks/run-interrupted.md#if-nobody-runs-it-again).",
                 "Run again: that finishes the move.",
-                "If the old master is still a master, writes continue. If not, run again: the run finishes the move. "
-                "Otherwise {if_left_alone}. No write is lost either way, unless the demotion came after the write "
-                "pause had ended, and the replica was behind.",
+                "Check the old master with ROLE. If it is still a master, nothing was moved. If it is a replica, run "
+                "again to finish the switchover; if you do not, {if_left_alone}. Writes can be lost if the old "
+                "master has crashed, or if it was demoted after the write pause had ended.",
             ),
             "roll_back_failed": Row(
                 "The old master could not be made a master again. See `lossless`.",
                 "Rerun: that finishes or undoes the move.",
-                "Run again: the run finishes or undoes the move. Otherwise {if_left_alone}.",
+                "Run again to finish or undo the switchover. If you do not, {if_left_alone}.",
             ),
             "promotion_timeout": Row(
                 "No new master is confirmed within `timeout`.",
                 "Run again: that joins or finishes the failover.",
-                "The failover may still succeed. Check with topology_info, and run again: the run joins the failover, "
-                "or finishes it.",
+                "The failover may still succeed. Check with topology_info, and run again: the next run waits for the "
+                "failover, or finishes it.",
             ),
             "promotion_in_doubt": Row(
                 "For example, a Sentinel may still promote the replica, or [failed over while the run "
                 "stalled](../internals/protocol.md#if-the-run-stalls).",
-                "Rerun: that joins, finishes or repeats the failover.",
+                "Run again: the next run waits for a failover in progress, finishes this switchover, or starts it "
+                "over. If that run is refused, follow its remedy.",
             ),
             "sentinels_split": Row(
                 "The Sentinels report different masters with the same epoch, so they will never agree by themselves.",
@@ -631,7 +652,7 @@ SECTIONS = (
                 "The module waited for a failover that was already in progress. That failover is stuck or took longer "
                 "than `timeout`, or a Sentinel stopped answering.",
                 "Check with `topology_info` and run again.",
-                "That failover may still end. Check with topology_info and run again.",
+                "Check with topology_info whether that failover has ended, then run again.",
             ),
         },
     ),
@@ -653,14 +674,19 @@ SECTIONS = (
         "forget, replica and replace_host",
         "",
         {
-            "master_unstable": Row("The master is down or being moved.", "Run again when it has settled."),
+            "master_unstable": Row(
+                "The master is down or being moved.",
+                "Run again when there is one working master and no failover is in progress. If that does not happen, "
+                "run `status_info` and follow its remedy.",
+            ),
             "server_in_use": Row(
                 "The server is the master, is still attached, has replicas, or is a running Sentinel.",
                 "Move, remove or stop it first.",
             ),
             "server_away": Row(
                 "Another server is down or detached, and would be forgotten too.",
-                "Restore it. If it is gone for good, add it to `servers` of `forget`.",
+                "Bring that server back. If it is gone for good, run `forget` with its address in the option "
+                "`servers`.",
             ),
             "too_few_sentinels": Row(
                 "Too few Sentinels would be left for the quorum or for a majority.", "Start another Sentinel first."
@@ -668,6 +694,7 @@ SECTIONS = (
             "too_few_replicas": Row(
                 "Too few replicas would be left.",
                 "Attach another replica first, or lower `min_replicas` or `min-replicas-to-write`.",
+                "Attach or repair another replica first, or lower min_replicas.",
             ),
             "replica_not_empty": Row(
                 "The server holds data, has replicas, or belongs to another deployment.",
@@ -676,9 +703,9 @@ SECTIONS = (
             "replica_incompatible": Row("The server could not replicate the master.", "Change what `msg` names."),
             "config_not_writable": Row(
                 "A node cannot write its configuration file. Its role is unchanged.",
-                "Let it write the file and its directory. If the file is read-only on purpose, set `rewrite_config: "
-                "false`. If the node is started with `--loadmodule`, first move those modules into the file, or it "
-                "cannot start again.",
+                "Let the server's user write to the file and its directory. If the node is started with "
+                "`--loadmodule`, first move those modules into the file, or the node cannot start after a rewrite. "
+                "If the file is read-only on purpose, set `rewrite_config: false`.",
             ),
             "reset_stopped": Row(
                 "While the Sentinels were being reset, a node failed or a failover began.",
@@ -686,10 +713,11 @@ SECTIONS = (
             ),
             "reset_timeout": Row(
                 "After being reset, not every Sentinel rediscovered the other servers in time.",
-                "Check that they reach every server, and run again.",
+                "Check that the Sentinels reach every node and each other, and run again.",
             ),
             "membership_unfinished": Row(
-                "A server failed after the first change, or keeps coming back.", "Check that server, and run again."
+                "A server failed after the first change, or keeps coming back.",
+                "Check that server, and run again. The Sentinels rediscover a server until it is stopped or detached.",
             ),
         },
     ),
@@ -703,15 +731,21 @@ SECTIONS = (
             ),
             "target_unfit": Row(
                 "`target` is unknown, matches several nodes, is unreachable, is loading, or is in use as a replica.",
-                "Name another. `failover` moves a working master.",
+                "Name an eligible node in `target`, as `host:port`. To move a working master, use `failover` instead.",
             ),
             "master_heard": Row(
                 "The unreachable master may be alive, or only restarting: nothing shows that it is gone.",
-                "Fix the network, run elsewhere, or wait for Sentinel.",
+                "If the master is running, repair the network or run from another host. Otherwise wait for Sentinel "
+                "to fail over.",
             ),
-            "no_node": Row("No node is reachable and has finished loading its data.", "Start one, or set `nodes`."),
+            "no_node": Row(
+                "No node is reachable and has finished loading its data.",
+                "Start a node or make it reachable, and let it load its data. If the Sentinels do not list it, set "
+                "`nodes` to its address.",
+            ),
             "recovery_unfinished": Row(
-                "The recovery has begun, but a step is unfinished. The message says which.", "Fix it, and rerun."
+                "The recovery has begun, but a step is unfinished. The message says which.",
+                "The recovery is unfinished. Check the servers named here, then run `recover` again.",
             ),
         },
     ),

@@ -106,4 +106,4 @@ def hold_config_lines(sibling: NodeView) -> str:
     user is taken from ``sibling``, a reachable node of the same deployment.
     """
     user = f"`masteruser {Hold(current_or_new_hold(sibling).user).marker}`"
-    return f"{user} and, without masterauth or primaryauth, `masterauth {PLACEHOLDER_AUTH}`"
+    return f"{user} and, if masterauth/primaryauth is unset, `masterauth {PLACEHOLDER_AUTH}`"

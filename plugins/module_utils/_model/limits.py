@@ -27,7 +27,7 @@ def require_few_masters(count: int) -> None:
         raise RefusedError(
             "too_many_servers",
             f"{count} masters are more than the {MAX_MASTERS} that one run supports",
-            "Name the masters, or only the Sentinels that watch a part of them.",
+            "Name fewer masters, or name only Sentinels that monitor fewer masters.",
             "check",
         )
 

@@ -225,12 +225,17 @@ def release_warnings(release: Release) -> list[str]:
     )
     if release.workers_left:
         effect = (
-            f"about {release.workers_left} blocking reads will fail with UNBLOCKED, on which workers of Celery and RQ "
-            "exit"
+            f"about {release.workers_left} blocking reads may fail with UNBLOCKED, an error that makes Celery and RQ "
+            "workers exit"
         )
-        return [warning(f"{limit}: {effect}. Stop the workers for the move, or let a supervisor restart them")]
+        return [warning(f"{limit}: {effect}. Stop such workers for the switchover, or let a supervisor restart them")]
     if release.resenders_left:
-        return [warning(f"{limit}: about {release.resenders_left} that would resend their writes will get READONLY")]
+        return [
+            warning(
+                f"{limit}: about {release.resenders_left} connections stay open, and may get READONLY errors instead of "
+                "resending their writes"
+            )
+        ]
     return []
 
 

@@ -42,7 +42,7 @@ PLAN = Step(
 LOCK = Step("lock", "Lock out concurrent runs of the module.", _NONE, "the lock ends with the connection")
 REPAIR = Step(
     "repair",
-    "Restore the settings left by an interrupted run.",
+    "Restore leftover temporary settings, and point stray replicas at the master.",
     "blocking reads on repointed replicas fail",
     "the next run restores the rest",
 )

@@ -10,6 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
+ACTION_WORDS = {
+    "nothing": "leave the master where it is",
+    "repair": "only make repairs",
+    "join": "wait for the failover in progress",
+    "finish": "complete an unfinished switchover",
+}
+"""How "a run would" continues, for each action of a plan that starts no switchover."""
+
 
 def joined(items: Iterable[object]) -> str:
     """Join several things with commas."""

@@ -76,7 +76,8 @@ def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
     if context.is_remote:
         return [f"The module ran on {context.host} (redis_ha_delegate_to), which must reach every Sentinel and node."]
     return [
-        "The module ran on the controller. If that cannot reach the servers, set redis_ha_delegate_to to their group."
+        "The module ran on the controller. If the controller cannot reach the servers, set redis_ha_delegate_to to "
+        "their inventory group."
     ]
 
 

@@ -150,7 +150,7 @@ class DelegatingAction(ActionBase):
             self._task.delegate_to, self._connection = serving, connection
         if faults:
             self._display.warning(
-                f"Only {serving} can run the modules, so the run stops if it is lost. "
+                f"Only {serving} can run the modules, so the run stops if that host becomes unreachable. "
                 f"{_describe_unusable_delegates(faults)}"
             )
 
@@ -178,7 +178,9 @@ class DelegatingAction(ActionBase):
             note_failure(host)
             faults[host] = result
             if host != hosts[-1]:
-                self._display.warning(f"The next delegate takes over. {_describe_unusable_delegates({host: result})}")
+                self._display.warning(
+                    f"Trying the next host of redis_ha_delegate_to. {_describe_unusable_delegates({host: result})}"
+                )
         return _no_delegate_result(faults)
 
     def _try_delegate(self, host: str, run: Run, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -352,7 +354,7 @@ def _connection_lost_result(host: str, cause: str) -> dict[str, Any]:
         "failed": True,
         "error": "delegate_lost",
         "msg": (
-            f"The connection to {host} was lost while the module ran there ({cause}). It may have finished, "
+            f"The connection to {host} was lost while the module ran there ({cause}). The module may have finished, "
             "or may still be running."
         ),
         "remedy": "Run it again: the run finishes what was begun.",

@@ -95,7 +95,10 @@ def render_or_warn(write: Callable[[], _RenderResultT], fallback: _RenderResultT
         ValueError,
     ) as error:
         # The message may quote a variable.
-        display.warning(f"The commands to paste could not be made of this run's variables ({type(error).__name__}).")
+        display.warning(
+            "Follow-up commands, such as the failback, could not be built from this run's variables "
+            f"({type(error).__name__}). They may be missing from the output, or lack your options."
+        )
         return fallback
 
 

@@ -48,7 +48,8 @@ _SERVERS_UNIDENTIFIED = {
     "remedy": "Set expected_master, or run the task on one host.",
 }
 _LOSS_BY_MODULE_DEFAULTS = (
-    "module_defaults of the play set accept_loss or the strategy plain, which a role takes only from its own variables."
+    "module_defaults of the play set accept_loss or the strategy plain. That is ignored: a role takes these settings "
+    "only from its own variables."
 )
 _TOPOLOGY_INFO_OPTION_NAMES = {
     "master_name",
@@ -112,7 +113,10 @@ class MoveOnceAction(MoveAction):
             # those moves.
             if first and host in first["others"]:
                 return self._verify_move_made_by_first_host(name, first["host"], first["result"], task_vars)
-            result: dict[str, Any] = {"failed": True, "msg": "Its result is not known. Check the status."}
+            result: dict[str, Any] = {
+                "failed": True,
+                "msg": ("Its result is not known. Run the status playbook to see where the master is."),
+            }
             try:
                 result = super().run_module(name, task_vars)
             finally:
@@ -158,13 +162,13 @@ class MoveOnceAction(MoveAction):
                 **first,
                 "failed": True,
                 "changed": False,
-                "msg": f"{first_host} ran this move. {first.get('msg', '')}",
+                "msg": f"{first_host} ran this switchover. {first.get('msg', '')}",
             }
         master = address(first["new_master"])
         result = self._run_with_options(
             {**self._task.args, "target": master, "expected_master": master}, name, task_vars
         )
-        return {**result, "msg": f"{first_host} ran this move. {result.get('msg', '')}"}
+        return {**result, "msg": f"{first_host} ran this switchover. {result.get('msg', '')}"}
 
     def _run_in_check_mode(self, name: str, task_vars: dict[str, Any]) -> dict[str, Any]:
         before, self._task.check_mode = self._task.check_mode, True

@@ -217,7 +217,9 @@ def _parse_plan(name: str, artifact: Any) -> ApprovedPlan | None:
     except FormatError as error:
         raise OptionError(f"the approved plan {error}") from None
     except (AttributeError, KeyError, TypeError):
-        raise OptionError(f"{name} is not the plan of a dry run: leave it out") from None
+        raise OptionError(
+            f"{name} does not contain the plan of a dry run: remove it from the extra variables"
+        ) from None
 
 
 def _options_digest(options: Mapping[str, Any]) -> str:

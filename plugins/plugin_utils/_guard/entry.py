@@ -164,9 +164,9 @@ class Entry:
         if not any(re.search(r"redis_ha\.sentinel\.master\b", text) for text in texts):
             return ""
         return (
-            f"Ansible tests the condition of the role {self._role} again for each task, and a move changes what the "
-            "lookup master answers. The rest of the role is then skipped. Put the condition on include_role, or "
-            "leave it out."
+            f"Ansible tests the condition of the role {self._role} again for each task, and that condition uses the "
+            "lookup redis_ha.sentinel.master, whose answer changes with a switchover. The rest of the role could "
+            "then be skipped. Put the condition on include_role, or leave it out."
         )
 
     def next_step_after_refusal(self) -> dict[str, Any]:

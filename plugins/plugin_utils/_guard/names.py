@@ -183,7 +183,7 @@ def _examine_one(name: str, is_extra: bool, known: Known, found: _Found) -> None
         return
     if name in ROLE_RESULTS or INTERNAL.match(name):
         if is_extra:
-            found.refused.append(f"{name} is a result of the roles and cannot be set")
+            found.refused.append(f"{name} is set by the roles themselves, and cannot be an extra variable")
         return
     if name.startswith(PREFIXES):
         _examine_prefixed(name, is_extra, known, found)

@@ -263,7 +263,7 @@ def _refuse_out_of_range(postcheck: Mapping[str, Any]) -> None:
 
 
 def _blank_override_message(name: str) -> str:
-    return f"the extra variable {name} is blank, and would hide its value from elsewhere: leave it out"
+    return f"the extra variable {name} is blank, and would override the value that is set elsewhere: leave it out"
 
 
 def _refuse_two_values(resolver: Resolver, variable: str, read: Callable[[Found], Any]) -> None:

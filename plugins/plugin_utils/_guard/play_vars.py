@@ -38,7 +38,7 @@ def reference(name: str, *path: int) -> str:
     ``path`` has one index for each level. Writing this template instead of the value keeps secrets out of the generated
     file, and lets the play evaluate the variable.
     """
-    hint = json.dumps(f"{name} of localhost is made of a variable that is undefined")
+    hint = json.dumps(f"{name} of localhost refers to a variable that is undefined")
     read = f"query('redis_ha.sentinel.variable', {json.dumps(str(name))}, borrowed={list(path)})"
     return f"{{{{ {read} | first | default(undef(hint={hint})) }}}}"
 

@@ -112,7 +112,7 @@ def several_deployments(selection: Selection) -> str:
 def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
     """Return the error message for ``--limit`` hosts that are not in the deployment which their variables point to."""
     return (
-        f"Nothing was changed: no host of --limit ({abridged(selection.hosts)}) is a node or Sentinel of the "
+        f"Nothing was changed: no host of --limit ({abridged(selection.hosts)}) matches a node or Sentinel of the "
         f"deployment on {abridged(servers)}. Set redis_ha_sentinels in the group_vars of the selected hosts. If they "
         "do belong to it, set redis_ha_address on each to the address that Sentinel shows."
     )

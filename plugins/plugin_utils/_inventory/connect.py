@@ -40,7 +40,7 @@ def open_connection_pool(values: Mapping[str, Any], names: InventoryNames | None
     _require_library()
     unknown = sorted(values.keys() - CONNECTION.keys())
     if unknown:
-        raise AnsibleError(f"There is no option {unknown[0]}. Those of the connection are {', '.join(CONNECTION)}.")
+        raise AnsibleError(f"There is no option {unknown[0]}. The connection options are {', '.join(CONNECTION)}.")
     given = {name: value for name, value in values.items() if value is not None}
     checked = ArgumentSpecValidator(CONNECTION, **CONNECTION_CONSTRAINTS).validate(with_plain_containers(given))
     if checked.error_messages:

@@ -45,10 +45,10 @@ class Agreement:
         if not self.answered:
             return f"No Sentinel can be asked for the master of {self.master_name}"
         if not self.knowing:
-            return f"No Sentinel knows a master called {self.master_name}"
+            return f"No reachable Sentinel knows a master called {self.master_name}"
         return (
-            f"No majority of the Sentinels reports one master of {self.master_name}: "
-            f"at most {self.named_by} of {self.asked} name the same, {self.needed} are needed"
+            f"No majority of the Sentinels reports one master of {self.master_name}: at most {self.named_by} of "
+            f"{self.asked} report the same address, and {self.needed} are needed"
         )
 
 

@@ -28,7 +28,8 @@ def warnings(snapshots: Mapping[str, Snapshot]) -> list[str]:
         if voted.master is None
     ]
     found += [
-        f"The Sentinels of {name} list {node.address}, but it belongs to another deployment. It is left out."
+        f"The Sentinels of {name} list {node.address}, but it seems to belong to another deployment. It is left out "
+        "of the inventory."
         for name, snapshot in snapshots.items()
         for node in foreign_nodes(snapshot)
     ]

@@ -183,9 +183,12 @@ def completed(begun: Move, master: str) -> Move | None:
         changed=True,
         new_master=master,
         lossless=False,
-        lossless_reason="the run was interrupted before it could verify the move",
+        lossless_reason="the run recorded no result, so the switchover was not verified",
         ended_at=begun.started_at,
-        notes=(f"the run of {begun.started_at} was interrupted; a later run found the master on {master}",),
+        notes=(
+            f"the run of {begun.started_at} recorded no result, and may have been interrupted; a later run found the "
+            f"master on {master}",
+        ),
         interrupted=True,
     )
 

@@ -135,7 +135,7 @@ def _key_figures(drill: Drill) -> tuple[Fact, ...]:
     missing = drill.missing_bytes
     if missing is not None:
         lost = "nothing was seen" if not missing else f"at least {missing} bytes of the replication stream"
-        proof = "" if missing else "an automatic failover proves no more than that"
+        proof = "" if missing else "a loss cannot be ruled out in an automatic failover"
         facts.append(Fact("Automatic failover: lost", lost, proof, ATTENTION if missing else NEUTRAL))
     if planned_ms is not None:
         tone = GOOD if drill.planned.lossless else ATTENTION
@@ -146,5 +146,5 @@ def _key_figures(drill: Drill) -> tuple[Fact, ...]:
 def _todos(message: str, stays_away: bool, old: str) -> tuple[Todo, ...]:
     found = [Todo(message, "")] if message else []
     if stays_away:
-        found.append(Todo(f"The master is not on {old} again.", "Move it back if it should be there."))
+        found.append(Todo(f"The failback to {old} did not succeed.", "Move it back if it should be there."))
     return tuple(found)

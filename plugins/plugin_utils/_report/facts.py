@@ -73,13 +73,13 @@ def _write_pause(run: ParsedRun, traced: Trace | None) -> Fact | None:
     if traced is not None and traced.stops:
         return _write_pause_by_events(run, traced)
     if run.moved:
-        return Fact(label, "not measured", _UNFENCED.get(run.strategy, "this run did not stop them"), NEUTRAL)
+        return Fact(label, "not measured", _UNFENCED.get(run.strategy, "this run did not pause writes"), NEUTRAL)
     return None
 
 
 _UNFENCED = {
-    "plain": "the strategy plain does not stop them",
-    "coordinated": "the servers stopped them by themselves",
+    "plain": "the strategy plain does not pause writes",
+    "coordinated": "the servers paused writes by themselves",
 }
 
 
@@ -104,7 +104,7 @@ def _replicas(run: ParsedRun, traced: Trace | None) -> Fact | None:
         if number
     ]
     if discarded and any(replica.resync == "full" for replica in following):
-        resyncs[-1] += ": writes that only they had were discarded"
+        resyncs[-1] += ": any writes that only those nodes had were discarded"
     excused = sum(1 for replica in run.replicas if replica.excused and not replica.following)
     if excused:
         resyncs.append(f"{excused} down before")

@@ -8,7 +8,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from ...module_utils._model.notes import UNWRITABLE_REMEDY, has_only_saved_roles, has_paused_twice, paused_for
+from ...module_utils._model.notes import (
+    IF_LOADMODULE,
+    UNWRITABLE_REMEDY,
+    has_only_saved_roles,
+    has_paused_twice,
+    paused_for,
+)
 from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.role_changes import WOULD_SAVE
 from .lanes import Trace
@@ -53,8 +59,8 @@ def loss_sentence(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
     if not both_ms:
         return BAD, "Acknowledged writes may be lost."
     return BAD, (
-        f"Acknowledged writes may be lost: {run.old_master} kept accepting writes for {duration(both_ms)} after "
-        f"{run.new_master} had become the master, and all those writes are lost."
+        f"Acknowledged writes may be lost: {run.old_master} remained a master for {duration(both_ms)} after "
+        f"{run.new_master} had become the master, and any writes that it accepted in that time are lost."
     )
 
 
@@ -150,7 +156,7 @@ def _planned(run: ParsedRun) -> tuple[str, str]:
         )
     move = f"{said} A run would move {_subject(run)}{_from_to(run)}"
     if plan.action == "finish":
-        return ATTENTION, f"{move}, which finishes what an interrupted run began."
+        return ATTENTION, f"{move}, which completes an unfinished switchover."
     if plan.strategy == "plain":
         return ATTENTION, f"{move}, and acknowledged writes may be lost."
     if plan.expected_write_stop_ms is None:
@@ -192,8 +198,9 @@ def _incomplete(run: ParsedRun) -> tuple[str, str]:
         return BAD, f"{moved}, and something is left to do."
     more = "" if run.remedy == UNWRITABLE_REMEDY else " More is left to do."
     return BAD, (
-        f"{moved}, but {count(len(run.seen.unwritable), 'node')} cannot rewrite redis.conf, so a restart may bring"
-        f" back the old roles. Make it writable, or use rewrite_config=false if it is read-only on purpose.{more}"
+        f"{moved}, but {count(len(run.seen.unwritable), 'node')} cannot rewrite redis.conf, so a restart may bring "
+        "back the old roles. Use rewrite_config=false if the file is read-only on purpose. Otherwise make it "
+        f"writable. {IF_LOADMODULE}.{more}"
     )
 
 
@@ -203,7 +210,7 @@ def _unknown(run: ParsedRun) -> tuple[str, str]:
             BAD,
             f"{_subject(run)} was moved{_from_to(run)}, but how the run ended is not known.",
         )
-    return BAD, f"It is not known whether {_subject(run)} was moved. The move may still happen."
+    return BAD, f"It is not known whether {_subject(run)} was moved. The switchover may still complete."
 
 
 def _not_run(run: ParsedRun) -> tuple[str, str]:

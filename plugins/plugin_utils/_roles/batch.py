@@ -266,7 +266,10 @@ def _override_warnings(group: Sequence[Member]) -> Iterator[str]:
     names = {it.host: [name for name in _differences(leader, it) if not name.endswith(_WHERE_TO_ACT)] for it in others}
     if hosts := [host for host in names if names[host]]:
         variables = ", ".join(dict.fromkeys(chain(*names.values())))
-        yield f"The role acts once, with the {variables} of {leader.host}, and not with that of {abridged(hosts)}."
+        yield (
+            f"The role acts once, with the {variables} of {leader.host}. It ignores the different values of "
+            f"{abridged(hosts)}."
+        )
 
 
 def _refusal(role: str, groups: Sequence[Sequence[Member]]) -> tuple[str, str] | None:
@@ -374,7 +377,8 @@ def failure(hostvars: HostVars, batch: Result, host: str, alive: Sequence[str]) 
         lost = refused(
             batch["role"],
             "leader_lost",
-            f"{leader} ran the role for this host, and has left the play. Check the status.",
+            f"{leader} ran the role for this host, and has left the play. Run the status playbook to see where the "
+            "master is.",
         )
         return {**lost, "result": {**lost["result"], "outcome": "unknown"}}
     saved = hostvars[leader].get("__window_failure") or {}

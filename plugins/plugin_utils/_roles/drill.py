@@ -188,7 +188,10 @@ def _failure_message(run: DrillRun) -> str:
         )
     new = run.watch.new_master
     if stop and not stop.failed and not new and not run.watch.error:
-        text += " The watch gave no result, so Sentinel may have moved the master. Check the status."
+        text += (
+            " The task that watches the failover gave no result, so Sentinel may have moved the master. Run the "
+            "status playbook to find out."
+        )
     if new and run.give_back and not run.back:
         advice = (
             "The old master runs an older version"

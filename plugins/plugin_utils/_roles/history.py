@@ -78,7 +78,7 @@ def read_history(text: str) -> History:
     for number, line in enumerate(re.split(r"\r\n|\r|\n", text.replace("\ufeff", "")), 1):
         moves, is_whole = _records(line)
         if not is_whole:
-            found.damage.append(f"line {number} is truncated, or not a record of a move")
+            found.damage.append(f"line {number} is truncated, or not a record of a switchover")
         for move in moves:
             try:
                 require_format(move, HISTORY_FORMAT)
@@ -146,6 +146,6 @@ def table(text: str, master_name: str = "", is_whole: bool = True) -> list[str]:
     if found.refusals:
         raise ValueError(f"{found.refusals[0]}.")
     if found.damage and not found.moves:
-        raise ValueError("no line is the record of a move. A history has one JSON object on each line.")
+        raise ValueError("no line is the record of a switchover. A history has one JSON object on each line.")
     moves = [move for move in reversed(found.moves) if master_name in ("", str(move.get("master_name")))]
     return history_lines(moves, found.damage, is_whole)

@@ -29,17 +29,20 @@ def read_text(given: str) -> str:
         ValueError: No file is named, or it cannot be read.
     """
     if not given.strip():
-        raise ValueError("no file is named. Name it as for the moves, for example -e history_file=~/moves.jsonl.")
+        raise ValueError(
+            "no file is named. Give the history_file that your switchovers use, for example -e "
+            "history_file=~/moves.jsonl."
+        )
     path = full_path(given)
     try:
         with open(path, "rb") as file:
             content = file.read()
     except FileNotFoundError as error:
-        raise ValueError(f"there is no file {path}. The first move with this history_file creates it.") from error
+        raise ValueError(f"there is no file {path}. The first switchover with this history_file creates it.") from error
     except OSError as error:
         raise ValueError(f"{path} cannot be read: {error.strerror}. Name the file of the history.") from error
     if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        raise ValueError(f"{path} is in UTF-16, and moves are added to it in UTF-8. Save it as UTF-8.")
+        raise ValueError(f"{path} is in UTF-16, and new records are added to it in UTF-8. Save it as UTF-8.")
     return content.decode(errors="replace")
 
 

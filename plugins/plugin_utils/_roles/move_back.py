@@ -90,7 +90,7 @@ def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result
         RefusalError: The master is unknown, the Sentinels do not agree on it, or it has no node at this address.
     """
     if name not in masters:
-        raise RefusalError(f"No Sentinel knows a master {name}.")
+        raise RefusalError(f"No reachable Sentinel knows a master called {name}.")
     if not masters[name].get("master"):
         raise RefusalError(f"The Sentinels do not report one master of {name}.")
     if address not in _nodes(masters[name]):

@@ -93,7 +93,11 @@ def _approvals(planned: Sequence[Result]) -> dict[str, list[str]]:
 
 
 def _holds_after_plan_message(rows: Sequence[Result]) -> str:
-    released = "The plan has ended a hold or a fence, and no node is held." if _has_changes(rows) else ""
+    released = (
+        "Planning has unblocked a node's replication or writes. No node is kept from replicating now."
+        if _has_changes(rows)
+        else ""
+    )
     return _held_nodes_message(rows) or released
 
 
@@ -163,8 +167,8 @@ def _missing_master_name_error(options: Result, masters: Result, examined: Seque
         return "target needs master_name, because the Sentinels monitor several masters."
     if names := ", ".join(row["name"] for row in examined if row.get("outcome") != "unchanged"):
         return (
-            f"nodes needs master_name: the Sentinels see no fault, but a named node may belong to {names}. "
-            "Nothing was changed, and no node was held."
+            f"nodes needs master_name: the Sentinels see no fault, but a named node may belong to {names}. Nothing "
+            "was changed, and no node was protected from a resync."
         )
     return ""
 
@@ -198,7 +202,7 @@ def _write_loss_warning(row: Result) -> str:
 
 def _held_nodes_message(rows: Sequence[Result]) -> str:
     held = ", ".join(node for row in rows for node in row.get("held") or ())
-    return f"These nodes keep their data and do not replicate, until recover ends their hold: {held}." if held else ""
+    return f"These nodes keep their data and do not replicate, until recover releases them: {held}." if held else ""
 
 
 def _advice_after_refusal(row: Result, is_in_workflow: bool) -> str:
@@ -222,7 +226,9 @@ def _failure_message(seen: Result, rows: Sequence[Result]) -> str:
     if not (failures and "results" in cause):
         failures.append(failure_of(cause))
     if seen["options"]["nodes"] and (seen.get("status") or {}).get("error") == "sentinel_unreachable":
-        failures.insert(0, "To hold and compare the nodes before any Sentinel runs, set master_name.")
+        failures.insert(
+            0, "To compare the nodes and protect their data while no Sentinel is reachable, set master_name."
+        )
     return " ".join(filter(None, failures))
 
 

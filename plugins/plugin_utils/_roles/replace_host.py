@@ -81,10 +81,14 @@ def outcome(results: Mapping[str, Result], options: Result, check_mode: bool) ->
 
 def _planned_steps(plan: Replacement, options: Result) -> list[str]:
     nodes, sentinels = plan.nodes, ", ".join(plan.sentinels)
-    steps = [f"{name}: finish the move of an interrupted run." for name in plan.unfinished]
+    steps = [f"{name}: complete an unfinished switchover." for name in plan.unfinished]
     steps += [f"{node['master_name']}: attach {node['new']}, and compare it with the master." for node in nodes]
     if masters := ", ".join(node["master_name"] for node in nodes if node["is_master"]):
-        stay = f", but not to {', '.join(plan.avoid)}: older nodes could not copy from there" if plan.avoid else ""
+        stay = (
+            f", but not to {', '.join(plan.avoid)}: nodes with an older version could not replicate from there"
+            if plan.avoid
+            else ""
+        )
         steps.append(f"Move {masters} off {options['old']}{stay}.")
     if nodes:
         steps.append(f"Detach {', '.join(node['old'] for node in nodes)}, and update the Sentinels' lists.")
@@ -120,6 +124,6 @@ def _summary(plan: Replacement, options: Result, keeps_sentinel: bool, state: st
         return f"{old} {verb} by {new}." if verb else f"No Sentinel lists a server on {old}."
     nodes = "would be left" if state == "planned" else "is left"
     return (
-        f"No node {nodes} on {old}, but its Sentinel {', '.join(plan.sentinels)} still runs and counts."
-        " Stop it, and run again, so that the others forget it."
+        f"No node {nodes} on {old}, but its Sentinel {', '.join(plan.sentinels)} still runs and counts towards the "
+        "majority. Stop it, and run again, so that the others forget it."
     )

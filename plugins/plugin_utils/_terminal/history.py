@@ -49,7 +49,7 @@ def _without_empty_ends(rows: list[tuple[str, ...]]) -> list[tuple[str, ...]]:
 def _warnings(damage: Sequence[str]) -> list[str]:
     more = len(damage) - MAX_WARNINGS
     shown = [*damage[:MAX_WARNINGS], *([f"{more} more lines cannot be read"] if more > 0 else [])]
-    return [f"Warning: {text}. The table may lack a move." for text in shown]
+    return [f"Warning: {text}. The table may lack a switchover." for text in shown]
 
 
 def _row(move: Mapping[str, Any]) -> tuple[str, ...]:

@@ -158,7 +158,7 @@ def drill_lines(drill: Drill) -> list[str]:
     if drill.planned.write_gap_ms is not None:
         loss = "nothing lost" if drill.planned.lossless else "no proof that nothing was lost"
         rows.append(
-            (f"beside it, {drill.planned.what}: write pause", f"{_format_ms(drill.planned.write_gap_ms)}, {loss}")
+            (f"for comparison, {drill.planned.what}: write pause", f"{_format_ms(drill.planned.write_gap_ms)}, {loss}")
         )
     width = max((len(text) for text, _figure in rows), default=0)
     return [
@@ -174,7 +174,7 @@ def _drill_write_loss_lines(drill: Drill) -> Sequence[str]:
     if missing is None:
         return ()
     if not missing:
-        return ("  loss: none was seen; an automatic failover cannot prove more than that",)
+        return ("  loss: none was seen, but it cannot be ruled out in an automatic failover",)
     return (f"  lost: at least {missing} bytes of the replication stream had not reached the new master",)
 
 
@@ -182,7 +182,7 @@ def _failback_lines(drill: Drill) -> Sequence[str]:
     if drill.given_back is None:
         return ()
     old = drill.old_master
-    return (f"  the master is on {old} again" if drill.given_back else f"  the master is NOT on {old} again",)
+    return (f"  the master is on {old} again" if drill.given_back else f"  the failback to {old} did NOT succeed",)
 
 
 def _format_ms(value: float) -> str:

@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ...module_utils._model.wording import ACTION_WORDS
 from .._records.parser import parse
 from .._records.switchover import MovePlan
 from .checks import check_lines
@@ -74,7 +75,7 @@ def candidate_lines(plan: MovePlan, refusal: str, candidates: Sequence[Mapping[s
     empty.
     """
     chosen = plan.new_master if plan.action == "move" else ""
-    reason = refusal or f"a run would {plan.action} first"
+    reason = refusal or f"a run would {ACTION_WORDS.get(plan.action, plan.action)}"
     lines = [
         f"would be promoted: {chosen}{_write_pause_forecast(plan)}"
         if chosen

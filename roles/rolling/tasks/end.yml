@@ -25,7 +25,8 @@
     - name: Fail if some hosts were not maintained
       ansible.builtin.fail:
         msg: >-
-          Done: {{ __rolling_ended.done | join(', ') or 'none' }}. Left: {{ __rolling_left | join(', ') }}. They are not among the hosts of --limit.
+          Done: {{ __rolling_ended.done | join(', ') or 'none' }}. Left: {{ __rolling_left | join(', ') }}. The play did not finish these hosts,
+          perhaps because --limit leaves them out.
           Rerun without --limit to resume. To maintain some hosts only, name them in rolling_hosts.
       when: __rolling_left | length > 0
       vars:

@@ -247,7 +247,7 @@ def test_inventory_warns_about_unreachable_servers_and_still_lists_groups(
         (
             {"deployments": [{"name": "shop", "sentinel": "x"}]},
             {},
-            "There is no option sentinel. Those of the connection are sentinels,",
+            "There is no option sentinel. The connection options are sentinels,",
         ),
         ({"deployments": [{"name": "shop", "sentinels": ["127.0.0.1:1"]}]}, {}, "Deployment shop: "),
         ({"client_cert_file": "/dev/null"}, {}, "client_key_file"),

@@ -91,7 +91,7 @@ def test_lookup_requires_majority_of_sentinels(shared: Deployment, workspace: Wo
         with pytest.raises(LabError) as failed:
             look_up(workspace, shared, "'alpha'")
         assert (
-            "No majority of the Sentinels reports one master of alpha: at most 1 of 3 name the same, 2 are needed. "
+            "No majority of the Sentinels reports one master of alpha: at most 1 of 3 report the same address, and 2 are needed. "
             f"Sentinel {first.address}: {address}; Sentinel {second.address}: Connection refused; "
             f"Sentinel {third.address}: Connection refused."
         ) in str(failed.value)
@@ -128,7 +128,7 @@ def test_lookup_error_lists_answers_of_disagreeing_sentinels(shared: Deployment,
 @pytest.mark.parametrize(
     ("words", "environment", "said"),
     [
-        ("'gamma'", {}, "No Sentinel knows a master called gamma"),
+        ("'gamma'", {}, "No reachable Sentinel knows a master called gamma"),
         ("'  '", {}, "Name a master"),
         ("'alpha', sentinels=['127.0.0.1:1']", {}, "No Sentinel can be asked for the master of alpha"),
         ("'alpha'", {"REDIS_SENTINEL_PASSWORD": "wrong"}, "refuses the login"),

@@ -62,7 +62,7 @@ def refused(deployment: Deployment, **options: Any) -> dict[str, Any]:
     ("options", "text"),
     [
         ({"target": "nonsense:port"}, "target='nonsense:port': 'nonsense:port' is not host:port"),
-        ({"target": "127.0.0.1"}, "the target 127.0.0.1 has no port, and 2 replicas of mymaster are there"),
+        ({"target": "127.0.0.1"}, "the target 127.0.0.1 has no port, and 2 replicas of mymaster are on that host"),
         ({"expected_master": "127.0.0.1"}, "'127.0.0.1' has no port"),
         ({"expected_master": "127.0.0.1:99999"}, "the port must be from 1 to 65535"),
         ({"sentinels": ["::1:26379"]}, "an IPv6 address is written [address]:port"),

@@ -38,6 +38,7 @@ from lab.faults.outages import (
     sorted_addresses,
     stop,
     wait_for_rejected_sync,
+    wait_until_sentinels_cannot_reach_master,
 )
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.binaries import find_server
@@ -559,3 +560,19 @@ def test_sentinel_failover_after_recover_refusal_promotes_replica_with_latest_wr
             lambda: set(map(reported_master, deployment.sentinels)) == {free.address}, 120, "the failover"
         )
         assert (keys_of(free), keys_of(held)) == (keys, old)
+
+
+@exhaustive
+def test_remedy_of_refused_plain_failover_keeps_writes_of_manually_promoted_replica() -> None:
+    with deployment_with_default_timers(down_after_ms=120_000, sentinel_master_config=NO_ROLE_CHANGES) as deployment:
+        a, b, c = deployment.nodes()
+        common = write_keys(deployment, a, "common", [b, c])
+        a.kill()
+        b.command("REPLICAOF", "NO", "ONE")
+        of_b = common | write_keys(deployment, b, "b")
+        wait_until_sentinels_cannot_reach_master(deployment)
+        refused = run_module("failover", **module_arguments(deployment, strategy="plain", expected_master=a.address))
+        assert (refused["error"], "recover" in refused["remedy"]) == ("two_masters", True), refused
+        result = recover(deployment)
+        assert result["new_master"]["port"] == b.port, result
+        deployment.wait_for(lambda: keys_of(c) == of_b, 60, "the other replica to have every write")

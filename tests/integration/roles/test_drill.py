@@ -84,7 +84,7 @@ def test_drill_times_each_sentinel_failover_phase_and_fails_back(
     assert found["planned"]["write_gap_ms"] < found["write_gap_ms"]
     said = run.result("Write the report and the history")["msg"]
     assert said[0] == f"mymaster: Sentinel moved the master by itself from {old.address} to {found['new_master']}"
-    assert any("beside it, the move back: write pause" in line for line in said)
+    assert any("for comparison, the move back: write pause" in line for line in said)
     page = Path(found["report_files"]["html"]).read_text()
     assert f"Sentinel moved mymaster by itself from {old.address} (redis-1) to {found['new_master']} (redis-1)." in page
     rows = re.findall(

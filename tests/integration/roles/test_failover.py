@@ -136,7 +136,7 @@ def test_role_retries_killed_module_once_without_second_switchover(
     assert wire.struck, "nothing was killed"
     assert run.stdout.count(AGAIN) == 1
     # If the killed run had moved the master, the second one has only looked.
-    assert run.result("Move the master")["msg"].startswith("The interrupted run has moved") is (outcome == "unchanged")
+    assert run.result("Move the master")["msg"].startswith("The first run ended without") is (outcome == "unchanged")
     new = deployment.wait_for(deployment.master, 10, "one master")
     assert new is not old
     found = summary(run)
@@ -546,7 +546,7 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     assert run.result("Move the master")["outcome"] == "incomplete"
     assert (summary(run)["outcome"], summary(run)["error"]) == ("switched", None)
     assert slow.command("CONFIG", "GET", "replica-priority")[1] == "100"
-    assert "The post-check found it done" in report_of(run)
+    assert "The post-check later found these steps done" in report_of(run)
     deployment.wait_ready(60)
 
 

@@ -42,7 +42,7 @@ def test_failed_after_hook_fails_run_without_undoing_switchover(deployment, work
     assert run.status == "failed", run.stdout
     assert (
         run.message
-        == "The outcome of the move is switched; failover_after_tasks have failed: the router does not answer"
+        == "The outcome of the switchover is switched; failover_after_tasks have failed: the router does not answer"
     )
     exported = run.artifacts["redis_ha_failover"]
     assert (exported["outcome"], exported["error"]) == ("switched", "after_tasks_failed")

@@ -241,8 +241,8 @@ def test_run_warns_that_config_edits_are_lost_on_inaccessible_or_unselected_host
         assert files == [node.config_path.stat().st_mtime_ns for node in site.nodes]
         run = site.roll(hosts=hosts, **nothing)
         assert run.succeeded, run.stdout
-        assert "redis-1: cannot keep pending edits, so a move erases them: " in run.stdout
-        assert "redis-3: is not in rolling_hosts, so a move erases any pending edits of " in run.stdout
+        assert "redis-1: cannot keep pending edits of its configuration, so a switchover may erase them: " in run.stdout
+        assert "redis-3: is not in rolling_hosts, so a switchover may erase any pending edits of " in run.stdout
         assert ["200000000" in node.config_path.read_text() for node in site.nodes] == [False, True, False]
 
 

@@ -28,7 +28,7 @@ def test_playbook_fails_on_unwritable_configs_unless_rewrite_config_is_false(
     assert not failed.succeeded
     assert (summary["outcome"], summary["error"], summary["lossless"]) == ("incomplete", "left_to_do", True)
     assert "rewrite_config" in summary["remedy"]
-    assert "found it done" not in failed.stdout
+    assert "found these steps done" not in failed.stdout
     assert green.succeeded, green.stdout
     assert "rewrite_config is false" in green.stdout
 
@@ -45,7 +45,7 @@ def test_summary_names_unwritable_configs_and_printed_failback_works(
         )
         (headline,) = re.findall(r"^mymaster was moved .*", output, re.MULTILINE)
         assert (status, "outcome   incomplete" in output) == (2, True), output
-        assert all(words in headline for words in ("cannot rewrite", "rewrite_config=false")), headline
+        assert all(words in headline for words in ("cannot rewrite", "rewrite_config=false", "--loadmodule")), headline
         deployment.wait_ready()
         status, output = workspace.type(re.findall(r"^failback +(.*)", output, re.MULTILINE)[0])
     assert (status, deployment.master()) == (0, old), output

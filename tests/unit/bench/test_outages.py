@@ -184,7 +184,7 @@ def test_in_doubt_option_is_rejected_if_no_selected_seed_matches(capsys: pytest.
 
 RECOVER = "ansible localhost -m redis_ha.sentinel.recover -a 'master_name=m'"
 PLAIN, CONSENT = ("recover", {"master_name": "m"}), ("recover", {"accept_loss": "true"})
-HELD = "Start a:1 with `masteruser hold` and, without masterauth or primaryauth, `masterauth x` in the configuration"
+HELD = "Start a:1 with `masteruser hold` and, if masterauth/primaryauth is unset, `masterauth x` in the configuration"
 
 
 @pytest.mark.parametrize(
@@ -200,7 +200,7 @@ HELD = "Start a:1 with `masteruser hold` and, without masterauth or primaryauth,
         (f"Run: {RECOVER} Start a:1 as it is. Or: {GIVE_UP}", Orders(command=PLAIN)),
         (f"Repair the network. Only if it is down, and its writes may be lost: {GIVE_UP}", Orders(None, True)),
         (HELD.replace("with ", "with `replicaof b 1`, "), Orders(("replicaof b 1", "masteruser hold", "masterauth x"))),
-        ("Fix the network, run elsewhere, or wait for Sentinel.", Orders(repairs_network=True)),
+        ("If the master is running, repair the network or run from another host.", Orders(repairs_network=True)),
         (f"To give up its writes: {GIVE_UP}", Orders(command=CONSENT, is_loss_named=True)),
         (f"Only if it stays down, run this. Its writes are lost: {GIVE_UP}", Orders(None, False, CONSENT, True)),
         (f"Only if it stays down: {GIVE_UP}", Orders(command=CONSENT)),

@@ -25,7 +25,7 @@ remedies:
   sentinels_missing: >-
     Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel forget it
     (run redis_ha.sentinel.forget with its address in servers) and remove it from sentinels, or set min_sentinels to accept that fewer answer.
-  target_down: Fix the network between it and Sentinel, or start it.
+  target_down: Check that the replica is running, and that Sentinel can reach it and log in to it.
   dead: "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers."
   heard: Make it reachable; behind NAT or a container network set address_map.
   master_seen: "The others do not see it down. If that persists, check this Sentinel's network, and its auth-user and auth-pass (SENTINEL SET)."

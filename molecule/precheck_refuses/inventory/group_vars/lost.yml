@@ -39,4 +39,4 @@ states:
     said: >-
       Sentinel {{ sentinels[0] }}: the connection timed out; Sentinel {{ sentinels[1] }}: the connection timed out;
       Sentinel {{ sentinels[2] }}: the connection timed out. {{ remedies.unreachable }}
-      The module ran on the controller. If that cannot reach the servers, set redis_ha_delegate_to to their group.
+      The module ran on the controller. If the controller cannot reach the servers, set redis_ha_delegate_to to their inventory group.

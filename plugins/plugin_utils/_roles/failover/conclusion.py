@@ -98,7 +98,7 @@ def _failure_messages(results: TaskResults, result: Switchover, failed: bool) ->
 def _message_of(cause: TaskResult, results: TaskResults) -> str:
     text = cause.msg or NOT_KNOWN_WHY
     if results.hook_failed:
-        return f"The outcome of the move is {results.move.outcome}; failover_after_tasks have failed: {text}"
+        return f"The outcome of the switchover is {results.move.outcome}; failover_after_tasks have failed: {text}"
     return text
 
 
@@ -173,10 +173,10 @@ def _late_sync_overrides(results: TaskResults) -> dict[str, Any]:
     if failed:
         waived = ", ".join(dict.fromkeys(failed))
         unseen = f" Not seen to follow it: {', '.join(missing)}." if missing else ""
-        msg = f"The master is {result.new_master}.{unseen} Failed and waived: {waived}."
+        msg = f"The master is {result.new_master}.{unseen} These checks failed, but are waived: {waived}."
         note = warning(f"{note} The post-check passed only because of the waiver of {waived}")
     else:
-        note = f"{note} The post-check found it done"
+        note = f"{note} The post-check later found these steps done"
     return {
         "outcome": "switched",
         "msg": msg,

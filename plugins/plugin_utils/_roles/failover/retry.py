@@ -96,8 +96,8 @@ def _merged(interrupted: Switchover, second: Switchover, before: Health) -> Swit
             changed=True,
             outcome="unknown",
             msg=(
-                f"the run was interrupted ({first}), and a second run, which was to finish the move, was refused: "
-                f"{retry.msg}"
+                f"the first run ended without a known outcome ({first}), and a second run, which was to finish the "
+                f"switchover, was refused: {retry.msg}"
             ),
             lossless_reason="it is not known what the first run has done",
         )
@@ -109,13 +109,15 @@ def _merged(interrupted: Switchover, second: Switchover, before: Health) -> Swit
         moved = retry.updated(
             changed=True,
             outcome="switched",
-            msg=f"The interrupted run has moved the master from {before.snapshot.master} to {retry.new_master}.",
+            msg=(
+                f"The first run ended without a known outcome, and the master has moved from {before.snapshot.master} "
+                f"to {retry.new_master}."
+            ),
             old_master=address_parts(before.snapshot.master),
             interrupted=True,
             lossless=False,
             lossless_reason=(
-                "the run that moved the master ended without a result, and left no proof; "
-                "the post-check compares with the earlier snapshot"
+                "the first run ended without a known outcome, and left no proof that the new master has every write"
             ),
         )
         return moved.updated(**_result_keys_if_config_rewrite_failed(moved))
@@ -144,7 +146,9 @@ def _result_keys_if_target_unverified(request: Request, place: Switchover, resul
         return {}
     hosts = ", ".join(request.avoid)
     asked = " and ".join(filter(None, (request.target, hosts and f"to leave {hosts}")))
-    message = [f"the run was interrupted; the master is {result.new_master}, but the request was {asked}"]
+    message = [
+        f"the first run ended without a known outcome; the master is {result.new_master}, but the request was {asked}"
+    ]
     if place.outcome not in DONE:
         message.append(f"a check of that request has failed: {place.msg or NOT_KNOWN_WHY}")
     if result.awaits_replicas:

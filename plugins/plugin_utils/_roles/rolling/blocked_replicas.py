@@ -66,8 +66,8 @@ def plan_repairs(
         checks = (FIT_REPLICAS, *(it.error for it in blockers))
         if blockers and any(check.name in checks for check in by_name[group.name].unwaived(waivers)):
             warning = (
-                f"Warning: no replica of {group.name} can take over: {_describe(blockers)} "
-                "Their hosts are maintained first, and the master moves only if that repairs one of them."
+                f"Warning: no replica of {group.name} can take over: {_describe(blockers)} The hosts of these "
+                "replicas are maintained first, and the master moves only if that repairs one of them."
             )
             repairs.append(Repair(group, tuple(nodes[it.address] for it in blockers), checks, warning))
     return repairs
@@ -114,8 +114,8 @@ def judge_batch(
         else:
             failures.append(text)
     advice = (
-        "With the same change on every replica, the master could not be moved. "
-        f"If the change is meant for this host only, add {FIT_REPLICAS} to waivers."
+        "If the maintenance caused this and does the same to the other replicas, the master cannot be moved. If the "
+        f"change is meant for this host only, add {FIT_REPLICAS} to waivers."
     )
     return " ".join([*failures, advice]) if failures else "", warnings
 

@@ -120,7 +120,7 @@ def _findings(answer: Answer) -> Iterator[str]:
     if answer.failure or answer.files("unreachable"):
         files = answer.files("unreachable")
         why = answer.failure or f"{with_verb(files, 'is', 'are')} in a container, or cannot be replaced"
-        yield f"cannot keep pending edits, so a move erases them: {why}"
+        yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
 
 
 def left_out(groups: Iterable[MasterGroup], hosts: Sequence[str], moving: Sequence[str]) -> list[str]:
@@ -134,6 +134,6 @@ def left_out(groups: Iterable[MasterGroup], hosts: Sequence[str], moving: Sequen
         if node.host not in hosts and node.config_file:
             files.setdefault(node.host, []).append(node.config_file)
     return [
-        f"{host}: is not in rolling_hosts, so a move erases any pending edits of {abridged(names)}"
+        f"{host}: is not in rolling_hosts, so a switchover may erase any pending edits of {abridged(names)}"
         for host, names in files.items()
     ]

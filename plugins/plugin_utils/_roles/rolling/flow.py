@@ -174,11 +174,10 @@ def _users_left_behind(progress: Batch, leaving: list[MasterGroup], chosen: Mapp
         if lacking and set(heirs) <= {node for node, _user in lacking}:
             lost = sorted({user for node, user in lacking if node in heirs or not heirs})
             return (
-                f"{group.name} would move to a node that lacks the ACL {', '.join(lost)}. "
-                "A restart drops a user that was never saved. "
-                f"Create it on every node as ACL LIST shows it on {group.master}. "
-                "Then send ACL SAVE to all nodes, or without an aclfile "
-                f"add it to their configuration files. To go on without it, add {USERS} to waivers."
+                f"{group.name} would move to a node that lacks the ACL {', '.join(lost)}. One possible cause is a "
+                "restart, which drops a user that was never saved. Create the user on every node as ACL LIST shows "
+                f"it on {group.master}. Then send ACL SAVE to all nodes, or without an aclfile add it to their "
+                f"configuration files. To go on without it, add {USERS} to waivers."
             )
     return ""
 
@@ -192,7 +191,7 @@ STAGES = {
     "look": "before anything was changed",
     "lost": "because a host is unreachable",
     "before": "in rolling_before_tasks",
-    "edits": "while pending edits were kept",
+    "edits": "while preserving pending edits of configuration files",
     "cordon": "while trying to cordon it",
     "drain": "while trying to drain it",
     "maintenance": "during the maintenance itself",

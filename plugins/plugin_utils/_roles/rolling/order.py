@@ -326,11 +326,10 @@ def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     if not (silent and at_risk) or left >= group.needed:
         return ""
     return (
-        f"{with_verb(silent, 'does', 'do')} not answer, and the inventory has no host for {', '.join(unmatched)}, "
-        f"so only {left} of {len(group.sentinels)} Sentinels of {group.name} may be left, "
-        f"and {group.needed} are needed. "
-        f"Start the silent Sentinel{'s' * (len(silent) > 1)}. "
-        "Or set redis_ha_address for the hosts that the others are on, or add those hosts."
+        f"{with_verb(silent, 'does', 'do')} not answer, and the inventory has no host for {', '.join(unmatched)}, so "
+        f"only {left} of {len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
+        f"Bring back the unreachable Sentinel{'s' * (len(silent) > 1)}. Or set redis_ha_address for the hosts that "
+        "the others are on, or add those hosts."
     )
 
 

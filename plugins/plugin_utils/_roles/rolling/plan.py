@@ -259,8 +259,8 @@ def _refuse_existing_cordons(cordoned: Sequence[str]) -> None:
     """
     if cordoned:
         raise RefusalError(
-            f"rolling_cordon would lift the cordon that is on {', '.join(cordoned)} already. "
-            "Leave such hosts out of rolling_hosts, or lift their cordon with the module cordon."
+            f"rolling_cordon would lift the existing cordon on {', '.join(cordoned)}. Leave such hosts out of "
+            "rolling_hosts, or lift their cordon with the module cordon."
         )
 
 

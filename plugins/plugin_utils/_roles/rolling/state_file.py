@@ -31,7 +31,7 @@ _KEYS: Mapping[str, tuple[type, str]] = {
     "ended_at": (str, 'a time as text, or ""'),
 }
 _OPTIONAL_LISTS = ("in_hand", "cordoned", "blocked_before", "sentinels", "asked_sentinels")
-_REMEDY = "Finish it, name another file, or remove this one."
+_REMEDY = "Finish that maintenance, name another state file, or remove this one."
 
 
 @dataclass(frozen=True)
@@ -188,7 +188,7 @@ def _invalid_state_error(cause: str) -> RefusalError:
 
 def _parsed(text: str) -> dict[str, Any]:
     if "\0" in text:
-        raise _invalid_state_error("it has zero bytes, as a file in UTF-16 has, and must be in UTF-8")
+        raise _invalid_state_error("it contains NUL bytes, so it may be in UTF-16 instead of UTF-8")
     try:
         found = json.loads(text)
     except (ValueError, RecursionError) as error:

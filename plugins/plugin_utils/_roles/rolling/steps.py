@@ -127,7 +127,9 @@ class Steps:
         if self._wait_for_aof(parse(Topology, self.run_module("topology_info", {}))):
             now = flow({**self.seen, "topology": self.run_module("topology_info", {}), "now": self.now()})
             if names := now["step"]["master_names"]:
-                self.seen["aof_failure"] = f"{', '.join(names)} came back during the wait for an append-only file"
+                self.seen["aof_failure"] = (
+                    f"the master of {', '.join(names)} moved back to this host during the wait for an append-only file"
+                )
                 raise StopError(self.seen["aof_failure"])
 
     def _wait_for_aof(self, topology: Topology) -> bool:
@@ -274,7 +276,10 @@ class Steps:
             hosts = self._compute_batch_state()["step"]["leave"]
             result = self.run_module("cordon", {"hosts": hosts, "rewrite_config": False})
             if result.get("failed"):
-                return f"Sentinel may still promote it if the master dies, because the cordon failed: {result['msg']}"
+                return (
+                    "Sentinel may still promote this replica if the master dies, because the cordon failed: "
+                    f"{result['msg']}"
+                )
         return "The host is cordoned, so that Sentinel promotes it last. The resumed run lifts the cordon"
 
     def _owns_cordon(self) -> bool:

@@ -119,13 +119,15 @@ CASES = [
     ineligible(
         "not heard of by Sentinel",
         "Sentinel 10.0.0.1:26379 last read its INFO 31000 ms ago",
-        "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+        "Check the network between Sentinel and this replica, and that Sentinel's user may send INFO to it. "
+        "If the master is down, run again in a few seconds.",
         **seen_by_sentinel(info_age_ms=31_000),
     ),
     ineligible(
         "not heard of for longer than is asked for",
         "a Sentinel last read its INFO 3000 ms ago",
-        "Fix the network between Sentinel and this replica. If the master is down, run again in a few seconds.",
+        "Check the network between Sentinel and this replica, and that Sentinel's user may send INFO to it. "
+        "If the master is down, run again in a few seconds.",
         sentinels=views(replicas=(replica_entry(R), replica_entry(S, info_age_ms=1500))),
         thresholds={"max_info_age_s": 2.0},
     ),

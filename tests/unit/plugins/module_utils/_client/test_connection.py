@@ -560,7 +560,7 @@ def test_close_right_after_tls_handshake_is_reported_as_client_certificate_probl
     with serving_tls(certificates, [b""]) as address, client(address, access) as it:
         with pytest.raises(TlsError) as caught:
             it.execute_once("PING")
-        assert "it rejects the client certificate, or requires one (it closed the connection)" in caught.value.message
+        assert "it closed the connection; perhaps it rejects the client certificate" in caught.value.message
 
 
 def test_refused_connection_with_tls_is_not_reported_as_tls_error(certificates: Any) -> None:

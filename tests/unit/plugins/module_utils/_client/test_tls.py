@@ -37,9 +37,15 @@ def distrust(code: int, message: str) -> ssl.SSLCertVerificationError:
         (error("RECORD_LAYER_FAILURE"), "it does not use TLS"),
         (error("TLSV13_ALERT_CERTIFICATE_REQUIRED"), f"{CLIENT_CERTIFICATE} (certificate required)"),
         (error("TLSV1_ALERT_UNKNOWN_CA"), f"{CLIENT_CERTIFICATE} (unknown ca)"),
-        (error("UNEXPECTED_EOF_WHILE_READING", ssl.SSLEOFError), f"{CLIENT_CERTIFICATE} (it closed the connection)"),
-        (error("", ssl.SSLZeroReturnError), f"{CLIENT_CERTIFICATE} (it closed the connection)"),
-        (ConnectionResetError(104, "Connection reset by peer"), f"{CLIENT_CERTIFICATE} (it closed the connection)"),
+        (
+            error("UNEXPECTED_EOF_WHILE_READING", ssl.SSLEOFError),
+            f"it closed the connection; perhaps {CLIENT_CERTIFICATE}",
+        ),
+        (error("", ssl.SSLZeroReturnError), f"it closed the connection; perhaps {CLIENT_CERTIFICATE}"),
+        (
+            ConnectionResetError(104, "Connection reset by peer"),
+            f"it closed the connection; perhaps {CLIENT_CERTIFICATE}",
+        ),
         (error("NO_CIPHERS_AVAILABLE"), str(error("NO_CIPHERS_AVAILABLE"))),
     ],
     ids=[

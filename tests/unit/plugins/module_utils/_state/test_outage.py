@@ -322,7 +322,7 @@ def test_outage_reports_seconds_missed_by_best_replica_and_whether_assumed(seen,
 
 APPEND_ONLY = {"aof_enabled": "1"}
 SAFELY = (
-    f"`replicaof {R.host} {R.port}`, `masteruser redis_ha.sentinel:hold:1::` and, without masterauth or primaryauth,"
+    f"`replicaof {R.host} {R.port}`, `masteruser redis_ha.sentinel:hold:1::` and, if masterauth/primaryauth is unset,"
     " `masterauth redis_ha.sentinel:hold` in the configuration"
 )
 ELECTING = {"flags": DOWN | {"failover_in_progress"}, "failover_state": "wait_start"}

@@ -87,7 +87,7 @@ def test_run_is_refused_if_options_changed_since_approval():
 
 @pytest.mark.parametrize("artifact", ["yes", {"moves": []}, {"moves": ["m"], "request": "", "not_after": ""}])
 def test_malformed_plan_artifact_is_refused(artifact):
-    with pytest.raises(GuardError, match="is not the plan of a dry run"):
+    with pytest.raises(GuardError, match="does not contain the plan of a dry run"):
         guard(**ASKED, **dict.fromkeys(planned(**ASKED), artifact))
 
 

@@ -129,7 +129,7 @@ def test_precheck_and_postcheck_inherit_switchover_options():
             "option_invalid sentinels and redis_ha_sentinels are one option",
         ),
         ({"master_name": "a", "failover_master_name": "b"}, "option_invalid name different masters"),
-        ({"sentinels": "redis://:pw@a:1"}, "option_invalid sentinels=********: it has a user, a password"),
+        ({"sentinels": "redis://:pw@a:1"}, "option_invalid sentinels=********: it seems to contain a user, a password"),
         ({"avoid": "a,", "_raw_params": "b"}, "option_invalid and 'b' belongs to no variable"),
         ({"redis_password": "a", "_raw_params": "b"}, "option_invalid and a part belongs to no variable"),
         ({"tagret": "a:1", "avoid": ","}, "name_unknown did you mean target?"),

@@ -131,7 +131,9 @@ def test_variable_declared_as_unrelated_is_not_refused_as_typo() -> None:
 
 @pytest.mark.parametrize("name", [*sorted(ROLE_RESULTS), "__failover_ask", "__report_time", "__precheck_waivers"])
 def test_role_result_variable_is_refused_only_as_extra_var(name: str) -> None:
-    assert examine([], {name}, KNOWN).refused == (f"{name} is a result of the roles and cannot be set",)
+    assert examine([], {name}, KNOWN).refused == (
+        f"{name} is set by the roles themselves, and cannot be an extra variable",
+    )
     assert not examine({name}, [], KNOWN).refused
 
 

@@ -57,7 +57,7 @@ def test_connection_pool_is_closed_on_success_and_on_exception(monkeypatch: pyte
 
 def test_unknown_connection_option_is_refused_with_list_of_valid_options() -> None:
     said = refusal(sentinel=["192.0.2.11"])
-    assert said.startswith("There is no option sentinel. Those of the connection are sentinels, ")
+    assert said.startswith("There is no option sentinel. The connection options are sentinels, ")
     assert "renamed_commands" in said
 
 

@@ -297,7 +297,7 @@ def test_node_of_another_deployment_is_omitted_with_warning() -> None:
     shown = healthy(nodes=[master_node(), replica_node(R), replica_node(S), apart])
     assert str(stranger) not in {row["address"] for row in rows({NAME: shown})}
     assert warnings({NAME: shown}) == [
-        f"The Sentinels of {NAME} list {stranger}, but it belongs to another deployment. It is left out."
+        f"The Sentinels of {NAME} list {stranger}, but it seems to belong to another deployment. It is left out of the inventory."
     ]
 
 

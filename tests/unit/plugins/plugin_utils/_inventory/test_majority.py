@@ -75,14 +75,14 @@ def test_master_needs_majority_of_its_sentinels_including_unreachable_sentinels(
 
 def test_no_majority_message_lists_reply_of_each_sentinel() -> None:
     assert vote(naming(L0, OM), naming(L1, R), dead(L2)).reason == (
-        f"No majority of the Sentinels reports one master of {NAME}: at most 1 of 3 name the same, 2 are needed. "
+        f"No majority of the Sentinels reports one master of {NAME}: at most 1 of 3 report the same address, and 2 are needed. "
         f"Sentinel {L0}: {OM}; Sentinel {L1}: {R}; Sentinel {L2}: Connection refused."
     )
 
 
 def test_message_says_when_no_sentinel_knows_master_name() -> None:
     assert vote(ignorant(L0), dead(L1)).reason == (
-        f"No Sentinel knows a master called {NAME}. Sentinel {L0}: no such master; Sentinel {L1}: Connection refused."
+        f"No reachable Sentinel knows a master called {NAME}. Sentinel {L0}: no such master; Sentinel {L1}: Connection refused."
     )
 
 

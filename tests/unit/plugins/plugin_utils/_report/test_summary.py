@@ -55,8 +55,8 @@ HEADLINES = {
     ),
     "plain": (
         "bad",
-        f"Acknowledged writes may be lost: {OLD} kept accepting writes for 10.1 s after {NEW} had become the master, "
-        f"and all those writes are lost. orders was moved from {OLD} to {NEW}.",
+        f"Acknowledged writes may be lost: {OLD} remained a master for 10.1 s after {NEW} had become the master, "
+        f"and any writes that it accepted in that time are lost. orders was moved from {OLD} to {NEW}.",
     ),
     "coordinated": (
         "attention",
@@ -65,14 +65,14 @@ HEADLINES = {
     ),
     "joined": (
         "bad",
-        f"Acknowledged writes may be lost: {OLD} kept accepting writes for 10.1 s after {NEW} had become the master, "
-        f"and all those writes are lost. orders was moved from {OLD} to {NEW} by a failover that this run did not start.",
+        f"Acknowledged writes may be lost: {OLD} remained a master for 10.1 s after {NEW} had become the master, "
+        f"and any writes that it accepted in that time are lost. orders was moved from {OLD} to {NEW} by a failover that this run did not start.",
     ),
     "incomplete": ("bad", f"orders was moved from {OLD} to {NEW}, and something is left to do."),
     "aborted": ("attention", f"Moving orders from {OLD} to {NEW} was attempted and aborted; it was not moved."),
     "unheard": ("bad", f"orders was moved from {OLD} to {NEW}, and something is left to do."),
     "rolled_back": ("attention", f"Moving orders from {OLD} to {NEW} was attempted and aborted; it was not moved."),
-    "in_doubt": ("bad", "It is not known whether orders was moved. The move may still happen."),
+    "in_doubt": ("bad", "It is not known whether orders was moved. The switchover may still complete."),
     "planned": (
         "neutral",
         f"Dry run, nothing was changed. A run would move orders from {OLD} to {NEW}; "
@@ -88,7 +88,7 @@ HEADLINES = {
         "neutral",
         f"orders was not moved, its master is {OLD}. Only repairs were made.",
     ),
-    "module_broke": ("bad", "It is not known whether orders was moved. The move may still happen."),
+    "module_broke": ("bad", "It is not known whether orders was moved. The switchover may still complete."),
     "not_run": ("neutral", "No failover of orders was run."),
 }
 
@@ -133,6 +133,11 @@ def test_passed_postcheck_lowers_severity_of_incomplete_switchover() -> None:
     assert said.headline.endswith("The post-check found nothing wrong.")
 
 
+def test_headline_about_unwritable_files_includes_step_for_loadmodule() -> None:
+    said = summary({**INCOMPLETE, "seen": {"unwritable": [OLD]}})
+    assert "make it writable. If a node is started with --loadmodule" in said.headline
+
+
 def test_possible_data_loss_leads_headline_with_highest_severity() -> None:
     for result in (PLAIN, JOINED, {**SWITCHED, "lossless": False}, {**SWITCHED, "lossless": None}):
         said = summary(result, checks(), checks())
@@ -151,7 +156,7 @@ def test_full_resyncs_count_as_discarded_writes_only_if_old_master_was_alive() -
     assert summary(PLAIN).writes_discarded
     assert (
         fact(summary(PLAIN), "Replicas").explanation
-        == "2 full resynchronizations: writes that only they had were discarded"
+        == "2 full resynchronizations: any writes that only those nodes had were discarded"
     )
     assert not summary(SWITCHED).writes_discarded
     dead = {**PLAIN, "timeline": [], "replicas": [replica(OTHER, "full"), replica(OLD, following=False, excused=True)]}
@@ -172,7 +177,7 @@ def test_headline_omits_write_pause_when_not_measured() -> None:
     ("the_plan", "tone", "said"),
     [
         (plan(strategy="plain", expected_write_stop_ms=11000), "attention", "acknowledged writes may be lost"),
-        (plan(action="finish"), "attention", "which finishes what an interrupted run began"),
+        (plan(action="finish"), "attention", "which completes an unfinished switchover"),
         (no_plan("join"), "attention", "is in progress already"),
         (no_plan("repair"), "neutral", "would only make repairs"),
         (no_plan("nothing", repairs=["x"]), "neutral", "would only make repairs"),

@@ -302,7 +302,7 @@ def test_report_of_failed_drill_shows_not_proven_and_next_step() -> None:
     assert "run start it on redis-1" in page.todos[0].what
     elsewhere = read_drill({**drilled(), "given_back": False}, read_run({}, master_name="shop"))
     assert elsewhere.tone == "attention"
-    assert elsewhere.todos[0].what == f"The master is not on {OLD} again."
+    assert elsewhere.todos[0].what == f"The failback to {OLD} did not succeed."
 
 
 @pytest.mark.parametrize("result", [{}, SWITCHED, {"outcome": "refused"}])

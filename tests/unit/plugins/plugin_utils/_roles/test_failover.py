@@ -191,7 +191,10 @@ def test_interrupted_switchover_is_incomplete_unless_master_is_confirmed_as_requ
     found = run(first=KILLED, move=second, place=place, request=request_)
     result = found["result"]
     assert (result["outcome"], result["error"], result["failed"]) == ("incomplete", "master_elsewhere", True)
-    assert result["msg"] == f"the run was interrupted; the master is {NEW_TEXT}, but the request was {told}"
+    assert (
+        result["msg"]
+        == f"the first run ended without a known outcome; the master is {NEW_TEXT}, but the request was {told}"
+    )
     assert result["remedy"] == ERRORS["master_elsewhere"].remedy
     assert (result["changed"], found["snapshot_after"]) == (True, True)
 
@@ -375,7 +378,7 @@ CAUSE = {"msg": "it is bad"}
             "switched",
             "after_tasks_failed",
             "after",
-            "The outcome of the move is switched; failover_after_tasks have failed: it is bad",
+            "The outcome of the switchover is switched; failover_after_tasks have failed: it is bad",
         ),
         ({"first": KILLED, "move": KILLED}, "unknown", "module_failed", "failover", KILLED["msg"]),
         (
@@ -383,7 +386,8 @@ CAUSE = {"msg": "it is bad"}
             "unknown",
             "target_lagging",
             "failover",
-            "the run was interrupted (MODULE FAILURE), and a second run, which was to finish the move, was refused: it lags",
+            "the first run ended without a known outcome (MODULE FAILURE), "
+            "and a second run, which was to finish the switchover, was refused: it lags",
         ),
         ({"first": KILLED, "move": REFUSED_MOVE}, "refused", "target_lagging", "failover", "it lags"),
         ({"first": UNKNOWN, "move": UNKNOWN}, "unknown", "outcome_unknown", "failover", "no Sentinel answers"),
@@ -414,7 +418,7 @@ def test_incomplete_switchover_becomes_switched_once_late_replicas_follow() -> N
     assert (result["outcome"], result["error"], result["failure"]) == ("switched", None, {})
     assert [row["following"] for row in result["replicas"]] == [True, False], "what was down before is not waited for"
     assert result["repaired"] == ["put back"]
-    assert result["notes"][-1].endswith("The post-check found it done")
+    assert result["notes"][-1].endswith("The post-check later found these steps done")
     assert found["excused"] == ["[fd00::4]:6379"]
 
 
@@ -444,7 +448,7 @@ def test_stuck_replica_is_reported_as_not_following_despite_waiver() -> None:
     assert [row["following"] for row in result["replicas"]] == [False, True, True]
     assert result["replicas"][0] == stuck
     assert result["msg"].endswith(
-        "Not seen to follow it: 192.0.2.23:6379. Failed and waived: replica_in_sync, replica_follows."
+        "Not seen to follow it: 192.0.2.23:6379. These checks failed, but are waived: replica_in_sync, replica_follows."
     )
     assert result["notes"][-1].startswith("warning: ")
 

@@ -83,7 +83,7 @@ LINE = json.dumps(MOVE)
 def test_invalid_history_line_gets_warning_and_valid_lines_are_shown(line: str) -> None:
     *shown, warning = table(f"{LINE}\n{line}\n{LINE}\n")
     assert shown == table(f"{LINE}\n{LINE}")
-    assert warning == "Warning: line 2 is truncated, or not a record of a move. The table may lack a move."
+    assert warning == "Warning: line 2 is truncated, or not a record of a switchover. The table may lack a switchover."
 
 
 def test_record_appended_directly_after_truncated_record_is_recovered() -> None:
@@ -99,7 +99,7 @@ def test_excess_warnings_about_corrupt_lines_are_summarized_as_count() -> None:
 
 def test_file_without_any_history_record_is_refused(tmp_path: Path) -> None:
     (tmp_path / "other").write_text("root:x:0:0\n")
-    with pytest.raises(AnsibleFilterError, match="no line is the record of a move"):
+    with pytest.raises(AnsibleFilterError, match="no line is the record of a switchover"):
         history_lines(str(tmp_path / "other"))
 
 

@@ -384,7 +384,7 @@ def test_resumed_run_skips_finished_hosts_and_keeps_original_master_locations() 
 
 def test_new_maintenance_refuses_to_lift_preexisting_cordon() -> None:
     masters = {**MIXED, "shop": master(6379, (1, 2, 3), cordoned=True)}
-    assert "would lift the cordon that is on redis-3 already" in plan(asked(masters, cordon=True))["refusal"]
+    assert "would lift the existing cordon on redis-3" in plan(asked(masters, cordon=True))["refusal"]
     assert plan(asked(masters))["refusal"] == ""
     assert plan(asked(masters, cordon=True, wanted=["redis-4"]))["refusal"] == ""
     assert plan(asked(masters, cordon=True, state=state(["redis-4"])))["refusal"] == "", "a stopped run has set it"
@@ -451,7 +451,7 @@ def test_unfinished_state_file_for_other_maintenance_tasks_is_refused() -> None:
     found = plan(asked(MIXED, maintenance="reboot", state=state(["redis-3"])))
     assert found["refusal"] == (
         f"rolling_state_file belongs to a maintenance of {', '.join(HOSTS)} that was begun at {NOW} with rolling_maintenance_tasks=restart "
-        "and is not done. Finish it, name another file, or remove this one. Nothing was done."
+        "and is not done. Finish that maintenance, name another state file, or remove this one. Nothing was done."
     )
     assert plan(asked(MIXED, maintenance="reboot"))["state"]["maintenance"] == "reboot"
     ended = plan(asked(MIXED, maintenance="reboot", state=state(list(HOSTS), ended_at=NOW)))
@@ -743,7 +743,7 @@ def test_the_state_file_of_another_deployment_with_the_same_host_names_is_refuse
     other = asked({"shop": master(6379, (11, 12, 13), (11, 12, 13))}, hosts=OTHER_HOSTS)
     refusal = plan({**other, "state": stopped_at_redis_3(**more)})["refusal"]
     assert "belongs to a maintenance of another deployment, with 192.0.2.1:" in refusal
-    assert refusal.endswith("Finish it, name another file, or remove this one. Nothing was done.")
+    assert refusal.endswith("Finish that maintenance, name another state file, or remove this one. Nothing was done.")
     for usable in ("", stopped_at_redis_3(ended_at=NOW)):
         assert len(plan({**other, "state": usable})["order"]) == 3
 
@@ -834,7 +834,7 @@ def test_failback_does_nothing_if_all_masters_are_on_target() -> None:
     ("wanted", "reason"),
     [
         ({}, "Set move_back_targets"),
-        ({"blog": "192.0.2.1:6379"}, "No Sentinel knows a master blog"),
+        ({"blog": "192.0.2.1:6379"}, "No reachable Sentinel knows a master called blog"),
         ({"shop": "192.0.2.5:6379"}, "shop has no node 192.0.2.5:6379"),
     ],
 )
@@ -1057,7 +1057,7 @@ def test_maintenance_waits_for_aof_rewrite_of_demoted_master_and_stops_if_reprom
     assert wait_for_aof("wait_for_aof", "redis-2", []) == ([], {})
     assert wait_for_aof("wait_for_aof", "redis-1", [writing, moved, moved], drain=drain) == (["192.0.2.1"], {})
     _nodes, stopped = wait_for_aof("wait_for_aof", "redis-1", [writing, moved, rewriting()], drain=drain)
-    assert (stopped["stage"], "shop came back" in stopped["msg"]) == ("drain", True)
+    assert (stopped["stage"], "the master of shop moved back" in stopped["msg"]) == ("drain", True)
 
 
 # ---- users and pending edits -----------------------------------------------------------------------------------------
@@ -1149,16 +1149,22 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
     assert found["edits"] == {"hosts": ["redis-1"], "are_copied": False}
     assert found["lines"][3] == "redis-1: keeps any pending edits of /a"
     assert found["lines"][4].startswith("redis-1: the included files have no effect on hz, which an earlier rewrite")
-    assert found["lines"][-1] == "redis-3: cannot keep pending edits, so a move erases them: Missing sudo password"
+    assert (
+        found["lines"][-1]
+        == "redis-3: cannot keep pending edits of its configuration, so a switchover may erase them: Missing sudo password"
+    )
     # Up to ansible-core 2.18 that failure ends the loop over all hosts.
     found = plan(asked(with_files(), answers=[{"msg": "Missing sudo password"}]))
     assert found["edits"]["hosts"] == []
-    assert found["lines"][-1] == "all hosts: cannot keep pending edits, so a move erases them: Missing sudo password"
+    assert (
+        found["lines"][-1]
+        == "all hosts: cannot keep pending edits of its configuration, so a switchover may erase them: Missing sudo password"
+    )
 
 
 @pytest.mark.parametrize(("wanted", "named"), [("redis-1,redis-2", ["redis-3"]), ("redis-2", []), ("", [])])
 def test_plan_warns_that_switchover_erases_config_edits_on_unselected_hosts(wanted: str, named: list[str]) -> None:
-    said = ": is not in rolling_hosts, so a move erases any pending edits of /etc/my redis.conf"
+    said = ": is not in rolling_hosts, so a switchover may erase any pending edits of /etc/my redis.conf"
     lines = plan(asked(with_files(), wanted=wanted))["lines"]
     assert [line.removesuffix(said) for line in lines if "rolling_hosts" in line] == named
 
@@ -1227,7 +1233,7 @@ def test_failed_config_file_backup_stops_batch() -> None:
     steps.receive([answer("redis-1", "written /a")])
     with pytest.raises(StopError):
         steps.receive([answer("redis-2", "written /a", rc=1, stderr="cp: No space left on device\n")])
-    said = "Stopped at redis-1, while pending edits were kept: redis-2: cp: No space left on device. "
+    said = "Stopped at redis-1, while preserving pending edits of configuration files: redis-2: cp: No space left on device. "
     assert steps.stopped_result()["msg"].startswith(said)
     with pytest.raises(StopError, match="no Sentinel"):
         steps_with_files("redis-1", {"msg": "no Sentinel"}).run("copy_to_drain")

@@ -36,4 +36,7 @@ def test_refused_plan_shows_why_no_replica_would_be_promoted() -> None:
     assert lines[0] == "no replica would be promoted: no quorum"
     assert len(lines) == 4
     assert "ranks lower" not in " ".join(lines)
-    assert candidate_lines(MovePlan("join"), "", [])[0] == "no replica would be promoted: a run would join first"
+    assert (
+        candidate_lines(MovePlan("join"), "", [])[0]
+        == "no replica would be promoted: a run would wait for the failover in progress"
+    )
