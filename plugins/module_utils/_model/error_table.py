@@ -466,7 +466,7 @@ SECTIONS = (
                 "The pause [expired before the demotion](../internals/protocol.md#if-the-pause-ends-too-early) in the "
                 "last try.",
                 "Check for stalls of this host or a Sentinel, or do as for `too_far`.",
-                "Nothing was moved or lost. Possible causes are a stall of the host that runs the module, a slow "
+                "Nothing was moved. Possible causes are a stall of the host that runs the module, a slow "
                 "network, or a slow Sentinel. Run again, if possible nearer to the servers. If "
                 "down-after-milliseconds is below 8000, raising it allows a longer pause.",
             ),
@@ -480,7 +480,7 @@ SECTIONS = (
                 "A replica that Sentinel could promote lacked some writes, for example because the write pause ended "
                 "early. The rollback kept them.",
                 "Check for stalls of this host, or run at a quieter time.",
-                "Nothing was lost. The write pause may have expired too early, for example because the host that "
+                "The switchover was rolled back. The write pause may have expired too early, for example because the host that "
                 "runs the module stalled. Run again at a quieter time. If down-after-milliseconds is below 8000, "
                 "raising it allows a longer pause.",
             ),

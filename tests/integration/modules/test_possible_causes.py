@@ -51,6 +51,19 @@ def test_remedy_of_no_fence_unblocks_writes_and_leaves_the_master_in_place() -> 
         assert master.command("SET", "key", "value")
 
 
+def test_refused_masterauth_of_a_replica_is_not_advised_for_the_master() -> None:
+    with Deployment("redis-7.0", sentinels=1) as deployment:
+        master, replica, _other = deployment.nodes()
+        replica.command("CONFIG", "SET", "masterauth", "wrong")
+        replica.command("CLIENT", "KILL", "TYPE", "master")
+        (remedy,) = (it["remedy"] for it in findings(deployment) if it["name"] == "takeover_settings")
+        assert remedy.startswith("Either value may be wrong. CONFIG SET masterauth on both nodes")
+        for node in (master, replica):
+            node.command("CONFIG", "SET", "masterauth", "")
+        deployment.wait_ready()
+        assert not {"takeover_settings", "replication_login"} & {it["name"] for it in findings(deployment)}
+
+
 def test_status_with_a_short_down_after_has_one_limit_for_the_pause() -> None:
     with Deployment("redis-7.0", sentinels=1, replicas=1, down_after_ms=1500) as deployment:
         (detail,) = (it["detail"] for it in findings(deployment) if it["name"] == "pause_budget")

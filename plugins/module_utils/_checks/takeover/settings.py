@@ -128,6 +128,11 @@ def _remedy(pair: Pair, name: str) -> str:
     if name in ("port", "tls-port"):
         return f"Give both nodes a {name}, or neither."
     master, replica = (_unfenced(name, it) for it in pair.values(name))
+    if _may_be_wrong_on_either(pair, name):
+        return (
+            f"Either value may be wrong. CONFIG SET {name} on both nodes to what a replica needs to connect, which may"
+            f" be the default, and {how_to_save(pair.master, pair.replica)}."
+        )
     node, value, whose = (
         (pair.master, replica, "replica")
         if _should_master_change(name, master, replica)
@@ -141,6 +146,13 @@ def _remedy(pair: Pair, name: str) -> str:
         place = "start-up arguments" if lacks_config_file(node) else "configuration file"
         return f"Put {name} {word} into the {place} of {node.address}{when}."
     return f"On {node.address}: CONFIG SET {shown(_name_for_version(node, name))} {word}, and {how_to_save(node)}."
+
+
+def _may_be_wrong_on_either(pair: Pair, name: str) -> bool:
+    """Return whether copying one node's setting for replication could spread a value that does not work."""
+    master_has, replica_has = (it not in ("", "no") for it in pair.values(name))
+    is_linked = pair.replica.replication is not None and pair.replica.replication.link_up
+    return name in NEEDED_TO_FOLLOW and replica_has and (master_has or not is_linked)
 
 
 def _should_master_change(name: str, master: str, replica: str) -> bool:

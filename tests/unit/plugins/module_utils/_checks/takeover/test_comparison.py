@@ -222,6 +222,7 @@ def test_replica_limit_below_current_master_usage_is_critical(
         ("save", "", "60 1", f"On {OM}: CONFIG SET save '60 1',"),
         ("maxmemory", "10", "20", f"On {OM}: CONFIG SET maxmemory 20,"),
         ("masterauth", "", "secret", f"On {OM}: CONFIG SET masterauth <the replica's value>,"),
+        ("masterauth", "former", "secret", "Either value may be wrong."),
         ("databases", "16", "32", f"Put databases 32 into the configuration file of {OM}; restart it only once"),
         ("hz", "10", "50", f"On {R}: CONFIG SET hz 10,"),
     ],
