@@ -62,7 +62,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
     run.timeline.add(
         EntryKind.GOES_ON,
         here,
-        f"the master is now {here}, not the requested node, so it is moved again",
+        f"the master is now {here}, which is not what was requested, so it is moved again",
     )
     further = replace(
         run,

@@ -339,7 +339,10 @@ class Record:
 
     def not_disconnected(self, address: Address, why: str) -> None:
         """Record as unfinished work that the clients of a demoted master could not be disconnected."""
-        text = f"the connections of {address} could not be closed, and its new role may not be saved: {why}"
+        text = (
+            f"{address} did not confirm that its client connections are closed, and its new role may not be saved:"
+            f" {why}"
+        )
         self._leave_until_done("disconnect", address, text)
 
     def _leave_until_done(self, task: str, address: Address, text: str) -> None:

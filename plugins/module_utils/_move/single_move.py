@@ -154,7 +154,7 @@ def _end(run: Run, may_fail_back: bool = True) -> list[dict[str, Any]]:
     record.end(ended_at, failback_of(run, record.new_master) if record.moved and may_fail_back else None)
     if record.failback and record.can_rewrite_no_file:
         run.note(
-            "the failback command has rewrite_config=false, because no node could rewrite its configuration file;"
+            "the failback command has rewrite_config=false, because no node was seen to rewrite its configuration file;"
             " remove that option if you edit the files or make them writable"
         )
     return run.timeline.as_result()

@@ -231,7 +231,8 @@ class Stranded:
         if self._awaits_publishers and self._accepted_at_s:
             return warning(
                 f"publishers still came back to {self.address} after {took_s:.1f} s ({clients_in_words(self._last)}),"
-                " and not all were seen on the new master. Its subscribers miss what is published on a replica.",
+                " and not all were seen on the new master. Subscribers on the new master miss what is published on a"
+                " replica.",
                 "Check that these clients connect to the new master.",
             )
         effect, missed = "could not write", ""
@@ -251,9 +252,9 @@ class Stranded:
         commands = sorted(name for name, at_s in self._accepted_at_s.items() if self._polled_at_s < at_s + QUIET_S)
         who = clients_in_words(self._last)
         if not commands:
-            return f"{self.address} still refused writes after {took_s:.1f} s, sent on {who}: {advice}"
+            return f"{self.address} still refused writes after {took_s:.1f} s (last closed: {who}): {advice}"
         # These clients get no error, so nobody else will tell the operator.
         return warning(
-            f"clients still sent {joined(commands)} to {self.address} after {took_s:.1f} s ({who}), which a replica"
-            f" accepts but does not pass on to its master: {advice}"
+            f"clients still sent {joined(commands)} to {self.address} after {took_s:.1f} s (last closed: {who}). A"
+            f" replica accepts such commands but does not pass them on to its master: {advice}"
         )

@@ -701,7 +701,7 @@ def test_switchover_followed_by_second_failover_is_not_reported_lossless(deploym
     assert (result["outcome"], result["error"]) == ("incomplete", "moved_on"), result["msg"]
     assert result["changed"]
     assert result["msg"].startswith(
-        f"the master was moved to {target.address}, and Sentinel has failed over from there to {old_master.address} (epoch"
+        f"the master was moved to {target.address}, and another failover has since chosen {old_master.address} (epoch"
     )
     assert not result["lossless"]
     assert f"the last writes that {target.address} acknowledged may be lost" in result["lossless_reason"]

@@ -35,7 +35,9 @@ def test_replica_unreachable_only_from_controller_does_not_block_switchover() ->
             (row,) = (it for it in result["replicas"] if it["port"] == remote.port)
             # If Sentinel has promoted, it has told the replica itself.
             assert row["following"] or row["excused"]
-            assert row["following"] or any("Sentinel repoints it about 60 s after" in it for it in result["notes"])
+            assert row["following"] or any(
+                "Sentinel should repoint it about 60 s after" in it for it in result["notes"]
+            )
             excused = [remote.address] if row["excused"] else []
             deployment.wait_for(
                 lambda: run_module("wait_for_replicas", **asked, excused=excused)["settled"], 30, "the end"

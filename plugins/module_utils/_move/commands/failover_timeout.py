@@ -34,7 +34,7 @@ def lowered_failover_timeout(run: Run, sentinel: Address, usual_ms: int, wanted_
         if isinstance(error, LinkError) and error.sent:
             _restore(run, sentinel, usual_ms)
         code = "sentinel_unreachable" if isinstance(error, LinkError) else "sentinel_not_permitted"
-        raise failure(code, f"failover-timeout cannot be set: {error}") from error
+        raise failure(code, f"the temporary failover-timeout of {wanted_ms} ms was not confirmed: {error}") from error
     try:
         yield
     finally:
@@ -48,8 +48,8 @@ def _restore(run: Run, sentinel: Address, milliseconds: int) -> None:
     except ServerError as error:
         run.record.setting_not_restored()
         run.left(
-            f"set failover-timeout {milliseconds} on Sentinel {sentinel}, because this run could not restore it:"
-            f" {error}"
+            f"set failover-timeout {milliseconds} on Sentinel {sentinel}, because this run's attempt to restore that"
+            f" value was not confirmed: {error}"
         )
 
 

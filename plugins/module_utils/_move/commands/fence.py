@@ -407,8 +407,8 @@ class SettingsFence(Fence):
         settings = " and CONFIG SET ".join(f"{name} {value}" for name, value in self._settings)
         raise failure(
             "fence_left",
-            f"{self.address} may still refuse writes, because this run could not restore its"
-            f" min-replicas-to-write: {error}",
+            f"{self.address} may still refuse writes, because this run's attempt to restore min-replicas-to-write was"
+            f" not confirmed: {error}",
             settings=settings,
         ) from error
 
@@ -461,6 +461,6 @@ def lift_fence(run: Run, fence: Fence) -> int:
     """Let writes resume. Return for how many milliseconds they were paused."""
     lifted_at_s = fence.lift_if_up()
     pause_ms = round((lifted_at_s - fence.raised_at_s) * 1000)
-    text = f"{fence.address} takes writes again after {pause_ms} ms"
+    text = f"the write pause on {fence.address} ended after {pause_ms} ms"
     run.timeline.add(EntryKind.FENCE_LIFTED, fence.address, text, at_s=lifted_at_s)
     return pause_ms

@@ -84,7 +84,7 @@ def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, po
     for address, text in found.items():
         run.timeline.add(EntryKind.CONCURRENT_FAILOVER_SEEN, address, text)
     words = [f"Sentinel {address} {text}" for address, text in found.items()]
-    words += [f"Sentinel {address} does not answer" for address in poll.unreachable]
+    words += [f"Sentinel {address} could not be queried ({why})" for address, why in poll.unreachable.items()]
     if epoch <= max((reply.entry.config_epoch for reply in poll.replies.values()), default=0):
         words.append(f"a Sentinel already has config-epoch {epoch} or higher")
     return "; ".join(words)

@@ -67,7 +67,10 @@ class PriorityOverrides:
             except ServerError as error:
                 if isinstance(error, ReplyError) and override in self._raised:
                     self._raised.remove(override)  # The node has refused, so its priority is not raised.
-                problem = f"{override.address}: its replica-priority could not be raised: {error.message}"
+                problem = (
+                    f"{override.address} did not confirm replica-priority {override.raised}, which was meant to make"
+                    f" Sentinel rank this replica last: {error.message}"
+                )
                 if not override.is_precaution:
                     raise failure("steering_failed", problem) from error
                 self._run.note(problem)
@@ -90,7 +93,7 @@ class PriorityOverrides:
                 self._run.record.setting_not_restored()
                 self._run.left_or_noted(
                     f"{override.address}: set replica-priority back to {override.priority}, or let the next run do"
-                    f" that; this run could not restore it ({error.message})"
+                    f" that; this run's attempt was not confirmed ({error.message})"
                 )
                 continue
             self._run.timeline.add(
@@ -123,8 +126,8 @@ class PriorityOverrides:
     def leave(self) -> None:
         """Tell the user that the ``replica-priority`` changes stay in place until the next run restores them."""
         if self._raised:
-            raised = ", ".join(str(override.address) for override in self._raised)
+            raised = ", ".join(f"{it.address} (normally {it.priority})" for it in self._raised)
             self._run.note(
-                f"replica-priority of {raised} stays raised, so that Sentinel prefers {self._run.record.new_master};"
-                " the next run restores it"
+                f"this run has not restored replica-priority on {raised}, because Sentinel may still choose a replica,"
+                f" and should prefer {self._run.record.new_master}; the next run restores the setting"
             )

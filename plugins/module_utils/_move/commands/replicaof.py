@@ -134,7 +134,9 @@ def unsafe_to_repoint(
     reported as master by a Sentinel. ``REPLICAOF`` would overwrite its data.
     """
     found = {
-        address: _why_not_ours(run, plan, master, it) for address, it in known.items() if _has_changed(run, address, it)
+        address: _why_not_ours(run, plan, master, address, it)
+        for address, it in known.items()
+        if _has_changed(run, address, it)
     }
     old = known.get(plan.old_master)
     if old is not None and old.is_master and run.record.demoted_first:
@@ -144,7 +146,7 @@ def unsafe_to_repoint(
         named = [reply.reported for reply in poll_sentinels(run).replies.values()]
         found.update(
             {
-                address: "a Sentinel now reports it as the master"
+                address: f"a Sentinel now reports {address} as the master"
                 for address in known
                 if any(run.same_now(address, it) for it in named)
             }
@@ -171,8 +173,8 @@ def _has_changed(run: Run, address: Address, now: Replication) -> bool:
     return now.is_master or not is_reachable(run.snapshot, address)
 
 
-def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> str:
-    """Explain why the node with replication state ``now`` seems to belong to another deployment.
+def _why_not_ours(run: Run, plan: Plan, master: Address, asked: Address, now: Replication) -> str:
+    """Explain why the node ``asked`` with replication state ``now`` seems to belong to another deployment.
 
     Return an empty string if it replicates from one of our nodes, or shares a replication id with one.
     """
@@ -192,8 +194,9 @@ def _why_not_ours(run: Run, plan: Plan, master: Address, now: Replication) -> st
     ):
         return ""
     return (
-        "it did not answer when the run began, and its replication id is unknown, so it may belong to another"
-        " deployment"
+        f"{asked} could not be queried when the run began, and has an unfamiliar replication id, so it may belong to"
+        " another deployment"
         if now.master
-        else "it is a master with an unknown replication id, so it may have restarted or belong to another deployment"
+        else f"{asked} is a master with an unfamiliar replication id, so it may have restarted or belong to another"
+        " deployment"
     )

@@ -87,7 +87,8 @@ def demote_if_replaced(run: Run, master: Address, poll: SentinelPoll) -> bool:
     if restarted:
         run.note(
             f"{other} has restarted, perhaps without its data, so {master} was not told to follow it. "
-            f"Save the data of {master} now: Sentinel will soon make it a replica"
+            f"Save the data of {master} now: Sentinel can make it a replica within seconds, and a resync would"
+            " overwrite that data"
         )
         return True
     try:
@@ -130,8 +131,8 @@ def _save_role_and_disconnect(run: Run, demoted: Address) -> None:
     except ServerError as error:
         saving = f"{how_to_rewrite(run.snapshot.node(demoted))}, " if run.request.rewrite_config else ""
         run.left(
-            f"{demoted}: send {saving}CLIENT KILL TYPE normal and CLIENT KILL TYPE pubsub, because this run could not"
-            f" finish that after demoting the node ({error.message})"
+            f"{demoted}: send {saving}CLIENT KILL TYPE normal and CLIENT KILL TYPE pubsub, because the node did not"
+            f" confirm all of these commands after its demotion ({error.message})"
         )
 
 
@@ -157,7 +158,8 @@ def yield_if_replaced(run: Run, master: Address) -> None:
     poll = poll_until_decided(run, master)
     if found := concurrent_failovers(run, poll, master):
         run.record.may_have_lost(
-            f"{master} took writes again, but {sentinels_in_words(found)}; the last writes to {master} may be lost"
+            f"{master} could accept writes again, but {sentinels_in_words(found)}; the last writes to {master} may be"
+            " lost"
         )
         _keep_trying_to_demote(run, master, poll)
         raise failure("promotion_in_doubt", run.record.loss)

@@ -121,8 +121,8 @@ def _keep_data(run: Run, old_master: Address) -> None:
         else:
             return
     run.note(
-        f"{old_master} could not be detached from a node that may have lost its data, so a full resync may overwrite"
-        f" the data on {old_master}: {why}"
+        f"{old_master} did not confirm that it is detached from a node that may have lost its data, so a full resync"
+        f" may overwrite the data on {old_master}: {why}"
     )
 
 
@@ -172,7 +172,8 @@ def demote_if_restarted(run: Run, replica: Address, master: Address) -> None:
     """
     if role(run, replica) == "master" and has_restarted(run, replica):
         run.record.may_have_lost(
-            f"{replica} has restarted and was a master for a moment: any writes that it accepted then are lost"
+            f"{replica} has restarted and was seen as a master: any writes that it accepted in that role are lost when"
+            " it resyncs"
         )
         try:
             run.pool.node(replica).execute_once("REPLICAOF", master.host, master.port)

@@ -32,13 +32,13 @@ def moved_on_error(run: Run, master: Address, now_master: Address, epoch: int) -
         now_master, epoch = _leave_one_master(run, master, now_master, epoch)
         wrong = _wrong_roles(run, master, now_master)
     run.record.deny_lossless(
-        f"after the switchover to {master}, Sentinel has failed over to {now_master} (epoch {epoch}): the last writes"
+        f"after the switchover to {master}, another failover has chosen {now_master} (epoch {epoch}): the last writes"
         f" that {master} acknowledged may be lost"
     )
     run.left(wrong or f"the master is {now_master} by now")
     run.record.master_is(now_master)
-    run.timeline.add(EntryKind.MOVED_ON, now_master, f"Sentinel has failed over to {now_master} (epoch {epoch})")
-    moved = f"the master was moved to {master}, and Sentinel has failed over from there to {now_master} (epoch {epoch})"
+    run.timeline.add(EntryKind.MOVED_ON, now_master, f"another failover has chosen {now_master} (epoch {epoch})")
+    moved = f"the master was moved to {master}, and another failover has since chosen {now_master} (epoch {epoch})"
     return failure("moved_on", f"{moved}; {wrong}" if wrong else moved, master=master)
 
 
@@ -77,7 +77,7 @@ def _wrong_roles(run: Run, replaced: Address, named: Address) -> str:
         return ""
     if of_replaced is None:
         return "" if has_crashed(run, replaced) else f"{replaced} does not answer, and may still be a master"
-    return f"{replaced} is still a master, too, and what is written there will be lost"
+    return f"{replaced} is still a master, too, and what is written there will be lost when it is demoted"
 
 
 def epoch_of_move(run: Run, poll: SentinelPoll, master: Address, epoch: int) -> int:

@@ -19,7 +19,7 @@ from ..queries.crashes import has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replication, roles_of_all
 from ..values import SentinelPoll
 
-NO_MASTER = "no node was a master"
+NO_MASTER = "no reachable node was a master"
 
 
 def restore_reported_master(run: Run, poll: SentinelPoll, named: Address, why: str = NO_MASTER) -> bool:
@@ -65,7 +65,7 @@ def make_master_again(run: Run, address: Address, why: str = NO_MASTER) -> str:
     try:
         make_master(run, address)
     except ServerError as error:
-        return f"{why}, and {address} could not be made a master again ({error.message})"
+        return f"{why}, and {address} did not confirm that it is a master again ({error.message})"
     run.timeline.add(EntryKind.PROMOTED, address, f"{why}; {address} is a master again")
     return ""
 

@@ -40,7 +40,10 @@ def fence_if_restarted(run: Run, replica: Address) -> bool:
     except ServerError as error:
         if isinstance(error, ReplyError) and error.prefix == "NOPERM":
             run.restart_fences[replica] = ()
-        run.note(f"{replica} has restarted, and could not be kept from taking writes: {error.message}")
+        run.note(
+            f"{replica} has restarted, and did not confirm the min-replicas-to-write that would keep it from taking"
+            f" writes: {error.message}"
+        )
     return True
 
 
@@ -65,8 +68,8 @@ def _lift(run: Run, replica: Address, settings: FenceSettings) -> None:
     except ServerError as error:
         run.record.setting_not_restored()
         run.left(
-            f"set {settings_in_words(settings)} on {replica}, because this run could not restore these settings:"
-            f" {error.message}"
+            f"set {settings_in_words(settings)} on {replica}, because this run's attempt to restore these settings was"
+            f" not confirmed: {error.message}"
         )
     else:
         # Sentinel's order rewrites the file, with the fence in it.

@@ -101,7 +101,7 @@ def writes_lost(run: Run, plan: Plan, why: str) -> FailoverError:
 
 
 def _failed(run: Run, plan: Plan, error: ServerError, at_risk: Position | None) -> FailoverError:
-    message = f"{plan.old_master} could not be made a master again: {error.message}"
+    message = f"{plan.old_master} did not confirm that it is a master again: {error.message}"
     if "is loading" in error.message:
         message = run.record.may_have_lost(
             f"{message}; it is loading data after a full resync or a restart, so writes that only it had may be lost"

@@ -57,7 +57,7 @@ def demote_again(run: Run, plan: Plan, master: Address) -> None:
     try:
         close_connections(run, run.pool.node(old_master))
     except ServerError as error:
-        run.left(f"the connections of {old_master} could not be closed: {error.message}")
+        run.left(f"{old_master} did not confirm that its client connections are closed: {error.message}")
         return
     run.timeline.add(EntryKind.DISCONNECTED, old_master, f"the connections of {old_master} were closed")
     run.record.now_disconnected(old_master)

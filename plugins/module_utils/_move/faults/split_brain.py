@@ -194,10 +194,15 @@ def _announce(run: Run, split: SplitBrain, kept: Address, epoch: int) -> Resolut
     if dissenting:
         who = ", ".join(map(str, dissenting))
         return Resolution(
-            None, f"this run announced the master with epoch {epoch}, but Sentinel {who} does not report {kept}", kept
+            None,
+            f"this run announced {kept} as the master with epoch {epoch}, but not every Sentinel has confirmed"
+            f" that (missing: {who})",
+            kept,
         )
     run.record.split_resolved()
-    run.note(f"{split}; this run announced one master with epoch {epoch}, and now all Sentinels report {kept}")
+    run.note(
+        f"{split}; this run announced one master with epoch {epoch}, and now all reachable Sentinels report {kept}"
+    )
     return Resolution(kept)
 
 

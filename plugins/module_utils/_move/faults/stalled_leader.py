@@ -105,7 +105,8 @@ def promote_for_leader(run: Run, plan: Plan, led: LedFailover, poll: SentinelPol
         make_master(run, chosen)
     except ServerError as error:
         run.record.note_failed_promotion(
-            f"Sentinel {led.leader} did not promote {chosen} in time, and this run failed too ({error.message})"
+            f"Sentinel {led.leader} did not promote {chosen} in time, and this run's own REPLICAOF NO ONE was not"
+            f" confirmed ({error.message})"
         )
         return False
     run.note(
@@ -130,7 +131,7 @@ def end_failover_in_tilt(run: Run, plan: Plan, led: LedFailover, poll: SentinelP
     if poll_objections(run, plan, led.leader, epoch, reserve_epoch(run, other_sentinels(routes, led.leader), epoch)):
         return None
     run.record.note_failed_promotion(
-        f"Sentinel {led.leader} went into TILT while it led the failover; this run took over"
+        f"Sentinel {led.leader} went into TILT while it led the failover; this run tried to take over"
     )
     publish_hello(run, {led.leader: routes[led.leader]}, epoch, plan.replica_to_promote)
     return epoch

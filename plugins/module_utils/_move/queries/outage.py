@@ -34,7 +34,7 @@ def notice_refusal(run: Run, master: Address, answer: Replication) -> None:
             " are in sync",
             f"Writes resume when enough replicas follow{_why_none_follow(master, answer)}."
             " To take writes without them, send CONFIG SET"
-            f" min-replicas-to-write {answer.good_replicas} to {master}, and set it back afterwards.",
+            f" min-replicas-to-write {answer.good_replicas} to {master}, and set it back to {wanted} afterwards.",
         )
         record.writes_refused(outage)
     else:

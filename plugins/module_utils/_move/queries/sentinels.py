@@ -152,7 +152,7 @@ def concurrent_failovers(
         if reply.reported is not None and not run.same_now(reply.reported, old_master):
             found[address] = f"reports {reply.reported}"
         elif reply.entry.failover_in_progress and address != leader:
-            found[address] = f"has started its own failover ({reply.entry.failover_state})"
+            found[address] = f"has a failover in progress ({reply.entry.failover_state})"
     return found
 
 

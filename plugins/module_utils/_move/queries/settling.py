@@ -263,7 +263,7 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
         if waiting.states.get(address):
             run.note(
                 f"{address} cannot be reached from here and is not waited for."
-                f" Sentinel repoints it {when_repointed(run.snapshot)}"
+                f" Sentinel should repoint it {when_repointed(run.snapshot)}"
             )
     if count := max(full or 0, len(waiting.syncing)):
         named = f" ({', '.join(sorted(map(str, waiting.syncing)))})" if waiting.syncing else ""

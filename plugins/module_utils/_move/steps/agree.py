@@ -64,7 +64,8 @@ def agree(run: Run, promotion: Promotion) -> Promotion:
                 dissents = dissenting_sentinels(run, kept, run.sentinels)
     if not dissents:
         run.record.agreed(run.clock.now_s())
-        run.timeline.add(EntryKind.AGREED, promotion.master, f"every Sentinel reports {promotion.master}")
+        asked = "" if len(run.sentinels) >= len(run.snapshot.present_sentinels) else " that was asked"
+        run.timeline.add(EntryKind.AGREED, promotion.master, f"every Sentinel{asked} reports {promotion.master}")
     for address, text in dissents.items():
         run.note(f"Sentinel {address} did not report {promotion.master} in time: {text}")
     return promotion

@@ -96,7 +96,10 @@ def announce_to_leader(
     """
     with run.step(ANNOUNCE):
         if not led.ours:
-            return led, f"Sentinel {led.leader} leads a failover that somebody else may have started"
+            return led, (
+                f"Sentinel {led.leader} has confirmed no SENTINEL FAILOVER from this run; somebody else may have"
+                " started a failover"
+            )
         _wait_for_event(run, led, led.sent_at_s, lambda: _epoch(run, led))
         if (epoch := _epoch(run, led)) is None:
             return led, f"Sentinel {led.leader} did not report its epoch within {_event_wait_ms(run):.0f} ms"

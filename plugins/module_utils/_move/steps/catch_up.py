@@ -56,7 +56,7 @@ def catch_up(run: Run, plan: Plan, fence: Fence, clients: FencedClients) -> tupl
             try:
                 behind = wait_applied(run, tuple(late), fence.position, deadline_s, fence.renew_if_due)
             except ServerError as error:
-                raise failure("fence_lost", f"the write pause could not be extended: {error}") from error
+                raise failure("fence_lost", f"the extension of the write pause was not confirmed: {error}") from error
             if behind:
                 reasons = {address: late[address] if why == NOT_ASKED else why for address, why in behind.items()}
                 raise _not_caught_up(run, plan, fence, reasons)

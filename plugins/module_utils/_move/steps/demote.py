@@ -79,7 +79,9 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
             )
         if release.workers_left:
             effect = f"up to {release.workers_left} blocking reads failed with UNBLOCKED"
-            run.note(warning(f"{effect}: they could not be closed in time. Check that the workers still run"))
+            run.note(
+                warning(f"{effect}: their connections could not be closed in time. Check that the workers still run")
+            )
         closed = f"; connections closed: {release.closed}" if release.closed else ""
         run.timeline.add(
             EntryKind.DEMOTED,

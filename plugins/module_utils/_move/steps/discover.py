@@ -65,7 +65,7 @@ def snapshot_when_reconnected(run: Run, snapshot: Snapshot) -> Snapshot:
         if snapshot is run.shared.snapshot or not awaits_reconnection(snapshot, run.request):
             break
         run.stop_if_requested()
-        wait.pending = "a Sentinel is reconnecting to a replica"
+        wait.pending = "a Sentinel is reconnecting to a replica, or has not yet seen its replication link come up"
     return snapshot
 
 
@@ -86,5 +86,5 @@ def _listen(run: Run) -> tuple[Address, ...]:
         except LinkError as error:
             unsubscribed.append(address)
             run.timeline.add(EntryKind.EVENTS_LOST, address, error.message)
-            run.note(f"{error}; the run continues without its events")
+            run.note(f"{error}; the run continues without that Sentinel's events")
     return tuple(unsubscribed)

@@ -17,7 +17,6 @@ from ..._model.notes import warning
 from ..._model.replies import ReplicaEntry
 from ..._model.steps import STEER
 from ..._model.strategy import Strategy
-from ..._model.wording import joined
 from ..._plan.plan import Plan, PriorityOverride
 from ..._state.eligibility import sentinel_reasons
 from ..commands.replica_priority import PriorityOverrides
@@ -83,8 +82,8 @@ def _without_optional_overrides(run: Run, plan: Plan) -> Plan:
         return plan
     run.note(
         warning(
-            f"Sentinel did not show a raised replica-priority for {joined(it.address for it in optional)} within"
-            f" {OPTIONAL_WAIT_S:g} s, so it may choose another replica than {plan.replica_to_promote}.",
+            f"the Sentinels did not all show within {OPTIONAL_WAIT_S:g} s that {plan.replica_to_promote} is up and"
+            f" preferred, so they may choose another replica, such as {optional[0].address}.",
             "Check in the result which replica has become the master.",
         )
     )

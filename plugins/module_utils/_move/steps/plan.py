@@ -59,9 +59,9 @@ def _within_deadline(run: Run, plan: Plan) -> Plan:
     if not plan.optional_overrides or deadline_s is None or deadline_s - run.clock.wall_s() > NEAR_DEADLINE_S:
         return plan
     text = warning(
-        f"not_after is at most {NEAR_DEADLINE_S:g} s away, so the run does not take the time to raise the"
-        f" replica-priority of {joined(it.address for it in plan.optional_overrides)}. Sentinel may therefore choose"
-        f" another replica than {plan.replica_to_promote}.",
+        f"not_after is at most {NEAR_DEADLINE_S:g} s away, so the run does not take the time to rank"
+        f" {joined(it.address for it in plan.optional_overrides)} last with replica-priority. Sentinel may therefore"
+        f" choose another replica than {plan.replica_to_promote}.",
         "Check in the result which replica has become the master. To keep this precaution, set a later not_after.",
     )
     return replace(plan.without_optional_overrides(), notes=(*plan.notes, text))

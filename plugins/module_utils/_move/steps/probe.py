@@ -96,8 +96,9 @@ def replicas_in_sync(run: Run, plan: Plan) -> Plan:
             raise failure("master_changed", record_restart(run, plan.old_master))
         raise failure(
             "target_not_catching_up",
-            f"{plan.replica_to_promote} did not reach the master's offset {wanted} within "
-            f"{run.request.catch_up_timeout_s:g} s ({behind[plan.replica_to_promote]}); writes were not paused",
+            f"{plan.replica_to_promote} was not seen to reach the master's offset {wanted} within "
+            f"{run.request.catch_up_timeout_s:g} s ({behind[plan.replica_to_promote]}); writes were not paused during"
+            " this wait",
             {
                 "wanted_offset": wanted.offset,
                 "behind": {str(address): text for address, text in behind.items()},

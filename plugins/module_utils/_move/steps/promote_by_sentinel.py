@@ -90,7 +90,7 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
                     return watch.promotion
             answered = now is not None
             wait.pending = (
-                f"Sentinel {led.leader} leads the failover, and no Sentinel reports a new master yet"
+                f"the failover is left to Sentinel {led.leader}, and no Sentinel reports a new master yet"
                 if is_heard
                 else "no Sentinel answers this host"
             )

@@ -31,7 +31,7 @@ def raise_fence(run: Run, plan: Plan, fence: Fence) -> None:
         try:
             fence.raise_up()
         except ServerError as error:
-            raise failure("fence_failed", f"writes could not be stopped: {error}") from error
+            raise failure("fence_failed", f"the write pause was not confirmed: {error}") from error
         run.record.fenced(fence.raised_at_s, run.timeline.utc_at(fence.raised_at_s))
         run.timeline.add(
             EntryKind.FENCE_RAISED,

@@ -51,7 +51,7 @@ def repair(run: Run, repairs: Sequence[Repair]) -> None:
             except ServerError as error:
                 raise failure(
                     "repair_left" if run.record.moved else "repair_failed",
-                    f"the repair '{it}' did not complete: {error.message}",
+                    f"the repair '{it}' was not confirmed as complete: {error.message}",
                 ) from error
 
 
@@ -121,7 +121,7 @@ def _repair_sentinel(run: Run, repair: Repair) -> None:
         for name, value in repair.settings:
             run.pool.sentinel(repair.address).execute_once("SENTINEL", "SET", run.request.master_name, name, value)
     except ServerError as error:
-        run.note(f"the repair '{repair}' did not complete: {error.message}")
+        run.note(f"the repair '{repair}' was not confirmed as complete: {error.message}")
         return
     run.record.add_repair(str(repair))
     run.timeline.add(EntryKind.REPAIRED, repair.address, str(repair))

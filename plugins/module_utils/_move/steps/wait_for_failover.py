@@ -42,7 +42,7 @@ def _agreed_master(run: Run, plan: Plan) -> Address | None:
             (named,) = names.values()
             return next((it for it in (*plan.others, plan.old_master) if run.snapshot.same(it, named)), named)
         if notice_stuck_leader(run, poll):
-            raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} cannot end")
+            raise failure("joined_failover_unfinished", f"the failover led by Sentinel {plan.leaders[0]} is stuck")
         wait.pending = (
             f"the failover led by Sentinel {plan.leaders[0]} is still in progress, or not every Sentinel has confirmed"
             " its result"

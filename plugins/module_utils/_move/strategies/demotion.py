@@ -112,7 +112,7 @@ def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
     except LinkError as error:
         run.left(
             f"{plan.old_master}: send {how_to_rewrite(run.snapshot.node(plan.old_master))}, because its file may still"
-            f" have the raised min-replicas-to-write, and this run could not rewrite it ({error.message})"
+            f" have the raised min-replicas-to-write, and this run's own rewrite was not confirmed ({error.message})"
         )
 
 

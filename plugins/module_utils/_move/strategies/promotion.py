@@ -201,8 +201,8 @@ def _promote_another_replica(run: Run, plan: Plan, demotion: Demotion) -> Promot
     if promotion is None:
         raise failure(
             "promotion_in_doubt",
-            f"{copied}. {have[0]} has every write and is a master now, but this run could not announce it to the"
-            " Sentinels",
+            f"{copied}. {have[0]} has every write and is a master now, but no Sentinel was seen to accept it as the"
+            " master",
         )
     run.note(f"{copied}. So {have[0]}, which still had every write, became the master")
     return promotion

@@ -596,7 +596,7 @@ def test_switchover_is_incomplete_if_demoted_new_master_cannot_be_promoted_again
     result = run(world, timeout_s=5.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", False)
     assert f"{R}: it is a replica of {S}" in result["msg"]
-    assert "could not be made a master again (no permission)" in str(result["notes"])
+    assert "did not confirm that it is a master again (no permission)" in str(result["notes"])
 
 
 @pytest.mark.parametrize("seed", range(1, 13))

@@ -237,7 +237,7 @@ def test_failed_priority_change_refuses_the_switchover_only_if_that_replica_lags
         assert (result["error"], masters(world)) == ("steering_failed", [OM])
     else:
         assert (result["outcome"], masters(world)) == ("switched", [R])
-        assert any(f"did not show a raised replica-priority for {S}" in note for note in result["notes"])
+        assert any(f"may choose another replica, such as {S}" in note for note in result["notes"])
     assert_unharmed(world)
 
 

@@ -112,7 +112,10 @@ def test_failed_sentinel_subscription_is_noted_and_switchover_continues(
     world = World(1)
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("switched", True)
-    assert f"{deaf}: subscribing to its events failed: NOPERM; the run continues without its events" in result["notes"]
+    assert (
+        f"{deaf}: subscribing to its events failed: NOPERM; the run continues without that Sentinel's events"
+        in result["notes"]
+    )
     assert EntryKind.EVENTS_LOST in kinds(result)
     assert result["leader"] != str(deaf), "without its events nobody knows the epoch that it takes"
     assert_never_split(world)
@@ -161,7 +164,7 @@ def test_run_tries_to_promote_new_master_again_after_second_failover_demotes_it(
     if refused:
         assert (result["outcome"], result["error"]) == ("incomplete", "left_to_do")
         assert f"{R}: it is a replica of {S}" in result["msg"]
-        assert str(result["notes"]).count("could not be made a master again (no permission)") == 1
+        assert str(result["notes"]).count("did not confirm that it is a master again (no permission)") == 1
         return
     assert (result["outcome"], masters(world)) == ("switched", [R])
     assert world.lost() == 0
@@ -179,7 +182,7 @@ def test_switchover_is_incomplete_if_config_rewrite_fails_after_second_promotion
     result = run(world, timeout_s=5.0)
     assert (result["outcome"], result["error"], masters(world)) == ("incomplete", "left_to_do", [R])
     assert f"{R}: CONFIG REWRITE" in result["msg"]
-    assert "could not be made a master again" not in str(result["notes"])
+    assert "did not confirm that it is a master again" not in str(result["notes"])
 
 
 @pytest.mark.parametrize("answers", [True, False])

@@ -1142,7 +1142,7 @@ def test_priority_override_is_kept_while_demotion_outcome_is_unknown() -> None:
     assert (result["outcome"], result["error"]) == ("unknown", "demotion_in_doubt")
     assert world.nodes[OM].master == R
     assert world.nodes[S].settings["replica-priority"] == "1000000100"
-    assert any("stays raised" in note for note in result["notes"])
+    assert any("has not restored replica-priority" in note for note in result["notes"])
     world.cut_off.clear()
     world.advance(3.0)
     result = run(world)
@@ -1615,7 +1615,7 @@ def test_rerun_triggers_no_failover_once_sentinel_has_started_its_own() -> None:
     world.faults.append(Fault("run", "INFO replication", OM, alone=True, action=begin))
     result = run(world, target=R)
     assert (result["outcome"], result["error"]) == ("unknown", "promotion_in_doubt")
-    assert f"Sentinel {L1} has started its own failover" in result["msg"]
+    assert f"Sentinel {L1} has a failover in progress" in result["msg"]
     give_up(world.sentinels[L1])
     assert not world.sent(TRIGGER)
     assert run(world, target=R)["error"] == "late_writes"

@@ -305,7 +305,7 @@ def test_manual_failover_before_second_switchover_is_reported() -> None:
     assert named(world) == {OM}
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "moved_on", False)
     assert (result["new_master"], result["diff"]["after"]["master"]) == (OM.as_result(), str(OM))
-    assert f"the master was moved to {S}, and Sentinel has failed over from there to {OM}" in result["msg"]
+    assert f"the master was moved to {S}, and another failover has since chosen {OM}" in result["msg"]
     assert result["way_back"] is None
 
 

@@ -86,7 +86,7 @@ def test_a_new_master_that_restarts_during_the_run_is_not_made_a_master_again(
     )
     result = run(world)
     assert (result["outcome"], result["lossless"]) == ("incomplete", False)
-    assert "Sentinel has failed over" in result["lossless_reason"]
+    assert "another failover has chosen" in result["lossless_reason"]
     assert_never_split(world)
     held = held_by_the_master(world)
     assert held["history-0"] >= world.acknowledged["history-0"] - LAST_MOMENTS_BYTES

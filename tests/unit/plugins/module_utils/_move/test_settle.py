@@ -21,4 +21,4 @@ def test_switchover_succeeds_with_replica_unreachable_only_from_module(promotion
     is_left = promotion == "program"
     assert (result["outcome"], result["lossless"], masters(world)) == ("switched", True, [R])
     assert (row["excused"], row["following"]) == (is_left, not is_left)
-    assert any("Sentinel repoints it about" in note for note in result["notes"]) is is_left
+    assert any("Sentinel should repoint it about" in note for note in result["notes"]) is is_left

@@ -101,7 +101,7 @@ def test_anonymous_publisher_beside_a_subscriber_counts_only_if_sentinels_have_n
 
 def test_disconnecting_persistent_writer_stops_at_time_limit() -> None:
     node = OldMaster(leaves_at_s=999)
-    assert "1 connection from 10.0.0.7 (shop): closing their connections did not help" in node.send_away()
+    assert "1 connection from 10.0.0.7 (shop)): closing their connections did not help" in node.send_away()
     assert LONGEST_S <= node.at_s <= LONGEST_S + 0.5
 
 
