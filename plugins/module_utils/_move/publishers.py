@@ -18,6 +18,7 @@ from .._model.replies import parse_info
 from .._model.snapshot import Snapshot
 
 ANSWER_S = 1.0
+SHORTEST_COUNT_S = 1.0
 HELLO_PERIOD_S = 2
 """Each Sentinel publishes a hello on each node this often."""
 
@@ -33,7 +34,7 @@ def read_refusals(client: Client) -> tuple[Refusals, bool]:
 
 
 def most_hellos(sentinels: int, within_s: float) -> int:
-    """Return how many hellos the Sentinels publish on a node at most, allowing each to repeat one."""
+    """Return how many hellos the Sentinels publish on a responsive node at most, allowing each to repeat one."""
     return sentinels * (2 + int(within_s // HELLO_PERIOD_S))
 
 
@@ -63,39 +64,55 @@ class Publishers:
     def __init__(self, master: Address, sentinels: int, expected: int) -> None:
         self.master = master
         self._sentinels, self._expected = sentinels, expected
-        self._first: tuple[float, Refusals, Refusals] | None = None
-        self._has_failed = False
+        self._first_of_master: Refusals | None = None
+        self._first_of_replica: Refusals | None = None
+        self._began_s, self._excesses, self._has_failed = 0.0, 0, False
 
     def count_anew(self) -> None:
-        """Forget the messages so far, because their senders have been disconnected."""
-        self._first = None
+        """Forget the messages so far, because they are accounted for."""
+        self._first_of_master = self._first_of_replica = None
 
     def use_replica(self, replica: Client, master: Client, now_s: float) -> bool:
-        """Return whether ``replica`` has got more messages since the first call than its master and Sentinel explain."""
+        """Return whether ``replica`` has again got more messages than its master and Sentinel explain.
+
+        Once proves nothing, because a Sentinel repeats its hello ten times a second while a node stalls.
+        """
         try:
-            return not self._has_failed and self._unexplained_messages(replica, master, now_s) > 0
+            if self._has_failed or self._unexplained_messages(replica, master, now_s) <= 0:
+                return False
         except ServerError:
             self._has_failed = True
             return False
+        self.count_anew()
+        self._excesses += 1
+        return self._excesses > 1
 
     def _unexplained_messages(self, replica: Client, master: Client, now_s: float) -> int:
         # The master is read first and last, so that its count has every message that was replicated in between.
-        if self._first is None:
-            of_master, of_replica = read_refusals(master)[0], read_refusals(replica)[0]
-            self._first = (now_s, of_master, of_replica) if of_replica.offset >= of_master.offset else None
+        if self._first_of_master is None or self._first_of_replica is None:
+            self._begin_count(read_refusals(master)[0], read_refusals(replica)[0], now_s)
             return 0
-        began_s, of_master, of_replica = self._first
-        received, replicated = read_refusals(replica)[0].since(of_replica), read_refusals(master)[0].since(of_master)
-        hellos = most_hellos(self._sentinels, now_s - began_s)
-        # A client that connects for each message needs no help.
-        return received.messages - replicated.messages - hellos - received.connections
+        of_replica = read_refusals(replica)[0]
+        replicated = read_refusals(master)[0].since(self._first_of_master).messages
+        hellos = most_hellos(self._sentinels, now_s - self._began_s)
+        return of_replica.since(self._first_of_replica).messages - replicated - hellos
 
-    def are_missing(self, master: Client) -> bool:
-        """Return whether the new master lists fewer publishers than the old one had."""
-        if self._has_failed or not self._expected:
+    def _begin_count(self, of_master: Refusals, of_replica: Refusals, now_s: float) -> None:
+        """Count from the latest reading of the master that the replica has reached, if there is one yet."""
+        if self._first_of_master is None or of_replica.offset >= of_master.offset:
+            self._first_of_master = of_master
+        self._first_of_replica = of_replica if of_replica.offset >= self._first_of_master.offset else None
+        self._began_s = now_s
+
+    def may_be_missing(self, master: Client, now_s: float) -> bool:
+        """Return whether the counters leave a doubt, or the new master lists fewer publishers than the old one had."""
+        if self._has_failed:
             return False
+        if self._excesses or now_s - self._began_s < SHORTEST_COUNT_S:
+            return True
         try:
-            return len(senders(other_connections(master, ANSWER_S)[1], PUBLISHING)) < self._expected
+            rows = other_connections(master, ANSWER_S)[1] if self._expected else []
         except ServerError:
             self._has_failed = True
             return False
+        return len(senders(rows, PUBLISHING)) < self._expected

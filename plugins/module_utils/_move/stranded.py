@@ -22,6 +22,7 @@ from .._model.errors import ServerError
 from .._model.notes import warning
 from .._model.refusals import (
     MAY_WRITE,
+    PUBLISHING,
     Refusals,
     active_clients,
     clients_in_words,
@@ -151,7 +152,7 @@ class Stranded:
             self._publishers is not None
             # A second more, because CLIENT LIST rounds idle times, and the client needs time to connect.
             and self._quiet_at_s <= now_s < self._refused_at_s + RARE_PUBLISHER_S + 1
-            and self._publishers.are_missing(node(self._publishers.master))
+            and self._publishers.may_be_missing(node(self._publishers.master), now_s)
         )
         is_slow = self._awaits_publishers or now_s - self._began_s >= SLOW_POLL_AFTER_S
         self._poll_at_s = now_s + (SLOW_POLL_S if is_slow else POLL_S)
@@ -185,8 +186,8 @@ class Stranded:
         listed = other_connections(client, ANSWER_S)[1] if new.writes != 0 or self._accepted else []
         unrefused = senders(listed, self._accepted)
         self._accepted_at_s.update({row.command.upper(): self._polled_at_s for row in unrefused})
+        unrefused += self._hidden_publishers(node, listed)
         rows = list(dict.fromkeys([*(self._refused(listed, new) if new.writes != 0 else ()), *unrefused]))
-        rows = self._with_hidden_publishers(node, listed, rows)
         if rows:
             client.query_many(kill_commands(rows), ANSWER_S, keep_errors=True)
             self.closed += len(rows)
@@ -197,18 +198,18 @@ class Stranded:
             self._quiet_at_s = self._refused_at_s + QUIET_S
         self._is_refusing = bool(self.closed) and self._polled_at_s < self._quiet_at_s
 
-    def _with_hidden_publishers(
-        self, node: Connect, listed: list[ClientRow], found: list[ClientRow]
-    ) -> list[ClientRow]:
-        """Return ``found``, or all active connections if somebody publishes whom the last commands do not show."""
+    def _hidden_publishers(self, node: Connect, listed: list[ClientRow]) -> list[ClientRow]:
+        """Return all active connections if somebody publishes whom the last commands do not show."""
         if (publishers := self._publishers) is None:
-            return found
-        if not found and publishers.use_replica(node(self.address), node(publishers.master), self._polled_at_s):
-            found = active_clients(senders(listed, {row.command for row in listed}))
-            self._accepted_at_s.update({"PUBLISH": self._polled_at_s} if found else {})
-        if found:
+            return []
+        if senders(listed, PUBLISHING):
             publishers.count_anew()
-        return found
+            return []
+        if not publishers.use_replica(node(self.address), node(publishers.master), self._polled_at_s):
+            return []
+        self._accepted_at_s["PUBLISH"] = self._polled_at_s
+        # This spares the Sentinels that may not name their connections.
+        return active_clients(senders(listed, {row.command for row in listed}))
 
     def _refused(self, rows: Sequence[ClientRow], new: Refusals) -> list[ClientRow]:
         found = writers(rows, new.commands)

@@ -26,6 +26,8 @@ class Masters(Clock):
     switch_s: float = 4.0
     messages_each_time: int = 1
     lags_until_s: float = 0.0
+    lag_s: float = 0.0
+    repeated_hellos: int = 0
     is_master_dead: bool = False
     at_s: float = 0.0
     place: object = None
@@ -46,8 +48,9 @@ class Masters(Clock):
         if node == R and self.is_master_dead:
             raise LinkError(str(R), "Connection refused")
         if command[0] == "INFO":
-            offset = int(1000 * self.at_s) * (node == R or self.at_s >= self.lags_until_s)
-            calls = offset + (node == OM) * (self.local_messages + 3 * int((self.at_s + 1) // 2))
+            offset = int(1000 * (self.at_s - self.lag_s * (node == OM))) * (node == R or self.at_s >= self.lags_until_s)
+            hellos = 3 * int((self.at_s + 1) // 2) + self.repeated_hellos * (self.at_s > 1)
+            calls = offset + (node == OM) * (self.local_messages + hellos)
             return f"total_error_replies:0\nmaster_repl_offset:{offset}\ncmdstat_publish:calls={calls}"
         if command[1] == "KILL":
             self.closed.append(command[3])
@@ -81,9 +84,16 @@ def test_hidden_or_rare_publisher_that_stays_is_named_in_a_warning(every_s, last
     assert (note.startswith("warning: "), "1 connection from 10.0.0.7" in note) == (True, True)
 
 
-@pytest.mark.parametrize("lags_until_s", [0.0, 0.7])
-def test_replicated_messages_and_hellos_close_no_reader(lags_until_s):
-    masters = Masters(0.01, "get", messages_each_time=0, lags_until_s=lags_until_s)
+@pytest.mark.parametrize("lag", [{"lag_s": 0.002}, {"lags_until_s": 2.0}])
+def test_hidden_publisher_is_found_although_the_old_master_lags(lag):
+    masters = Masters(0.01, "get", **lag)
+    masters.watch()
+    assert masters.place == R
+
+
+@pytest.mark.parametrize("trouble", [{}, {"lag_s": 0.002}, {"lags_until_s": 0.7}, {"repeated_hellos": 25}])
+def test_replicated_messages_and_hellos_close_no_reader(trouble):
+    masters = Masters(0.01, "get", messages_each_time=0, **trouble)
     assert (masters.watch(), masters.closed) == ("", [])
 
 
