@@ -42,6 +42,16 @@ def test_far_module_promotes_and_forecasts_its_pause(only_one_sentinel: bool) ->
 
 
 @pytest.mark.timed
+def test_far_module_reopens_the_connections_that_timed_out_while_it_waited_for_sentinel() -> None:
+    with (
+        Deployment(node_config=["timeout 2"], down_after_ms=10_000) as deployment,
+        LatencyProxy(deployment.addresses, 60) as proxy,
+    ):
+        result = run_in_subprocess("failover", **options(deployment, address_map=proxy.address_map))
+    assert (result["outcome"], result["lossless"]) == ("switched", True), result
+
+
+@pytest.mark.timed
 def test_far_drain_promotes_although_the_masters_share_their_epochs() -> None:
     with (
         Deployment(masters=("a", "b", "c"), replicas=1, host=HOSTS, down_after_ms=10_000) as deployment,

@@ -21,6 +21,7 @@ from ..._plan.plan import Plan, PriorityOverride
 from ..._state.eligibility import sentinel_reasons
 from ..commands.replica_priority import PriorityOverrides
 from ..context import Run
+from ..queries.nodes import replications
 from ..queries.sentinels import poll_sentinels, replicas_shown, sentinels_missing
 
 OVERRIDE_WAIT_S = 32.0
@@ -63,6 +64,7 @@ def override_priorities(
             run.stop_if_requested()
             plan = _without_optional_overrides(run, plan) if wait.waited_s > OPTIONAL_WAIT_S else plan
             if eligible := _eligible_leaders(run, plan):
+                _reconnect_candidates(run, plan)
                 return plan, eligible
             plan = plan if in_sync is None else _with_rejoined(run, plan, raised, in_sync)
             wait.pending = f"the Sentinels do not all show yet that {wanted} is up and preferred"
@@ -74,6 +76,11 @@ def override_priorities(
             f"the Sentinels did not all show within {OVERRIDE_WAIT_S:g} s that {wanted} is up and preferred to "
             + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "every other replica"),
         )
+
+
+def _reconnect_candidates(run: Run, plan: Plan) -> None:
+    """Reopen the connections that a node's ``timeout`` has closed meanwhile. The next steps have no time for that."""
+    replications(run, (plan.replica_to_promote, *plan.other_candidates), run.pool.options.connect_timeout_s)
 
 
 def _without_optional_overrides(run: Run, plan: Plan) -> Plan:

@@ -32,7 +32,8 @@ def fenced(run: Run, plan: Plan) -> None:
     with priority_overrides(run) as raised:
         plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
         with _write_pause(run, plan):
-            run.spare_epoch = spare_epoch(run, leaders[0]) if plan.promotion == PromotedBy.MODULE else None
+            if plan.promotion == PromotedBy.MODULE and not plan.any_candidate:
+                run.spare_epoch = spare_epoch(run, leaders[0])
             poll = recheck(run, plan, leaders[0])
             reserved = _reserve_if_alone(run, plan, leaders[0], poll)
             attempt = 1

@@ -17,6 +17,7 @@ from ..queries.latency import measure_sentinels_once
 from ..queries.sentinels import poll_sentinels
 from ..steps.announce import announce_to_the_rest
 from ..steps.find_demotion import find_demotion
+from ..steps.override_priorities import would_choose_acceptable_replica
 from ..steps.promote import resume_promotion
 from ..steps.repair import repair
 from ..steps.reserve_epoch import spare_epoch
@@ -31,11 +32,17 @@ def finish(run: Run, plan: Plan) -> None:
     run.record.move_begun()
     if plan.promotion == PromotedBy.MODULE and plan.epoch is None:
         run.round_trips = measure_sentinels_once(run)
-        run.spare_epoch = spare_epoch(run, plan.leaders[0])
+        run.spare_epoch = spare_epoch(run, plan.leaders[0]) if _has_single_choice(run, plan) else None
     demotion = find_demotion(run, plan)
     promotion = establish(run, _finish_promotion(run, plan, demotion), demotion)
     complete(run, plan, promotion, demotion)
     repair(run, plan.repairs)
+
+
+def _has_single_choice(run: Run, plan: Plan) -> bool:
+    """Return whether the leader can only choose the planned replica, as after a run that has raised priorities."""
+    leaders = (it for it in run.snapshot.sentinels if it.address == plan.leaders[0])
+    return any(would_choose_acceptable_replica(run, plan, it.address, it.replicas) for it in leaders)
 
 
 def _finish_promotion(run: Run, plan: Plan, demotion: Demotion) -> Promotion:

@@ -95,6 +95,27 @@ def test_far_module_promotes_when_it_resumes() -> None:
     assert_unharmed(world)
 
 
+@pytest.mark.parametrize("is_resumed", [False, True])
+def test_spare_epoch_is_not_used_if_sentinel_can_choose_another_replica(is_resumed: bool) -> None:
+    world = unsteered()
+    if is_resumed:
+        world.faults.append(Fault("kill_after", DEMOTE, OM))
+        killed(world, target=R)
+        world.advance(3.0)
+    else:
+        world.sentinels[L0].current_epoch += 1
+    world.faults.append(Fault("split", HELLO, L0, delay_s=0.5))
+    world.faults.append(
+        Fault(
+            "run", TRIGGER, action=lambda: world.at(world.now_s + 0.4, lambda: world.cut_off.update(world.distance_s))
+        )
+    )
+    assert run(world, target=R, timeout_s=5.0)["failed"]
+    world.advance(45.0)
+    assert (masters(world), world.sent(HELLO)) == ([S], [])
+    assert_unharmed(world)
+
+
 def test_hello_is_not_sent_if_an_unforeseen_epoch_makes_it_late() -> None:
     world = at_distance(0.08)
     world.sentinels[L0].current_epoch += 5
