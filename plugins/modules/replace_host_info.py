@@ -202,7 +202,7 @@ def replace_request(params: Mapping[str, Any]) -> ReplaceRequest:
     """
     ports = {trimmed(name): trimmed(port) for name, port in params["ports"].items()}
     if wrong := [name for name, port in ports.items() if not is_port(port) or not int(port)]:
-        raise invalid(f"ports has no port for {shown(wrong)}: write a number from 1 to 65535")
+        raise invalid(f"ports has no valid port for {shown(wrong)}: write a number from 1 to 65535")
     return ReplaceRequest(
         old_host=_one_host(params, "old_host"),
         new_host=_one_host(params, "new_host"),

@@ -165,7 +165,8 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     master = snapshot.master_address
     if master is None:
         failure = "; ".join(
-            f"Sentinel {view.address}: {view.error or 'names ' + str(view.current)}" for view in snapshot.sentinels
+            f"Sentinel {view.address}: {view.error or 'reports ' + str(view.current or 'no such master')}"
+            for view in snapshot.sentinels
         )
         text = f"The master could not be determined: {failure}"
         return {**NOTHING, **_failed("marker_not_written", text, "Check with topology_info.")}
@@ -185,7 +186,7 @@ def mark(module: AnsibleModule, pool: ConnectionPool) -> dict[str, Any]:
     except ServerError as error:
         sent = isinstance(error, LinkError) and error.sent
         remedy = (
-            "The master does not answer: check that it runs, and the network."
+            "The master did not confirm the write: check that it runs, is reachable, and accepts the login."
             if isinstance(error, LinkError)
             else "The master refuses the write: check its error, and the permissions of the collection's user."
         )

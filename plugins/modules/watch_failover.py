@@ -259,7 +259,7 @@ def master_to_watch(snapshot: Snapshot, expected: tuple[Address, ...]) -> Addres
         raise RefusedError(
             "expected_master_mismatch",
             f"the master is {master}, not {expected[0]} as expected",
-            "Find out what moved the master before you continue.",
+            "Check expected_master. If it was right, find out what moved the master before you continue.",
         )
     return master
 
@@ -303,12 +303,13 @@ def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any
     if how == WatchState.CAME_BACK:
         return _failed(
             "master_came_back",
-            f"the master {seen.old_master} answers again, and no Sentinel has moved it",
-            "It must be down for longer than down-after-milliseconds; check what restarts it (systemd: Restart).",
+            f"the master {seen.old_master} answers again, and the Sentinels have not agreed on a new master",
+            "Keep it down for longer than down-after-milliseconds, until the failover ends. Check whether something"
+            " restarts it (systemd: Restart).",
         )
     return _failed(
         "watch_timeout",
-        f"{params['timeout']:g} s after the master stopped responding, not every replica follows a new one",
+        f"{params['timeout']:g} s after the master stopped responding, no complete failover was seen",
         "Check topology_info and the logs of the Sentinels.",
     )
 

@@ -44,7 +44,7 @@ PLAN_LINES: dict[str, Step] = {
     "wait until the failover that is in progress has ended": JOIN,
     "check that every replica follows the new master": SETTLE,
     "raise replica-priority on": STEER,
-    "catch up before writes are paused": PROBE,
+    "catch up before writes are stopped": PROBE,
     "pause writes on": FENCE,
     "refuse writes on": FENCE,
     "apply everything that": CATCH_UP,

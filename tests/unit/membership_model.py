@@ -34,6 +34,7 @@ class Node:
     settings: dict = field(default_factory=lambda: {"replica-priority": "100", "replica-read-only": "yes"})
     saved: tuple = ()
     is_writable: bool = True
+    is_announced: bool = True
     database: int = 0
     modules: tuple = ()
 
@@ -181,6 +182,7 @@ class Model(Clock):
             lines += ["repl_backlog_active:1", f"master_link_status:{'up' if self._is_linked(address) else 'down'}"]
             lines += [] if self._is_linked(address) else ["master_link_down_since_seconds:0"]
             lines += [f"slave_priority:{node.settings['replica-priority']}"]
+            lines += [f"replica_announced:{int(node.is_announced)}"]
         attached = enumerate(self._attached(address))
         return "\n".join([*lines, *(f"slave{n}:ip={it.host},port={it.port},state=online" for n, it in attached)])
 

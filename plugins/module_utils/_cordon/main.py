@@ -58,9 +58,9 @@ def cordon(pool: ConnectionPool, request: CordonRequest, clock: Clock, check_mod
     changes = [change for them in by_master.values() for change in them]
     notes = [note for name, them in by_master.items() for note in plan_notes(snapshots[name], them, request)]
     if changes and not request.rewrite_config:
-        notes.append("rewrite_config is false: after a restart, each node takes the priority in its configuration file")
+        notes.append("rewrite_config is false: this run saves no replica-priority, so a restart can undo the change")
     if silent := sorted({it.address for name in by_master for it in snapshots[name].sentinels if not it.reachable}):
-        notes.append(f"did not wait for Sentinel {joined(silent)}, which is unreachable")
+        notes.append(f"did not wait for the Sentinels that could not be queried: {joined(silent)}")
     if not check_mode:
         changes = _wait_for_sentinels(pool, snapshots, changes, request.timeout_s, clock)
     return cordon_result(replace(plan, changes=tuple(changes)), request, notes, check_mode)
@@ -109,7 +109,7 @@ def _lock(pool: ConnectionPool, snapshot: Snapshot) -> str:
         holder = take_lock(pool.lock(master))
         is_master = parse_role(pool.lock(master).query("ROLE")).is_master
     except ServerError as error:
-        return f"its master {master} cannot be locked ({error.message})"
+        return f"its master {master} could not be locked against other runs ({error.message})"
     if holder is not None:
         return f"another run, from {holder.address}, is changing {snapshot.master_name}"
     return "" if is_master else f"{master} is no longer the master of {snapshot.master_name}"
@@ -147,13 +147,13 @@ def _mark_as_unsaved(client: Client, change: NodeChange, barrier: int | None, re
 
     Return ``change`` with the failure and its remedy filled in.
     """
-    remedy = "Set replica-priority wherever the node gets its settings"
+    remedy = f"Add --replica-priority {change.after} to the command that starts the node, replacing any other value"
     if not has_no_file(refusal):
-        remedy = "Let the node write to that file and its folder, and send it CONFIG REWRITE"
+        remedy = "Let the node write to its configuration file and directory, and send it CONFIG REWRITE"
         is_file_right_again = (barrier or 0) >= UNSAVED and is_cordon(change.before) and not is_cordon(change.after)
         if barrier is not None and not is_file_right_again:
             client.query("CONFIG", "SET", UNSAVED_SETTING, barrier % UNSAVED + UNSAVED)
-            remedy = "Let the node write to that file and its folder, and run this again"
+            remedy = "Let the node write to its configuration file and directory, and run this again"
         remedy += f". {IF_LOADMODULE}"
     return replace(change, not_saved=f"CONFIG REWRITE failed ({refusal.message}). {remedy}", is_saved_late=False)
 
@@ -195,7 +195,8 @@ def _wait_for_sentinels(
     return [
         replace(
             it,
-            problem=f"{with_verb(behind[it], 'has', 'have', 'Sentinel')} not read its priority within {timeout_s:g} s",
+            problem=f"{with_verb(behind[it], 'does', 'do', 'Sentinel')} not report this node's new replica-priority"
+            f" after {timeout_s:g} s",
         )
         if it in behind
         else it

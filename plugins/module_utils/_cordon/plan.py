@@ -194,7 +194,7 @@ def change_from(master_name: str, address: Address, priority: int, request: Cord
     change = NodeChange(master_name, address, priority, wanted)
     if wanted > HIGHEST_PRIORITY:
         most = HIGHEST_PRIORITY - CORDON_PRIORITY
-        return change.skipped(f"its replica-priority is {plain_priority(priority)}, and must be at most {most}")
+        return change.skipped(f"its replica-priority is {plain_priority(priority)}, but a cordon needs at most {most}")
     # A priority that an interrupted move has raised must not get into the file.
     return replace(change, is_skipped=wanted == 0 or wanted != without_override(wanted))
 
@@ -208,8 +208,8 @@ def _move_in_progress(snapshot: Snapshot) -> str:
     master = snapshot.node(snapshot.master_address)
     if fenced_nodes(snapshot) or (master is not None and master.reachable and not master.is_master):
         return (
-            f"the master of {name} is a replica, or a node has its writes blocked: a switchover may be in progress,"
-            " or was interrupted (the module failover finishes it)"
+            f"the master that Sentinel reports for {name} is a replica, or a node has its writes blocked: a switchover"
+            " may be in progress, or may have been interrupted (the module failover finishes it)"
         )
     return ""
 
@@ -222,7 +222,9 @@ def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonReq
     if not request.cordoned:
         return []
     name, master = snapshot.master_name, snapshot.master_address
-    notes = [f"{it.address} keeps its replica-priority 0: it is never promoted" for it in changes if it.after == 0]
+    notes = [
+        f"{it.address} keeps its replica-priority 0: Sentinel never promotes it" for it in changes if it.after == 0
+    ]
     cordoned = {it.address for it in changes if is_cordon(it.after)}
     if any(snapshot.same(address, master) for address in cordoned):
         notes.append(
@@ -232,7 +234,7 @@ def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonReq
     last = [it.address for it in replicas if it.address in cordoned or is_cordoned(snapshot, it.address)]
     if last and all(it.address in last or not it.reachable for it in replicas):
         notes.append(
-            f"{name} has only cordoned replicas left to promote ({joined(last)}): a switchover is refused, but"
-            " Sentinel promotes one of them if the master dies"
+            f"every reachable replica of {name} that could be promoted is cordoned ({joined(last)}): a switchover to a"
+            " cordoned replica is refused, but Sentinel can still promote one if the master dies"
         )
     return notes

@@ -28,7 +28,7 @@ def nothing_cordoned() -> dict[str, Any]:
 def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str], check_mode: bool) -> dict[str, Any]:
     """Build the module's result from the changes that were made, or planned in check mode."""
     unsaved = [
-        f"after a restart, {it.address} takes the priority in its configuration file: {it.not_saved}"
+        f"the replica-priority of {it.address} is not saved, so a restart can undo the change: {it.not_saved}"
         for it in done.changes
         if it.not_saved
     ]
@@ -47,14 +47,15 @@ def cordon_result(done: CordonPlan, request: CordonRequest, notes: Sequence[str]
     left = [f"{it.address}: {it.problem}" for it in done.changes if it.problem]
     if not left:
         return result
-    error = failure("cordon_incomplete", f"{result['msg']} Not done: {abridged(left, MAX_NAMED, '; ')}")
+    error = failure("cordon_incomplete", f"{result['msg']} Problems: {abridged(left, MAX_NAMED, '; ')}")
     return {**result, "failed": True, "msg": error.sentence, "error": error.code, "remedy": error.remedy}
 
 
 def _headline(done: CordonPlan, request: CordonRequest, check_mode: bool) -> str:
     verb = "cordoned" if request.cordoned else "uncordoned"
     counts = {
-        f"to be {verb}" if check_mode else verb: sum(it.changed for it in done.changes),
+        f"to be {verb}" if check_mode else verb: sum(it.changed and it.after is not None for it in done.changes),
+        "not confirmed": sum(it.changed and it.after is None for it in done.changes),
         "unchanged": sum(not it.changed for it in done.changes),
     }
     counted = ", ".join(f"{count} {what}" for what, count in counts.items() if count) or "none"

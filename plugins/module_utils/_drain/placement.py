@@ -257,7 +257,7 @@ def _require_known_targets(snapshots: Mapping[str, Snapshot], request: DrainRequ
             [
                 refusal(
                     "targets_unknown",
-                    f"targets names {', '.join(strangers)}, which is not among the masters of this drain",
+                    f"the option targets names masters that are not part of this drain: {', '.join(strangers)}",
                     "Use the names that topology_info lists. If you set master_names, include them there too.",
                 )
             ]

@@ -17,7 +17,7 @@ from .._model.address import Address
 from .._model.outcome import Outcome
 from .._model.role_changes import would_save
 from .._model.text_enum import text_or_none
-from .._plan.plan import Plan
+from .._plan.plan import Action, Plan
 from .placement import DrainPlan, DrainRequest, Row
 
 NOT_BEGUN = "not_begun"
@@ -87,6 +87,7 @@ def drain_result(
     gaps = [master["write_gap_ms"] for master in masters if master["write_gap_ms"] is not None]
     failed = [master for master in masters if master["outcome"] in FAILED]
     pinned = sum(row.is_pinned and master["outcome"] == Outcome.UNCHANGED for row, master in zip(plan.rows, masters))
+    repairs = sum(check_mode and row.is_to_do and row.action == Action.NOTHING for row in plan.rows)
     result = {
         "changed": any(master["changed"] for master in masters),
         "masters": masters,
@@ -95,7 +96,7 @@ def drain_result(
         "hosts": plan.hosts_as_result(),
         "unknown_hosts": list(plan.unknown_hosts),
         "longest_write_gap_ms": max(gaps, default=None),
-        "msg": headline(counts, request.hosts, pinned),
+        "msg": headline(counts, request.hosts, pinned, repairs),
         "error": None,
         "remedy": None,
         "diff": {
@@ -110,10 +111,11 @@ def _after(master: Mapping[str, Any]) -> Any:
     return master["planned_master"] if master["outcome"] == Outcome.PLANNED else master["new_master"]
 
 
-def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int) -> str:
+def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int, repairs: int = 0) -> str:
     """Summarize the outcomes of a drain in one sentence.
 
     ``pinned`` is the number of unchanged masters that stay on the drained hosts because ``targets`` says so.
+    ``repairs`` is the number of planned masters that need only a repair, and no switchover.
     """
     words: dict[str, str] = {
         Outcome.SWITCHED: "moved",
@@ -121,8 +123,9 @@ def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int) -> st
         Outcome.UNCHANGED: "not on these hosts",
         NOT_BEGUN: "not begun",
     }
-    rest = Counter(counts) - Counter({str(Outcome.UNCHANGED): pinned})
+    rest = Counter(counts) - Counter({str(Outcome.UNCHANGED): pinned, str(Outcome.PLANNED): repairs})
     parts = [f"{rest[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if rest[outcome]]
+    parts += [f"{repairs} to be repaired without a switchover"] if repairs else []
     parts += [f"{pinned} kept on these hosts by targets"] if pinned else []
     return f"Masters on {', '.join(hosts)}: {', '.join(parts) or 'none'}."
 
@@ -204,7 +207,7 @@ def _without_a_move(row: Row, plan: Plan | None, check_mode: bool) -> dict[str, 
         **planned,
         "outcome": NOT_BEGUN,
         "error": "not_begun",
-        "msg": "Not started: another master had failed and stop_on_failure is set, or the run was cancelled.",
+        "msg": "Not started: the run was cancelled, or stop_on_failure ended it after a failed or refused switchover.",
         "remedy": "Run again when the cause is fixed.",
     }
 

@@ -26,6 +26,8 @@ from .._plan.clients import client_groups, rows_of
 from .._plan.decide import decide
 from .._plan.plan import Action, Plan
 
+_FIRST_STEPS = {Action.JOIN: "wait for a failover", Action.FINISH: "finish a switchover"}
+
 
 def examine(context: CheckContext, phase: str) -> list[Check]:
     """Run the health checks for the phase ``before`` or ``after`` a switchover, and return their findings.
@@ -100,8 +102,9 @@ def _forecast(context: CheckContext) -> Forecast:
         return Forecast(reasons=plan.seen["reasons"])
     if plan.action == Action.MOVE:
         is_stopped = isinstance(after_probes(plan, context), RefusedError)
-        return Forecast(f"move it to {plan.new_master}, {plan.strategy}", plan.strategy, stopped_by_probes=is_stopped)
-    return Forecast(f"{plan.action} first: {'; '.join(plan.notes)}", plan.strategy)
+        would = f"move the master to {plan.new_master}, with strategy {plan.strategy}"
+        return Forecast(would, plan.strategy, stopped_by_probes=is_stopped)
+    return Forecast(f"{_FIRST_STEPS.get(plan.action, 'make repairs')} first: {'; '.join(plan.notes)}", plan.strategy)
 
 
 def _downgrade_if_harmless(check: Check, context: CheckContext) -> Check:
@@ -112,7 +115,7 @@ def _downgrade_if_harmless(check: Check, context: CheckContext) -> Check:
     """
     spec = CHECKS[check.name]
     if check.status == CRITICAL and spec.only_for_fence and context.forecast.would:
-        return replace(check, status=WARNING, detail=f"{check.detail} (not needed for the move)")
+        return replace(check, status=WARNING, detail=f"{check.detail} (this does not prevent a switchover)")
     if check.status == CRITICAL and spec.disturbed_by_failover and context.failover_leaders:
         return replace(check, status=WARNING, detail=f"{check.detail} (a failover is in progress)")
     return check

@@ -183,10 +183,11 @@ def _detect_write_pause(pool: ConnectionPool, node: NodeView, rows: tuple[Client
         # A pause holds up Sentinel's PUBLISH, which comes every two seconds, and what a replica receives from its
         # master.
         if "b" in row.flags and (row.command == "publish" or "M" in row.flags):
-            return f"{row.command.upper()} of {row.name or 'its link to the master'} waits"
+            sender = "its master" if "M" in row.flags else row.name or "a client"
+            return f"CLIENT LIST shows a blocked {row.command.upper()} from {sender}"
     try:
         if _is_pfcount_blocked(pool, node.address) and _is_pfcount_blocked(pool, node.address):
-            return f"PFCOUNT is not answered within {HELD_AFTER_S:g} s, twice, while PING is"
+            return f"it answers PING, but PFCOUNT, which a write pause blocks, twice got no reply in {HELD_AFTER_S:g} s"
     except ReplyError:
         # PFCOUNT is not permitted. If the list of clients shows Sentinel's connections, the check of its PUBLISH above
         # is enough.

@@ -37,10 +37,11 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
         holding = " and has hash fields with a TTL" if has_expiring_fields(master) else ""
         raise failure(
             "replica_incompatible",
-            f"{node.address} runs {node.program}, which cannot replicate a master that runs {master.program}{holding}",
+            f"{node.address} runs {node.program}, which cannot safely replicate a master that runs"
+            f" {master.program}{holding}",
             remedy=(
-                f"Run {master.program} or later on it. docs/reference/compatibility.md says which version can"
-                " replicate which."
+                f"Run {master.program} or later on the new replica. docs/reference/compatibility.md says which version"
+                " can replicate which."
             ),
         )
     if beyond := databases_beyond(master, node.setting("databases")):
@@ -57,7 +58,7 @@ def require_compatible(master: NodeView, node: NodeView, speaks_tls: bool) -> No
         remedy = "Start it with cluster-enabled no."
         raise failure("replica_incompatible", f"{node.address} is a Redis Cluster node", remedy=remedy)
     if speaks_tls and node.setting("tls-replication") == "no":
-        remedy = "Set tls-replication yes on it."
+        remedy = "Set tls-replication yes on the new replica."
         raise failure(
             "replica_incompatible", f"{node.address} would not use TLS to connect to its master", remedy=remedy
         )
@@ -68,12 +69,15 @@ def risks(master: NodeView, node: NodeView) -> list[str]:
     found = [unknown_format(master.program, str(node.address))] if can_copy(node, master) is None else []
     if node.older_than(master):
         found.append(
-            f"{node.address} runs {node.program} and the master {master.program}: it skips commands that it does not"
-            " know"
+            f"{node.address} runs {node.program} and the master runs {master.program}: the replica skips any command"
+            " that it does not know"
         )
     ours, its = master.setting("databases"), node.setting("databases")
     if ours.isdecimal() and its.isdecimal() and int(its) < int(ours):
-        found.append(f"{node.address} has {its} databases and the master {ours}: it cannot replicate the higher ones")
+        found.append(
+            f"{node.address} has {its} databases and the master has {ours}: the replica cannot store keys of"
+            f" database {its} or higher"
+        )
     if master.profile is not None and node.profile is not None:
         differences = compare_modules(Pair(master, node, master.profile, node.profile))
         if missing := joined(it.setting for it in differences if it.weight >= Weight.HARMFUL):
@@ -90,7 +94,7 @@ def reasons_not_to_overwrite(snapshot: Snapshot, master: NodeView, node: NodeVie
     has_only_our_data = not replication.is_master and replication.read_only and _is_behind(master, node)
     found = []
     if (holds_data(node) or is_loading(node)) and not has_only_our_data:
-        found.append("it holds data")
+        found.append("it is loading data" if is_loading(node) else "it holds data")
     if replication.attached:
         found.append(f"it has replicas ({joined(it.address for it in replication.attached)})")
     if replication.master is not None and not has_only_our_data:

@@ -74,7 +74,10 @@ def attach(job: Job, request: AttachRequest) -> str:
         _restore_priority(job, address, priority)
         return f"{address} {'would follow' if job.has_changed else 'follows'} {master}, the master of {name}."
     _wait_until_in_sync(job, request)
-    _restore_priority(job, address, query_node(job, address).number("replica-priority"))
+    node = query_node(job, address)
+    _restore_priority(job, address, node.number("replica-priority"))
+    if node.info.get("replica_announced") == "0":
+        return f"{address} is a replica of {name}, and in sync. It has replica-announced no, so Sentinel hides it."
     return f"{address} is a replica of {name}, in sync, and listed by every reachable Sentinel."
 
 
@@ -87,8 +90,8 @@ def _note_priority_0(job: Job, node: NodeView) -> None:
     was_removed = follows_itself(node.address, node.role)
     since = " since it was removed" if was_removed else ""
     text = (
-        f"{node.address} has replica-priority 0{since}, so it is never promoted. To change that, run on it: CONFIG"
-        " SET replica-priority 100"
+        f"{node.address} has replica-priority 0{since}, so Sentinel never promotes it. To change that, run on that"
+        " node: CONFIG SET replica-priority 100"
     )
     text += f", and {how_to_save(node)}" if job.rewrite_config else ""
     job.note(warning(text) if was_removed else text)
@@ -120,8 +123,8 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
         job.note(warning(risk))
     if at_stake := "; ".join(reasons_not_to_overwrite(snapshot, master, node)):
         if not request.accept_loss:
-            raise failure("replica_not_empty", f"{address} would lose its data: {at_stake}")
-        job.note(f"{address} is overwritten because accept_loss is set: {at_stake}")
+            raise failure("replica_not_empty", f"attaching {address} would delete any data on it: {at_stake}")
+        job.note(f"accept_loss allows deleting any data on {address}, although {at_stake}")
     require_commands(job, node, ("REPLICAOF", "CONFIG GET", "CONFIG SET"))
     _require_login(job, node, master)
     return snapshot, node
@@ -135,7 +138,7 @@ def _require_login(job: Job, node: NodeView, master: NodeView) -> None:
         raise failure(
             "replication_login",
             f"{node.address} cannot log in to the master {master.address}: {why}",
-            remedy="Set masterauth on it, and masteruser if the other replicas have one.",
+            remedy=f"Set masterauth on {node.address}, and masteruser if the other replicas have one.",
         )
 
 
@@ -211,5 +214,5 @@ def _not_listed(snapshot: Snapshot, node: NodeView) -> list[Check]:
         "Check that the Sentinels can reach it at the address that it announces, and that it accepts their password"
         " (auth-pass)."
     )
-    detail = f"{with_verb(missing, 'does', 'do', 'Sentinel')} not list it as in sync yet"
+    detail = f"{with_verb(missing, 'does', 'do', 'Sentinel')} not list {node.address} as in sync yet"
     return [Check("sentinel_agrees", CRITICAL, detail, remedy)]

@@ -18,7 +18,7 @@ from .._client.snapshots import with_settings
 from .._model.address import Address
 from .._model.errors import ServerError
 from .._model.snapshot import NodeView, Snapshot
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 from .follow_itself import follow_itself
 from .forget import prepare, reset_until_forgotten, survey
 from .named_node import query_node, require_commands, with_node
@@ -52,9 +52,8 @@ def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) 
     finally:
         _close_connections(job, () if job.check_mode else leaving)
     removed = {entry.address for it in plans for entry in it.entries} | {node.address for node in leaving}
-    return (
-        f"{joined(sorted(removed))} {'would be' if job.check_mode else 'is'} removed from the master and the Sentinels."
-    )
+    subject = f"{joined(sorted(removed))} would be" if job.check_mode else with_verb(sorted(removed), "is", "are")
+    return f"{subject} removed from the master and the Sentinels."
 
 
 def _plan(job: Job, snapshot: Snapshot, selection: Selection, min_replicas: int) -> ResetPlan | None:

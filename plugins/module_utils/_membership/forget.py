@@ -76,7 +76,7 @@ def forget(job: Job, master_name: str, selection: Selection) -> str:
         job.note(warning(recent))
     plans = plan(snapshots)
     if not plans:
-        return f"Nothing was forgotten: {recent}." if recent else "No Sentinel lists anything to forget."
+        return f"Nothing was forgotten: {recent}." if recent else "No reachable Sentinel lists anything to forget."
     selection = without_second_addresses(snapshots, selection)
     prepare(job, plans)
     reset_until_forgotten(job, plans, lambda: plan(survey(job, master_name, selection.hosts)))
@@ -94,7 +94,7 @@ def _recently_down(snapshots: Iterable[Snapshot], selection: Selection) -> str:
         return ""
     servers = joined(f"{address} (for {age // 1000} s)" for address, age in sorted(silent_ms.items()))
     return (
-        f"these servers have been down for less than dead_for={selection.dead_for_s:g}: {servers}. Sentinel restarts"
+        f"Sentinel counts these servers as down for less than dead_for={selection.dead_for_s:g}: {servers}. It restarts"
         " this count after a failover or its own restart. To forget them now, set"
         f" servers={','.join(map(str, sorted(silent_ms)))}"
     )
@@ -143,4 +143,4 @@ def reset_until_forgotten(job: Job, plans: Sequence[ResetPlan], plan_again: Call
                 job.record_forgotten(plan.snapshot.master_name, ((entry.kind, entry.address) for entry in plan.entries))
             return
     entries = joined(sorted({entry.address for plan in plans for entry in plan.entries}))
-    raise failure("membership_unfinished", f"the Sentinels list {entries} again after each reset")
+    raise failure("membership_unfinished", f"a Sentinel lists {entries} after {MAX_PASSES} rounds of SENTINEL RESET")

@@ -81,7 +81,7 @@ def inspect_host(job: Job, request: ReplaceRequest) -> dict[str, Any]:
     is_avoided = any(_is_one_host(job, host, new) for host in found["avoid"])
     found["prefer"] = [new] if (found["has_master"] or found["unfinished"]) and not is_avoided else []
     left = [*(row["old"] for row in found["nodes"]), *found["sentinels"]]
-    said = f"The Sentinels list {joined(left)} on {old}." if left else f"No Sentinel lists a server on {old}."
+    said = f"The Sentinels list {joined(left)} on {old}." if left else f"No reachable Sentinel lists a server on {old}."
     return {**found, "notes": job.notes, "msg": said}
 
 
@@ -100,15 +100,19 @@ def _validate_options(job: Job, snapshots: Sequence[Snapshot], request: ReplaceR
         )
         raise failure("option_invalid", f"old_host and new_host are the same host, {old}", remedy=remedy)
     if unknown := sorted(request.ports.keys() - {it.master_name for it in snapshots}):
-        raise failure("master_unknown", f"ports names {joined(unknown)}, which no Sentinel monitors")
+        raise failure(
+            "master_unknown", f"the option ports names {joined(unknown)}, which no reachable Sentinel monitors"
+        )
     # After a replacement nothing is on the old host. If nothing is on the new one either, a name is wrong.
     if not any(it.on_host(server, (old, new)) for it in snapshots for server in it.servers):
         raise failure("hosts_unknown", f"the Sentinels list no server on {old} or {new}")
     leaving = {job.pool.endpoint(view.address) for it in snapshots for view in sentinels_on(it, old)}
     if all(job.pool.endpoint(given) in leaving for given in job.pool.options.sentinels):
-        remedy = "Add a Sentinel on another host to sentinels."
+        remedy = "Add a Sentinel on another host to that option."
         raise failure(
-            "option_invalid", f"sentinels names only Sentinels on {old}, which is being replaced", remedy=remedy
+            "option_invalid",
+            f"the option sentinels names only Sentinels on {old}, which is being replaced",
+            remedy=remedy,
         )
 
 

@@ -36,7 +36,7 @@ def leaving_nodes(snapshot: Snapshot, selection: Selection) -> list[NodeView]:
             raise failure("server_in_use", f"{node.address} is the master of {name}", remedy="Move the master first.")
         if node.replication is not None and node.replication.attached:
             followers = joined(it.address for it in node.replication.attached)
-            remedy = "Attach them to the master first, with the module replica."
+            remedy = "Attach those replicas to the master first, with the module replica."
             raise failure("server_in_use", f"{node.address} has replicas of its own: {followers}", remedy=remedy)
         # A node that rejects our login is still running, and would reconnect to the master.
         state = node_state(snapshot, node.address)

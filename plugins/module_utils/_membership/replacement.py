@@ -90,9 +90,8 @@ def require_majority_despite_silent(snapshot: Snapshot, host: str) -> None:
         raise failure(
             "server_away",
             f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {len(staying)} of"
-            " the"
-            f" {majority} Sentinels that a majority needs, because {joined(silent) or 'a Sentinel'} is down and still"
-            " counts",
+            f" the {majority} Sentinels that a majority needs. The total still includes"
+            f" {joined(silent) or 'another Sentinel'}, which could not be queried or did not know this master",
         )
 
 

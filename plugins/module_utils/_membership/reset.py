@@ -112,7 +112,7 @@ def _wait_until_all_are_complete(job: Job, plans: Mapping[str, ResetPlan]) -> No
     for _waited_s in polling_loop(job.clock, POLL_S, MAX_FIRST_WAIT_S, deadline_s=job.deadline_s):
         if not (incomplete := _why_rediscovery_incomplete(_poll(job, plans), plans)):
             return
-    raise failure("reset_timeout", f"no more Sentinels are reset, because {incomplete}")
+    raise failure("reset_timeout", f"stopped before the next SENTINEL RESET, because {incomplete}")
 
 
 def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Mapping[str, ResetPlan]) -> None:
@@ -159,6 +159,8 @@ def _replication_of_master(job: Job, plan: ResetPlan) -> Replication:
     try:
         return parse_replication(parse_info(client.query("INFO", "replication")))
     except ServerError as error:
-        raise _reset_stopped_error(job, plan.snapshot.master_name, f"the master does not answer ({error})") from error
+        raise _reset_stopped_error(
+            job, plan.snapshot.master_name, f"the master could not be queried ({error})"
+        ) from error
     finally:
         client.close()

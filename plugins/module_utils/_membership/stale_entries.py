@@ -24,7 +24,7 @@ from .._model.finding import refuse
 from .._model.identity import duplicate_addresses, is_name
 from .._model.replies import PeerEntry, ReplicaEntry
 from .._model.snapshot import SentinelView, Snapshot
-from .._model.wording import joined
+from .._model.wording import joined, with_verb
 from .._state.access import access_check
 from .stable_master import require_stable_master, shown_replicas
 
@@ -100,7 +100,7 @@ class ResetPlan:
             return "the next INFO"
         usable = {self.snapshot.identity(row.address) for row in view.replicas if row.run_id and not row.down}
         if missing := [it for it in self.living_replicas if self.snapshot.identity(it) not in usable]:
-            return f"the replica {joined(missing)}"
+            return f"the {'replica' if len(missing) == 1 else 'replicas'} {joined(missing)}"
         peers, wanted = sum(not row.down for row in view.peers), len(self.sentinels) - 1
         return f"{wanted - peers} of the other Sentinels" if peers < wanted else ""
 
@@ -264,7 +264,7 @@ def _refuse_servers_in_use(snapshot: Snapshot, selection: Selection) -> None:
     for address, what, remedy in in_use:
         if selection.names(snapshot, address) and snapshot.identity(address) not in spared:
             raise failure(
-                "server_in_use", f"{address} {what}, so the Sentinels would rediscover it at once", remedy=remedy
+                "server_in_use", f"{address} {what}, so the Sentinels would list it again after a reset", remedy=remedy
             )
 
 
@@ -295,8 +295,8 @@ def _refuse_to_forget_more(plan: ResetPlan) -> None:
     if away:
         raise failure(
             "server_away",
-            f"{joined(sorted(away))} of {snapshot.master_name} is down or detached, and a reset would make Sentinel"
-            " forget it too",
+            f"{with_verb(sorted(away), 'is', 'are')} down or disconnected from {snapshot.master_name}, and would be"
+            " forgotten too by SENTINEL RESET",
         )
     for row in peers:
         view = _view_of(snapshot, row)

@@ -227,8 +227,8 @@ def _aof_note(snapshot: Snapshot, target: Address, passed_over: Address) -> str:
 def _aof_warning(replica: Address) -> str:
     return warning(
         f"{replica} is still writing its append-only file. If this is the first such file since a full resync, a crash"
-        " before the file is complete would restart the new master with old data, and its replicas would resync from"
-        " it.",
+        " after its promotion and before the file is complete could restart it with old data, and its replicas would"
+        " resync from it.",
         "To avoid this risk, switch over when its INFO shows aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0.",
     )
 
@@ -272,7 +272,8 @@ def _more_harmful(
             f"if the promotion is left to Sentinel, it may choose {it.address}, which {DIFFERS}"
             f" {described(compared[it.address].at_least(Weight.HARMFUL))}. The run cannot prevent that, because "
             + ("no Sentinel lists that replica." if it.hidden else f"it cannot send CONFIG SET to {joined(fixed)}."),
-            f"Remove the difference, or give {it.address} a replica-priority above {target.priority}.",
+            f"Remove the difference, or give {it.address} a replica-priority above {target.priority}: Sentinel prefers"
+            " lower numbers.",
         )
         for it in worse
         if it.address not in kept_out
@@ -340,7 +341,7 @@ def _avoid_remedy(snapshot: Snapshot, request: Request, replicas: list[Eligibili
         return "Drain fewer hosts at a time, or add a replica elsewhere."
     example = next((str(it.address) for it in replicas if not it.reasons and not it.hidden), "HOST:PORT")
     return (
-        f"All nodes are on that host. To switch over within it, run failover with target={example} instead of avoid."
+        f"All nodes are on one host. To switch over within it, run failover with target={example} instead of avoid."
         " To drain the host, first add a replica elsewhere."
     )
 

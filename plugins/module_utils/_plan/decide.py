@@ -205,7 +205,7 @@ def _explain_repairs(snapshot: Snapshot, repairs: list[Repair]) -> str:
     if any(repair.settings for repair in repairs):
         return (
             "nodes have the temporary settings of a switchover, so an interrupted run may have moved the master"
-            " already. This run only restores the settings"
+            " already. This run only cleans up"
         )
     nodes = (snapshot.node(repair.address) for repair in repairs)
     chains = "; ".join(
@@ -254,7 +254,7 @@ def _warnings_about_master(
     if found is not None and not is_lifted:
         return [warning(f"{found.headline}.", found.remedy), *doubts]
     if node is not None and not node.reachable:
-        return [f"the Sentinels report {named}, but it could not be queried: {node.error}"]
+        return [f"the Sentinels report {named} as the master, but it could not be queried: {node.error}"]
     return doubts
 
 

@@ -246,7 +246,8 @@ def steps(plan: Plan) -> list[str]:
     if plan.action in (Action.NOTHING, Action.REPAIR) or plan.new_master is None:
         return repairs
     raised = [
-        f"raise replica-priority on {it.address} from {it.priority} to {it.raised}" for it in plan.priority_overrides
+        f"raise replica-priority on {it.address} from {it.priority} to {it.raised}, so that Sentinel ranks it last"
+        for it in plan.priority_overrides
     ]
     lowered = ["restore the priorities"] if plan.priority_overrides else []
     before = (
@@ -262,7 +263,7 @@ def _steps_of_the_fence(plan: Plan, raised: list[str]) -> list[str]:
         fence = f"refuse writes on {plan.old_master} by min-replicas-to-write"
     waited = ", ".join(str(address) for address in (plan.new_master, *plan.other_candidates))
     return [
-        f"wait for {waited} to catch up before writes are paused",
+        f"wait for {waited} to catch up before writes are stopped",
         *raised,
         fence,
         f"wait for {waited} to apply everything that {plan.old_master} acknowledged",

@@ -92,5 +92,5 @@ def _other_version(snapshot: Snapshot, target: Address) -> list[str]:
         return []
     return [
         f"prefer: {target} runs {node.product} {node.dotted_version},"
-        f" the master {master.product} {master.dotted_version}"
+        f" but the master runs {master.product} {master.dotted_version}"
     ]

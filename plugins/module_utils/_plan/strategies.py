@@ -344,7 +344,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
     snapshot, target, promoter = move.snapshot, move.target, move.promoter
     node = _known(snapshot.node(move.old_master))
     not_waited = (
-        f"the run does not wait for {it.address} to catch up, although Sentinel could still choose it: {it.why_not}"
+        f"the run does not wait for the replica {it.address} to catch up: {it.why_not}"
         for it in move.electable
         if not it.in_sync
     )
@@ -416,7 +416,7 @@ def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], bl
         promotion_reason="Sentinel promotes in this strategy",
         down_after_ms=move.snapshot.down_after_ms,
         master_reachable=node is not None and node.reachable,
-        notes=tuple(f"the module cannot stop writes itself: {check.detail}" for check in blockers),
+        notes=tuple(f"strategy fenced is not possible: {check.detail}" for check in blockers),
     )
 
 
@@ -456,7 +456,7 @@ def _plain(move: Move, blockers: list[Check]) -> Plan:
     loss = (
         "the Sentinels see the master down: any write that it had not replicated is lost"
         if is_down(move.snapshot)
-        else "writes that the old master acknowledges between the promotion and its own demotion are lost"
+        else "any write that the old master has not replicated by the promotion, or acknowledges after it, is lost"
     )
     plan = _by_sentinel(move, Strategy.PLAIN, list(move.leaders), blockers)
     return replace(plan, write_pause_ms=PLAIN_WRITE_PAUSE_MS, notes=(*plan.notes, loss))
@@ -489,7 +489,7 @@ def _require_acceptance(move: Move) -> None:
                 refusal(
                     "loss_not_accepted",
                     f"the master {address} is up: with strategy plain,"
-                    " what it acknowledges until Sentinel demotes it would be lost",
+                    " any write that it acknowledges after a replica's promotion would be lost",
                     "Use strategy=fenced, which loses nothing. Only if these writes do not matter,"
                     " set accept_loss to true.",
                 )
@@ -543,13 +543,13 @@ def _master_answers(snapshot: Snapshot) -> bool:
 def _lossless_remedy(snapshot: Snapshot) -> str:
     if _master_answers(snapshot):
         return (
-            "Fix the reported problems: the master is up,"
-            " and with SENTINEL FAILOVER alone acknowledged writes would be lost."
+            "Fix the reported problems. Do not send SENTINEL FAILOVER instead: the master accepts connections,"
+            " so acknowledged writes could be lost."
         )
     return (
         "If the master is up, make it reachable from here. If it is down, wait, and check with topology_info:"
-        f" Sentinel notices that {snapshot.down_after_ms // 1000} s after the last answer, and then normally fails"
-        " over by itself within seconds."
+        f" Sentinel marks a master as down after {snapshot.down_after_ms / 1000:g} s without an answer, and then"
+        " normally fails over by itself within seconds."
     )
 
 

@@ -115,7 +115,7 @@ def plan_to_join(snapshot: Snapshot, request: Request) -> Plan | None:
     if not _running_failover_matches_request(snapshot, request, entry.address, view.current) and not begun_by_a_run(
         snapshot
     ):
-        now = f"Sentinel {view.address} leads a failover that began at {entry.address}"
+        now = f"Sentinel {view.address} leads a failover away from {entry.address}"
         raise refuse([expected_mismatch(now, request.expected_master)])
     return Plan(
         Action.JOIN,
@@ -288,7 +288,7 @@ def plan_to_finish_announcing(snapshot: Snapshot, request: Request) -> Plan | No
         _require_unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted)
         note = (
             f"a Sentinel reports {announced.promoted} as the master, but that node is still a replica, probably after"
-            " an interrupted run; a repeated switchover resumes from there"
+            " an interrupted run; the plan is to finish that switchover"
         )
     elif _unfinished_move_matches_request(snapshot, request, announced.old_master, announced.promoted):
         note = (
@@ -382,8 +382,8 @@ def plan_to_finish_move(
     leaders = eligible_leaders(snapshot, shown)
     promoter = find_promoter(snapshot, request, shown, leaders, unsubscribed)
     notes = [
-        f"the Sentinels report {old_master} as the master, but it is a replica of {shown}, perhaps after {cause}; a"
-        " repeated switchover resumes from there"
+        f"the Sentinels report {old_master} as the master, but it is a replica of {shown}, perhaps after {cause};"
+        f" the plan is to finish the switchover to {shown}"
     ]
     if candidate.is_master and request.promotion != PromotedBy.SENTINEL:
         # That master takes writes. A failover for the sake of a script could promote a third node, and lose them.

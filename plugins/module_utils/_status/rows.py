@@ -120,7 +120,7 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
     result = {"changed": False, "status": str(status), "masters": masters, "msg": f"{headline}."}
     if status not in FAILS[fail_on] or _has_only_advice(examined):
         return result
-    remedy = "Check the addresses in sentinels. If they are right, add your masters with SENTINEL MONITOR."
+    remedy = "Check the addresses in the option sentinels. If they are right, add your masters with SENTINEL MONITOR."
     if unwell:
         remedy = masters[unwell[0]]["state"]["remedy"] or worst.remedy
     return {**result, "failed": True, "error": "not_well", "remedy": remedy}

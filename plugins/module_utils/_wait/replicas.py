@@ -44,6 +44,9 @@ AGREED = "agreed"
 NAMES_ANOTHER = "names_another"
 FAILOVER_IN_PROGRESS = "failover_in_progress"
 
+ACCESS_REMEDY = "Check that this Sentinel runs, is reachable, and accepts the login."
+MONITOR_REMEDY = "Add the master to that Sentinel (SENTINEL MONITOR)."
+
 ERRORS: dict[str, str] = {Verdict.STALLED: "replicas_stalled", Verdict.TIMED_OUT: "replicas_timeout"}
 
 
@@ -156,7 +159,7 @@ def unsettled_master(snapshot: Snapshot, excused: Collection[Address] = ()) -> l
     elif state.situation == Situation.UNKNOWN:
         remedy = "Name a Sentinel that answers and watches this master: check sentinels and master_name."
     elif state.situation == Situation.FAILING_OVER or named is None:
-        remedy = "Wait: Sentinels agree by themselves when they can reach each other and the master."
+        remedy = "Wait: Sentinels normally agree by themselves when they can reach each other and the master."
     else:
         remedy = node_remedy(snapshot, node_state(snapshot, named))
     return [Check(MASTER_SETTLED, CRITICAL, state.headline, remedy)]
@@ -166,15 +169,15 @@ def _sentinel_row(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
     state, detail, remedy = AGREED, f"reports {view.current}", ""
     if not view.reachable:
         state, detail = UNREACHABLE, view.error
-        remedy = STALLED_SENTINEL if view.error_kind == ErrorKind.NO_REPLY else "Start it, or make it reachable."
+        remedy = STALLED_SENTINEL if view.error_kind == ErrorKind.NO_REPLY else ACCESS_REMEDY
     elif view.master is None or view.current is None:
-        state, detail, remedy = NAMES_ANOTHER, "does not know this master", "Configure it there (SENTINEL MONITOR)."
+        state, detail, remedy = NAMES_ANOTHER, "does not know this master", MONITOR_REMEDY
     elif view.master.failover_in_progress:
         state, detail = FAILOVER_IN_PROGRESS, f"its failover has not finished ({view.master.failover_state})"
-        remedy = "It ends by itself when every replica is reconfigured, or with failover-timeout."
+        remedy = "Wait: a failover ends when every replica is reconfigured, or when failover-timeout expires."
     elif snapshot.master_address is None or not snapshot.same(view.current, snapshot.master_address):
         state = NAMES_ANOTHER
-        remedy = "Sentinels agree by themselves within seconds when they can reach each other and the master."
+        remedy = "Sentinels normally agree within seconds when they can reach each other and the master."
     return {**view.address.as_result(), "state": state, "detail": detail, "remedy": remedy or None}
 
 

@@ -25,15 +25,15 @@ from .._state.node_remedies import node_remedy
 from .._state.node_state import CALLED_DOWN, node_state
 from .._state.node_state import SILENT as SILENT_NODE
 from .deadline import Deadline, Verdict, wait_failure_result
-from .replicas import unsettled_master
+from .replicas import ACCESS_REMEDY, MONITOR_REMEDY, unsettled_master
 
 ERRORS: dict[str, str] = {Verdict.STALLED: "servers_stalled", Verdict.TIMED_OUT: "servers_timeout"}
 
 MAX_SHOWN = 3
 """The maximum number of unmet conditions shown in one progress line."""
 
-SILENT = "Start it, or make it reachable. If maintenance tasks have run on its host, check those first."
-WAIT_REMEDY = "Wait. If that does not help, read its log and the master's."
+SILENT = f"{ACCESS_REMEDY} If maintenance tasks have run on its host, check those first."
+WAIT_REMEDY = "Wait. If that does not help, read the logs of that server and of the master."
 AGREEMENT_REMEDY = "The Sentinels normally agree within 30 s. If they do not, check with topology_info."
 
 
@@ -82,7 +82,7 @@ def everything(snapshot: Snapshot) -> Expected:
 
 def no_sentinel(error: LinkError) -> Missing:
     """Return the unmet condition to report when no Sentinel is reachable. ``error`` comes from one of them."""
-    detail = f"is a Sentinel that does not answer ({error.message})"
+    detail = f"is a Sentinel that cannot be queried ({error.message})"
     return Missing("", error.address, detail, _silent_sentinel_remedy(error.kind), True)
 
 
@@ -118,7 +118,7 @@ def _node_problems(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> 
     """Return the reason why a node is not ready, or an empty list if it is the master or a replica in sync."""
     name = snapshot.master_name
     if snapshot.node(address) is None:
-        return [Missing(name, str(address), "is listed by no Sentinel", WAIT_REMEDY)]
+        return [Missing(name, str(address), "is listed by no reachable Sentinel", WAIT_REMEDY)]
     state = node_state(snapshot, address, max_lag_bytes)
     if state.in_sync or state.condition in (Condition.MASTER, Condition.CANNOT_SAVE):
         return []
@@ -131,11 +131,11 @@ def _sentinel_problem(snapshot: Snapshot, expected: Expected, address: Address) 
     announcing = [view for view in snapshot.sentinels if snapshot.same(_announced(snapshot)[view.address], address)]
     view = next(iter(asked or announcing), None)
     if view is None:
-        return "is a Sentinel that no other lists", WAIT_REMEDY
+        return "is a Sentinel that no reachable Sentinel lists", WAIT_REMEDY
     if not view.reachable:
-        return f"is a Sentinel that does not answer ({view.error})", _silent_sentinel_remedy(view.error_kind)
+        return f"is a Sentinel that cannot be queried ({view.error})", _silent_sentinel_remedy(view.error_kind)
     if view.master is None:
-        return "is a Sentinel that does not know this master", "Configure it there (SENTINEL MONITOR)."
+        return "is a Sentinel that does not know this master", MONITOR_REMEDY
     if view.master.failover_in_progress:
         return "is a Sentinel that leads a failover", AGREEMENT_REMEDY
     if refusing := [node.address for node in snapshot.nodes if view.address in locked_out(snapshot, node.address)]:

@@ -100,7 +100,7 @@ def test_cordon_survives_restart_or_warns_when_config_is_unwritable(deployment: 
     with unwritable_files(deployment):
         result = cordon(deployment, unsaved)
     assert (result["changed"], result["error"]) == (True, None), result
-    assert any(note.startswith(f"after a restart, {unsaved.address} takes the priority") for note in result["notes"])
+    assert any(note.startswith(f"the replica-priority of {unsaved.address} is not saved") for note in result["notes"])
     for node in (saved, unsaved):
         node.restart()
     assert (priority(saved), priority(unsaved)) == (CORDON + 100, 100)

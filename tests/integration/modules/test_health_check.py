@@ -602,13 +602,14 @@ def test_client_pause_on_master_is_detected_with_pfcount_or_client_list_permissi
     try:
         master.command("CLIENT", "PAUSE", "60000", "WRITE")
         result = look_at(sick, redis_username="modest")
-        assert f"writes are paused on {master.address}: PFCOUNT is not answered" in told(result, "no_pause")
+        assert f"writes are paused on {master.address}: it answers PING, but PFCOUNT" in told(result, "no_pause")
         for node in sick.nodes():
             node.command("ACL", "SETUSER", "modest", "+client|list", "-pfcount")
         sick.wait_for(lambda: _publish_waits(master), 5, "Sentinel's hello to be held")
         result = look_at(sick, redis_username="modest")
         assert wrong(result)["no_pause"] == "warning"
-        assert f"writes are paused on {master.address}: PUBLISH of sentinel-" in told(result, "no_pause")
+        evidence = "CLIENT LIST shows a blocked PUBLISH from sentinel-"
+        assert f"writes are paused on {master.address}: {evidence}" in told(result, "no_pause")
         for node in sick.nodes():
             node.command("ACL", "SETUSER", "modest", "-client|list")
         result = look_at(sick, redis_username="modest")

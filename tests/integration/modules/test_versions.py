@@ -177,4 +177,4 @@ def test_attaching_redis_8_replica_is_refused_on_valkey_9_0_and_warns_on_later_v
             assert run_module("replica", address=spares.node(server=server).address, **options)["error"] is None
         else:
             assert result["error"] is None, result
-            assert "skips commands that it does not know" in result["notes"][0]
+            assert "skips any command that it does not know" in result["notes"][0]

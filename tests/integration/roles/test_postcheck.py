@@ -86,7 +86,10 @@ def test_marker_write_fails_while_master_is_down_and_succeeds_after_restart() ->
         master.stop()
         result = run_module("replication_marker", **asked)
         assert (result["error"], result["changed"]) == ("marker_not_written", False)
-        assert result["remedy"] == "The master does not answer: check that it runs, and the network."
+        assert (
+            result["remedy"]
+            == "The master did not confirm the write: check that it runs, is reachable, and accepts the login."
+        )
         master.start()
         assert run_module("replication_marker", **asked, timeout=30, ttl=60)["arrived"]
 

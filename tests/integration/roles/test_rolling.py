@@ -184,7 +184,9 @@ def test_rolling_maintenance_stops_at_host_whose_servers_stay_down_and_resumes_t
         stopped = roll(workspace, fleet, restarter.url, tmp_path / "state.json", **only)
         assert stopped.message.startswith("Stopped at redis-5, while waiting for its servers: ")
         silent = (
-            f"{process.address} {is_one}does not answer" for process in there for is_one in ("", "is a Sentinel that ")
+            f"{process.address} {words}"
+            for process in there
+            for words in ("does not answer", "is a Sentinel that cannot be queried")
         )
         assert any(words in stopped.message for words in silent)
         assert "Done: none. Left: redis-5. Fix the error and rerun to resume at this host." in stopped.message

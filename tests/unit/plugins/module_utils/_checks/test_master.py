@@ -63,7 +63,7 @@ CASES = [
         "master_role",
         before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(OM))),
         "warning",
-        ("node 10.0.0.1:6379: Connection refused (not needed for the move)",),
+        ("node 10.0.0.1:6379: Connection refused (this does not prevent a switchover)",),
     ),
     Case(
         "two masters",

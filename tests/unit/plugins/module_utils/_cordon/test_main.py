@@ -79,7 +79,7 @@ def test_cordon_leaves_replica_priority_0_unchanged() -> None:
     world = World(priorities={R: 0})
     result = set_state(world, R)
     assert (result["changed"], result["error"], priorities(world, R)) == (False, None, (0, 0))
-    assert result["notes"] == [f"{R} keeps its replica-priority 0: it is never promoted"]
+    assert result["notes"] == [f"{R} keeps its replica-priority 0: Sentinel never promotes it"]
     assert not set_state(world, R, cordoned=False)["changed"]
 
 
@@ -87,7 +87,7 @@ def test_cordon_fails_without_change_if_replica_priority_would_overflow() -> Non
     world = World(priorities={R: 147_483_648})
     result = set_state(world, R)
     assert (result["changed"], result["error"]) == (False, "cordon_incomplete")
-    assert "must be at most 147483647" in result["msg"]
+    assert "needs at most 147483647" in result["msg"]
 
 
 def test_cordon_replaces_priority_override_left_by_interrupted_switchover() -> None:
@@ -124,7 +124,8 @@ def test_a_node_that_fails_does_not_stop_the_others(kind: str, word: str, cordon
     result = set_state(world, R, S)
     failed, other = result["nodes"]
     assert (result["error"], failed["cordoned"], failed["changed"]) == ("cordon_incomplete", cordoned, changed)
-    assert f"Not done: {R}: {failed['problem']}" in result["msg"]
+    assert f"1 cordoned, 1 {'not confirmed' if changed else 'unchanged'}." in result["msg"]
+    assert f"Problems: {R}: {failed['problem']}" in result["msg"]
     assert (other["problem"], priorities(world, S)) == (None, (CORDONED, CORDONED))
 
 
@@ -141,7 +142,7 @@ def test_cordon_succeeds_despite_dead_master_and_dead_sentinel() -> None:
     world.nodes[OM].alive = world.sentinels[L2].alive = False
     result = set_state(world, R)
     assert (result["error"], priorities(world, R)) == (None, (CORDONED, CORDONED))
-    assert result["notes"] == [f"did not wait for Sentinel {L2}, which is unreachable"]
+    assert result["notes"] == [f"did not wait for the Sentinels that could not be queried: {L2}"]
 
 
 def test_result_notes_priority_not_saved_to_config_file() -> None:
@@ -152,7 +153,7 @@ def test_result_notes_priority_not_saved_to_config_file() -> None:
     result = set_state(world, R)
     assert (result["error"], priorities(world, R)) == (None, (CORDONED, 100))
     assert result["notes"][0].startswith(
-        f"after a restart, {R} takes the priority in its configuration file: CONFIG REWRITE failed"
+        f"the replica-priority of {R} is not saved, so a restart can undo the change: CONFIG REWRITE failed"
     )
 
 
@@ -190,7 +191,7 @@ def test_rerun_after_unsaved_uncordon_reports_change_only_if_cordon_is_in_config
 def test_cordon_fails_if_sentinels_do_not_see_new_priority_in_time() -> None:
     result = set_state(World(), R, timeout_s=0.01)
     assert (result["error"], result["changed"]) == ("cordon_incomplete", True)
-    assert "have not read its priority within 0.01 s" in result["msg"]
+    assert "do not report this node's new replica-priority after 0.01 s" in result["msg"]
 
 
 def test_cordon_changes_nothing_while_another_run_holds_lock() -> None:
@@ -204,7 +205,7 @@ def test_cordon_changes_nothing_while_another_run_holds_lock() -> None:
 def test_cordon_changes_nothing_if_master_dies_during_locking() -> None:
     world = World()
     world.faults.append(Fault("die_before", "CLIENT ID", OM, alone=True))
-    assert f"its master {OM} cannot be locked" in set_state(world, R)["msg"]
+    assert f"its master {OM} could not be locked" in set_state(world, R)["msg"]
     assert priorities(world, R) == (100, 100)
 
 
@@ -219,7 +220,7 @@ def test_cordon_changes_nothing_while_interrupted_switchover_leaves_no_master() 
     world = World()
     world.faults.append(Fault("kill_before", "SENTINEL FAILOVER mymaster"))
     killed(world, target=R)
-    assert "or was interrupted" in set_state(world, R)["msg"]
+    assert "or may have been interrupted" in set_state(world, R)["msg"]
     assert priorities(world, R) == (100, 100)
 
 
@@ -267,7 +268,9 @@ def test_a_cordoned_target_is_refused() -> None:
 def test_cordoning_every_replica_is_noted_and_blocks_switchover() -> None:
     world = World()
     assert set_state(world, R)["notes"] == []
-    assert set_state(world, S)["notes"][0].startswith(f"{NAME} has only cordoned replicas left to promote ({R}, {S})")
+    assert set_state(world, S)["notes"][0].startswith(
+        f"every reachable replica of {NAME} that could be promoted is cordoned ({R}, {S})"
+    )
     result = run(world)
     assert (result["outcome"], result["error"]) == ("refused", "no_suitable_replica")
     assert f"{R} cannot be promoted: it is cordoned" in result["msg"]

@@ -227,6 +227,13 @@ def test_leftover_priority_repair_is_planned_when_only_replica_is_on_drained_hos
     assert (row.action, row.moves, row.is_to_do) == ("nothing", False, True)
 
 
+def test_dry_run_does_not_count_repair_as_switchover() -> None:
+    left = {"config": {"replica-priority": str(100 + OVERRIDE_PRIORITY)}}
+    plan = planned([deployment("m-0", H2, H1, H3, on_3=left), deployment("m-1", H1, H4)], H1)
+    result = drain_result(plan, DrainRequest((H1,), Request("")), {}, check_mode=True)
+    assert result["msg"] == f"Masters on {H1}: 1 to be moved, 1 to be repaired without a switchover."
+
+
 def test_interrupted_switchover_counts_toward_load_of_its_target_host() -> None:
     for begun, free in ((H2, H3), (H3, H2)):
         whole = deployment("m-0", H1, H2, H3)

@@ -204,7 +204,7 @@ def test_probe_results_are_unknown_for_node_that_becomes_unreachable(pool: Probe
 def test_write_pause_is_detected_when_pfcount_times_out_twice_but_ping_works(pool: ProbedFleet) -> None:
     pool.nodes[OM].held = HELD
     found = evidence(pool)
-    assert "PFCOUNT is not answered within 0.5 s, twice" in found.held[OM]
+    assert "PFCOUNT, which a write pause blocks, twice got no reply in 0.5 s" in found.held[OM]
     assert [command[0] for command in pool.sent(OM)].count("PFCOUNT") == 2
     assert (found.held[R], found.held[S]) == ("", "")
 
@@ -253,8 +253,11 @@ def test_responding_server_before_6_2_counts_as_unpaused_without_probe(pool: Pro
 @pytest.mark.parametrize(
     ("row", "held"),
     [
-        ("id=4 name=sentinel-a0a0a0a0-cmd flags=b cmd=publish", "PUBLISH of sentinel-a0a0a0a0-cmd waits"),
-        ("id=5 name= flags=bM cmd=set", "SET of its link to the master waits"),
+        (
+            "id=4 name=sentinel-a0a0a0a0-cmd flags=b cmd=publish",
+            "CLIENT LIST shows a blocked PUBLISH from sentinel-a0a0a0a0-cmd",
+        ),
+        ("id=5 name= flags=bM cmd=set", "CLIENT LIST shows a blocked SET from its master"),
         ("id=6 name=worker flags=b cmd=blpop", ""),
         ("id=7 name=sentinel-a0a0a0a0-cmd flags=N cmd=publish", ""),
     ],

@@ -100,8 +100,14 @@ def test_a_server_with_fewer_databases_is_refused_only_if_the_master_uses_a_high
         plan(model)
     model.nodes[MASTER].database = 15
     assert present(model)["notes"] == [
-        f"warning: {NEW} has 16 databases and the master 32: it cannot replicate the higher ones"
+        f"warning: {NEW} has 16 databases and the master has 32: the replica cannot store keys of database 16 or higher"
     ]
+
+
+@pytest.mark.parametrize("is_announced", [True, False])
+def test_attach_says_sentinels_list_replica_only_if_announced(is_announced):
+    result = present(with_a_new_server(is_announced=is_announced))
+    assert result["msg"].endswith("listed by every reachable Sentinel." if is_announced else "so Sentinel hides it.")
 
 
 def test_attach_warns_if_new_replica_lacks_module_of_master():
@@ -231,7 +237,7 @@ def test_a_sentinel_that_is_alone_on_its_host_leaves_only_if_a_majority_stays(fu
     if is_one_dead:
         del model.tables[Address(B, 26379)]
     if is_refused:
-        with pytest.raises(FailoverError, match=f"2 of the 3 Sentinels .* because {B}:26379 is down") as refusal:
+        with pytest.raises(FailoverError, match=f"2 of the 3 Sentinels .* still includes {B}:26379") as refusal:
             plan(model, alone[0].host)
         assert refusal.value.code == "server_away"
     else:

@@ -974,7 +974,7 @@ def test_rerun_promotes_target_of_killed_run_when_priorities_are_equal() -> None
     result = run(world)
     assert (result["outcome"], result["plan"]["action"]) == ("switched", "finish")
     assert (result["new_master"], result["lossless"]) == (R.as_result(), True)
-    assert any("; a repeated switchover resumes from there" in note for note in result["notes"])
+    assert any("; the plan is to finish " in note for note in result["notes"])
 
 
 @pytest.mark.parametrize("seed", range(4))

@@ -454,7 +454,7 @@ def test_running_failover_is_joined_only_if_matching_expected_master_or_target(
     else:
         error = refusal(seen, expected_master=expected, **request_of)
         assert error.code == "expected_master_mismatch"
-        assert f"leads a failover that began at {OM}, not {expected} as expected" in error.message
+        assert f"leads a failover away from {OM}, not {expected} as expected" in error.message
 
 
 def test_avoid_needs_only_one_known_address() -> None:

@@ -40,7 +40,7 @@ def test_prefer_deprioritizes_other_replicas_when_sentinel_promotes() -> None:
 
 def test_a_preferred_host_wins_over_the_version_and_a_note_names_both_versions() -> None:
     planned = plan(replica_node(S, version=(7, 2, 4)), prefer=(S.host,))
-    assert (planned.new_master, said(planned)) == (S, [f"{S} runs redis 7.2.4, the master redis 7.0.15"])
+    assert (planned.new_master, said(planned)) == (S, [f"{S} runs redis 7.2.4, but the master runs redis 7.0.15"])
 
 
 def test_replica_priority_not_list_order_decides_among_preferred_hosts() -> None:

@@ -111,7 +111,7 @@ def test_sentinel_queried_on_loopback_is_awaited_until_all_peers_see_it(count: i
 
 CASES: dict[str, tuple[Snapshot, str]] = {
     "a node is down": (with_node(NodeView(S, error="refused")), f"{S} cannot be reached from here (refused)"),
-    "nobody lists it": (snapshot(nodes=[master_node(), replica_node(R)]), f"{S} is listed by no Sentinel"),
+    "nobody lists it": (snapshot(nodes=[master_node(), replica_node(R)]), f"{S} is listed by no reachable Sentinel"),
     "it loads": (with_node(replica_node(S, info={"loading": "1"})), f"{S} is loading its data"),
     "it came back as a master": (with_node(master_node(S)), f"{S} is a second master"),
     "the master is none": (with_node(replica_node(OM)), f"{OM} is reported as master but is a replica"),
@@ -124,11 +124,11 @@ CASES: dict[str, tuple[Snapshot, str]] = {
     "it is behind": (with_node(replica_node(S, link={"applied_offset": 100})), f"{S} is 900 bytes behind"),
     "a Sentinel is down": (
         snapshot([unasked(L0), sentinel_view(L1), sentinel_view(L2)]),
-        f"{L0} is a Sentinel that does not answer",
+        f"{L0} is a Sentinel that cannot be queried",
     ),
     "a Sentinel is listed by none": (
         snapshot([sentinel_view(L1), sentinel_view(L2)]),
-        f"{L0} is a Sentinel that no other lists",
+        f"{L0} is a Sentinel that no reachable Sentinel lists",
     ),
     "a Sentinel forgot the master": (with_sentinel(master=None, current=None), "does not know this master"),
     "a Sentinel leads a failover": (
@@ -290,7 +290,7 @@ def test_a_sentinel_that_has_not_started_is_waited_for(monkeypatch: pytest.Monke
     verdict, lines = ServersWait(60, 10).assess(0, seen)
     assert (verdict, lines) == (
         Verdict.WAIT,
-        [f"    0.0 s  waits: {L0} is a Sentinel that does not answer (Connection refused)"],
+        [f"    0.0 s  waits: {L0} is a Sentinel that cannot be queried (Connection refused)"],
     )
 
 
