@@ -193,7 +193,7 @@ checks:
   sample:
     - name: no_tilt
       status: ok
-      detail: no Sentinel is in TILT
+      detail: no reachable Sentinel is in TILT
       remedy: ""
       differences: []
       servers: []

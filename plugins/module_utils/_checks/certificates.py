@@ -30,7 +30,7 @@ def check_certificates(snapshot: Snapshot) -> list[Check]:
     served = {f"node {node.address}": node.certificate for node in own_nodes(snapshot) if node.certificate}
     served |= {f"Sentinel {view.address}": view.certificate for view in snapshot.sentinels if view.certificate}
     if not served:
-        return [ok("no server that answers uses TLS")]
+        return [ok("no TLS certificate was read from any server")]
     ending: dict[str, list[str]] = {}
     for server, expiry in served.items():
         if expiry.left_s < WARN_DAYS * 86_400:
@@ -41,7 +41,7 @@ def check_certificates(snapshot: Snapshot) -> list[Check]:
         for when, servers in ending.items()
     ] or [
         ok(
-            f"each server's own certificate is valid until {min(served.values()).at} at least; those of CAs are not "
-            "read"
+            f"each server certificate that was read is valid until {min(served.values()).at} at least; those of CAs"
+            " are not read"
         )
     ]

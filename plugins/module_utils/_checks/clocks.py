@@ -23,7 +23,8 @@ CLOCKS_APART_MS = 1_000
 """Clock skew of this size gets a warning. Most applications set TTLs in whole seconds."""
 CLOCKS = "clocks"
 _CLOCK_SKEW_REMEDY_TEXT = (
-    "Synchronize the clocks of the hosts (NTP) before the move. A Sentinel whose clock jumps does nothing for 30 s."
+    "Synchronize the clocks of the hosts (NTP) before the switchover. A clock jump can put a Sentinel into TILT mode,"
+    " in which it does nothing for 30 s."
 )
 
 
@@ -62,7 +63,7 @@ def early_expiry(pair: Pair) -> str:
         return ""
     return (
         f"the clock of {pair.replica.address} is {ahead_ms / 1000:.1f} s ahead of that of {pair.master.address}:"
-        " as the master it deletes keys with a TTL that much too early"
+        f" with {pair.replica.address} as the master, existing keys with a TTL expire that much too early"
     )
 
 
@@ -99,4 +100,4 @@ def check_clocks(context: CheckContext) -> list[Check]:
     if unknown or not found:
         reason = f"the time of {joined(unknown) or 'the replicas'} cannot be compared with the master's"
         return [not_known(reason)]
-    return [ok("every reachable replica's clock matches the master's")]
+    return [ok("no replica's clock was seen to differ from the master's by a second or more")]

@@ -50,16 +50,17 @@ def check_sentinel_config_writable(context: CheckContext) -> list[Check]:
     ]
     if silent:
         return [not_known(f"before Redis 7.0 a Sentinel answers OK even if it could not save ({joined(silent)})")]
-    return [ok("every Sentinel saved its configuration")]
+    return [ok("every reachable Sentinel saved its configuration")]
 
 
 def sentinel_cannot_save(sentinel: Address, error: str) -> Check:
-    """Return the critical finding for a Sentinel that has answered ``SENTINEL FLUSHCONFIG`` with an error."""
+    """Return the critical finding for a Sentinel that has not answered ``SENTINEL FLUSHCONFIG`` with OK."""
     return finding(
         CRITICAL,
-        f"Sentinel {sentinel} cannot save its configuration: {error}",
-        "Check that its disk is not full, and that it may write its configuration file and directory. Then send it "
-        "SENTINEL FLUSHCONFIG. Until it can save, it forgets at a restart which node is the master.",
+        f"Sentinel {sentinel} did not confirm that it can save its configuration: {error}",
+        "Check that its disk is not full, and that it may write its configuration file and directory. Then send it"
+        " SENTINEL FLUSHCONFIG. Until it can save, a restart gives it the master address in that file, which may be"
+        " outdated.",
     ).about(sentinel)
 
 
@@ -75,8 +76,8 @@ def check_included_users(context: CheckContext) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"{node.address} has {directive} lines in the included file {joined(files)}: every move or failover "
-            f"repeats them in {node.info.get('config_file')}, and then the node cannot start",
+            f"{node.address} has {directive} lines in the included file {joined(files)}: a CONFIG REWRITE, as in a"
+            f" switchover or failover, repeats them in {node.info.get('config_file')}, and then the node cannot start",
             f"On every node, delete the {directive} lines from the included files and send "
             f"{how_to_rewrite(*context.nodes)}, which writes them to the main file."
             + " Or keep them in an aclfile."
@@ -159,11 +160,11 @@ def check_node_config_writable(context: CheckContext) -> list[Check]:
         return []
     failed = {address: text for address, text in saves.items() if text}
     if not failed:
-        return [ok(f"{counted(len(saves), 'node')} saved their configuration")]
+        return [ok(f"CONFIG REWRITE succeeded on {counted(len(saves), 'node')}")]
     return [
         finding(
             CRITICAL,
-            f"{address} cannot save its configuration: {text}",
+            f"{address} did not confirm that it can save its configuration: {text}",
             with_loadmodule_step(
                 "Check that its disk is not full, and that it may write its configuration file and directory. "
                 "Until it can save, a restart gives it the role that is in that file.",

@@ -123,7 +123,8 @@ def _if_restarted(snapshot: Snapshot, address: Address) -> Diagnosis | None:
         f"The master {address} has restarted, and may lack writes: it has {counted(key_count(master), 'key')},"
         f" and its replica {fullest.address} has {key_count(fullest)}. The restart was {master.uptime_s} s ago",
         Remedy(
-            "This is urgent: the replicas are about to resync from it. To keep their data, run at once:",
+            "This is urgent: the replicas are about to resync from the restarted master. To keep their data, run at"
+            " once:",
             recover_command(snapshot),
         ),
         frozenset(_OF_NODES),
@@ -273,8 +274,8 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
         return ""
     if state.situation == Situation.NO_MASTER:
         return Remedy(
-            "Do not make it a master by hand: the other nodes would resync from it, even if their data are newer. To"
-            " promote the node with the newest data, run:",
+            "Do not make any node a master by hand: the other nodes would resync from it, even if their data are"
+            " newer. To promote the node with the newest data, run:",
             recover_command(snapshot),
         )
     return _if_sentinels_are_wrong(snapshot, state)
@@ -282,17 +283,17 @@ def _without_master(snapshot: Snapshot, state: DeploymentState, request: Request
 
 def _if_loading(snapshot: Snapshot) -> str:
     if not any((holds_data(node) or is_loading(node)) and not node.is_master for node in own_nodes(snapshot)):
-        return "Wait until it has loaded its data."
+        return "Wait until the master has loaded its data."
     master = snapshot.node(snapshot.master_address)
     if master is not None and master.config.get("appendonly") == "yes":
         return Remedy(
-            "Wait: it is loading its append-only file, and then the replicas resync from it. If that file may have"
-            " lost data, run at once:",
+            "Wait: the master is loading its append-only file, and then the replicas resync from it. If that file may"
+            " have lost data, run at once:",
             recover_command(snapshot),
         )
     return Remedy(
-        "This is urgent: once it has loaded its files, the replicas resync from it, even if their data are newer."
-        " Promote no replica by hand. Run at once:",
+        "This is urgent: once the master has loaded its files, the replicas resync from it, even if their data are"
+        " newer. Promote no replica by hand. Run at once:",
         recover_command(snapshot),
     )
 

@@ -25,7 +25,9 @@ from .spec import CheckSpec
 def check_no_failover(context: CheckContext) -> list[Check]:
     if context.phase == BEFORE:
         return _led_by_a_sentinel(
-            context, WARNING, "redis_ha.sentinel.failover joins it and waits for it. Or wait until it has finished."
+            context,
+            WARNING,
+            "redis_ha.sentinel.failover waits for this failover. Or check again once the failover has finished.",
         )
     hanging = [
         finding(
@@ -37,8 +39,8 @@ def check_no_failover(context: CheckContext) -> list[Check]:
         if node.replication is not None and node.replication.failover_state != "no-failover"
     ]
     remedy = (
-        "Wait until it has finished: it lasts until every replica was told to follow the new master, at most "
-        "failover-timeout."
+        "Wait until the failover has finished. Sentinel ends it once the replicas follow the new master, or when a"
+        " step exceeds failover-timeout."
     )
     checks = [*_led_by_a_sentinel(context, CRITICAL, remedy), *hanging]
     return critical(checks) or checks
@@ -46,7 +48,7 @@ def check_no_failover(context: CheckContext) -> list[Check]:
 
 def _led_by_a_sentinel(context: CheckContext, status: Status, remedy: str) -> list[Check]:
     if not context.failover_leaders:
-        return [ok("no failover is in progress")]
+        return [ok("no Sentinel reports a failover in progress")]
     if stuck := stuck_leader_in(context.snapshot):
         return [stuck]
     text = "; ".join(

@@ -31,21 +31,24 @@ RECONNECT_S = 2.0
 """How long Sentinel takes to repoint one batch of ``parallel-syncs`` replicas to the new master."""
 
 _HEALTH_REMEDIES = {
-    "target_silent": "Check the network between it and the master, and the master's load.",
-    "target_paused": "Send it CLIENT UNPAUSE, or wait until the pause ends. A paused replica applies no writes.",
-    "less_memory": "Set its maxmemory to the master's.",
-    "no_eviction": "Give it the maxmemory-policy of the master.",
-    "older_version": "Upgrade it first, or promote another one: replicas are upgraded before their master.",
+    "target_silent": "Check the network between the replica and the master, and the master's load.",
+    "target_paused": "Send the replica CLIENT UNPAUSE, or wait for the pause to end. Until then it applies no writes.",
+    "less_memory": "Set the replica's maxmemory to the master's.",
+    "no_eviction": "Give the replica the maxmemory-policy of the master.",
+    "older_version": (
+        "Upgrade the replica to the master's version: an older replica may not understand all that its master sends."
+    ),
     "newer_version": (
-        "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full "
-        "synchronization of a newer version."
+        "This is normal during an upgrade. Upgrade the older nodes soon: they may be unable to do a full resync from"
+        " a newer version."
     ),
     "incomplete": (
-        "Its log has the errors. Fix the cause, such as a module or command that only the master has, or an older"
-        " version. Then force a full sync: stop it, remove its data files, start it as a replica."
+        "Look for the errors in the replica's log. Fix the cause, such as a module or command that only the master"
+        " has, or an older version. Then force a full sync: stop the replica, remove its data files, start it as a"
+        " replica."
     ),
-    "writable": "CONFIG SET replica-read-only yes on it, and check that no client wrote to it.",
-    "unannounced": "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
+    "writable": "CONFIG SET replica-read-only yes on the replica, and check that no client wrote to it.",
+    "unannounced": "CONFIG SET replica-announced yes on the replica, or set its replica-priority to 0.",
     "full_resync": (
         "Raise repl-backlog-size on every node; a full synchronization loses nothing, but takes time and memory."
     ),
@@ -189,7 +192,7 @@ def _assess(context: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
         reasons.append(("target_stale", f"a Sentinel {last_info(age_ms)}"))
     reservations: list[tuple[str, str]] = []
     if any(not entry.announced for entry in rows.values()):
-        reservations.append(("unannounced", "it has replica-announced no: applications do not see it"))
+        reservations.append(("unannounced", "it has replica-announced no: Sentinel hides it from applications"))
     if node is None or not node.reachable:
         code = node.error_code if node else "unreachable"
         reasons.append((f"node_{code}", f"it {node_state(context.snapshot, eligibility.address).cause}"))
@@ -271,7 +274,7 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
         reservations.append(
             (
                 "full_resync",
-                f"its backlog begins at offset {replication.backlog_first_offset}, so {joined(too_old)} would need a"
+                f"its backlog begins at offset {replication.backlog_first_offset}, so {joined(too_old)} may need a"
                 " full synchronization to follow it",
             )
         )
@@ -285,8 +288,8 @@ def _backlog_reservations(context: CheckContext, node: NodeView, master: NodeVie
         reservations.append(
             (
                 "full_resync",
-                f"its backlog holds {replication.backlog_size} bytes, and {needed} may be written until the last "
-                f"replica follows ({rate:.0f} bytes/s now)",
+                f"its backlog holds {replication.backlog_size} bytes, and {needed} bytes may be written before all"
+                f" replicas have reconnected after a switchover ({rate:.0f} bytes/s now)",
             )
         )
     return reservations

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from .._model.address import Address
 from .._model.finding import CRITICAL, WARNING, Check, Status, finding, not_known, ok
-from .._model.wording import joined, with_verb
+from .._model.wording import joined
 from .._state.markers import fenced_nodes, overridden_nodes
 from .._state.saving import how_to_rewrite, lacks_config_file
 from .context import BEFORE, CheckContext
@@ -48,8 +48,8 @@ def check_no_fence(context: CheckContext) -> list[Check]:
     if not fenced:
         unread = [node.address for node in context.nodes if node.number("min-replicas-to-write") is None]
         if unread:
-            return [not_known(f"CONFIG GET is not permitted on {joined(unread)}")]
-        return [ok("no node refuses writes because of an interrupted run")]
+            return [not_known(f"CONFIG GET min-replicas-to-write gave no value on {joined(unread)}")]
+        return [ok("no reachable node refuses writes because of an interrupted run")]
     return [
         finding(
             _status(context),
@@ -72,7 +72,7 @@ def check_no_fence(context: CheckContext) -> list[Check]:
 def check_no_steering(context: CheckContext) -> list[Check]:
     overridden = overridden_nodes(context.snapshot)
     if not overridden:
-        return [ok("no replica-priority was left raised by an interrupted run")]
+        return [ok("no temporary replica-priority from an interrupted run was seen")]
     return [
         finding(
             _status(context),
@@ -106,9 +106,5 @@ def check_no_pause(context: CheckContext) -> list[Check]:
         ]
     unknown = [address for address, text in held.items() if text is None]
     if unknown:
-        return [
-            not_known(
-                f"{with_verb(unknown, 'permits', 'permit')} neither PFCOUNT nor CLIENT LIST, and INFO shows no pause"
-            )
-        ]
+        return [not_known(f"neither PFCOUNT nor CLIENT LIST showed whether writes are paused on {joined(unknown)}")]
     return [ok("writes are not paused on any reachable node")]

@@ -74,7 +74,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
             refusal(
                 "replica_writable",
                 f"{address} has replica-read-only no: once demoted, it would still accept writes, which are then lost",
-                "CONFIG SET replica-read-only yes on it.",
+                f"CONFIG SET replica-read-only yes on {address}.",
             )
         )
     checks += check_second_masters(snapshot, node)
@@ -90,7 +90,7 @@ def _not_a_working_master(snapshot: Snapshot, address: Address, node: NodeView) 
     followed = node.role.master if node.role else None
     detail = f"the Sentinels report {address}, which is a replica of {followed}"
     if has_restarted_as_replica(snapshot, node):
-        detail += ". It has restarted, and may have come back without its data"
+        detail += f". {address} seems to have restarted, and may have come back without its data"
     return refusal("master_is_replica", detail, f"If a switchover was interrupted, rerun it once {followed} answers.")
 
 
@@ -175,9 +175,9 @@ def check_last_copies(snapshot: Snapshot) -> list[Check]:
         refusal(
             "last_copy",
             f"{address} follows itself, and has data that the master {master} may lack",
-            f"Send SAVE to {address} at once, and copy its dump file to another folder: after failover-timeout, "
-            f"Sentinel makes it copy {master}. Then every write that only {address} has is lost. If the data of "
-            f"{master} are complete, make {address} follow it with REPLICAOF.",
+            f"Send SAVE to {address} at once, and copy its dump file to another folder: after failover-timeout,"
+            f" Sentinel makes the node do a full resync from {master}. Then every write that only {address} has is"
+            f" lost. If the data of {master} are complete, make {address} follow it with REPLICAOF.",
         )
         for address in last_copies(snapshot)
     ]
@@ -208,7 +208,7 @@ def expected_mismatch(text: str, expected: Address | None, remedy: str = "") -> 
     return refusal(
         "expected_master_mismatch",
         f"{text}, not {expected} as expected",
-        f"Find out what moved the master before you continue. {remedy}".strip(),
+        f"Find out what moved the master, or whether expected_master is wrong, before you continue. {remedy}".strip(),
     )
 
 
@@ -223,9 +223,11 @@ def check_one_master(context: CheckContext) -> list[Check]:
     state = deployment_state(context.snapshot)
     masters, named = state.masters, context.snapshot.master_address
     if len(masters) == 1 and context.snapshot.same(masters[0], named):
-        return [ok(f"{masters[0]} is the only master among {counted(len(context.nodes), 'node')}")]
+        return [ok(f"{masters[0]} is the only master among {counted(len(context.nodes), 'reachable node')}")]
     if state.situation == Situation.FAILING_OVER:
-        return [finding(CRITICAL, f"{who_takes_writes(masters)}. {state.headline}", "Wait until it has finished.")]
+        return [
+            finding(CRITICAL, f"{who_takes_writes(masters)}. {state.headline}", "Wait until the failover has finished.")
+        ]
     remedy = (
         "Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an "
         "interrupted switchover."

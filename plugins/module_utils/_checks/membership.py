@@ -45,23 +45,23 @@ def check_other_names(snapshot: Snapshot) -> list[Check]:
     if not names:
         return [
             ok(
-                f"no Sentinel monitors these servers under a name other than {snapshot.master_name}",
+                f"no Sentinel was seen to monitor these servers under a name other than {snapshot.master_name}",
             )
         ]
     known = sorted({other.name for other in names if other.name not in ("", snapshot.master_name)})
     if known:
-        name = known[0]
+        removals = joined(f"SENTINEL REMOVE {name}" for name in known)
         remedy = (
-            f"Point the applications that ask for {joined(known)} to {snapshot.master_name}, then SENTINEL REMOVE "
-            f"{name} on each Sentinel that is named, and run again. As long as both names are watched, every failover "
-            "of one is undone by the other some 30 to 60 s later, and writes are lost."
+            f"Point the applications that ask for {joined(known)} to {snapshot.master_name}, then send {removals} to"
+            " these Sentinels, and run again. Otherwise a failover under one name can be undone under another some 30"
+            " to 60 s later, and the writes in between are lost."
         )
         remedy = _finish_first(snapshot) + remedy
     else:
         remedy = (
-            "Find out under which name these Sentinels watch it (SENTINEL MASTERS there, or permit the collection's "
-            "user SUBSCRIBE to __sentinel__:hello on the nodes). Then let only Sentinels that know each other as "
-            f"Sentinels of {snapshot.master_name} watch it."
+            "Find out under which name these Sentinels watch the node: send them SENTINEL MASTERS, or let the"
+            " collection's user SUBSCRIBE to __sentinel__:hello on the nodes. Then make sure that only the Sentinels"
+            f" of {snapshot.master_name} watch the node, and that they know each other."
         )
     return [refusal("other_names", "; ".join(_describe_other_names(snapshot, names)), remedy)]
 
@@ -84,9 +84,9 @@ def _finish_first(snapshot: Snapshot) -> str:
     if not behind:
         return ""
     return (
-        f"For {joined(behind)}, Sentinel reports a replica as the master. First run redis_ha.sentinel.failover at"
-        f" once with {joined(f'master_name={name}' for name in behind)}: it tells the Sentinels of that name of the"
-        " new master, and moves nothing. "
+        f"For {joined(behind)}, Sentinel reports a replica as the master. First run redis_ha.sentinel.failover at once"
+        f" with {joined(f'master_name={name}' for name in behind)}: that run points the name to the current master,"
+        " and moves nothing. "
     )
 
 
@@ -122,7 +122,7 @@ def _describe_other_names(snapshot: Snapshot, names: Iterable[OtherName]) -> lis
 def check_foreign_nodes(snapshot: Snapshot) -> list[Check]:
     foreign = foreign_nodes(snapshot)
     if not foreign:
-        return [ok("every reachable node belongs to this deployment")]
+        return [ok("no listed node was seen to belong to another deployment")]
     # A switchover would overwrite these nodes, so it still has to wait until they are identified.
     unknown = [node_state(snapshot, node.address) for node in foreign if may_follow_our_node(snapshot, node)]
     checks = [refusal("foreign_node", f"{it.address} {it.cause}", node_remedy(snapshot, it)) for it in unknown]
@@ -141,10 +141,10 @@ def _report_foreign(snapshot: Snapshot, foreign: Sequence[NodeView]) -> list[Che
             "foreign_node",
             f"the Sentinels list nodes under {snapshot.master_name} (master {snapshot.master_address}{ours}) that "
             f"seem to belong to another deployment: {'; '.join(map(_describe_foreign, foreign))}",
-            "If the data of such a node matter, act now: Sentinel makes it a replica of our master, which empties"
-            " it. That takes 10 to 20 s if the node is a master, and failover-timeout if it is a replica. Run"
-            f" {_how_to_forget(snapshot)} If the node belongs to this deployment and was away too long to be"
-            " recognised, save what only it has, empty it, and start it as a replica.",
+            "If the data of such a node matter, act now: Sentinel makes it a replica of this deployment's master,"
+            " which empties it. That takes 10 to 20 s if the node is a master, and failover-timeout if it is a"
+            f" replica. Run {_how_to_forget(snapshot)} If the node belongs to this deployment and was away too long to"
+            " be recognised, save what only it has, empty it, and start it as a replica.",
         )
     ]
 
@@ -152,7 +152,10 @@ def _report_foreign(snapshot: Snapshot, foreign: Sequence[NodeView]) -> list[Che
 def _describe_foreign(node: NodeView) -> str:
     replication = node.replication
     if replication is None:
-        return f"{node.address} cannot be queried ({node.error}), and follows a master of another deployment"
+        return (
+            f"{node.address} cannot be queried ({node.error}), and Sentinel last saw it follow a master outside this"
+            " deployment"
+        )
     part = f"follows {replication.master}" if replication.master else "is an independent master"
     return f"{node.address} {part}, with a different replication history ({replication.replid[:8]}...)"
 
@@ -160,7 +163,7 @@ def _describe_foreign(node: NodeView) -> str:
 def _how_to_forget(snapshot: Snapshot) -> str:
     return (
         f"redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. If the node is a"
-        " master, that is too slow. In that case check that no failover is going on and that all your replicas are"
+        " master, forget is too slow. In that case check that no failover is going on and that all your replicas are"
         f" attached, and send SENTINEL RESET {snapshot.master_name} to every Sentinel at once."
     )
 
@@ -168,8 +171,9 @@ def _how_to_forget(snapshot: Snapshot) -> str:
 def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
     return refusal(
         "foreign_node",
-        f"{with_verb(masters, 'takes', 'take')} writes beside the master {snapshot.master_address}: "
-        f"{'it' if len(masters) == 1 else 'each'} has restarted from its own files, or belongs to another deployment",
+        f"{with_verb(masters, 'has', 'have')} the role master beside the master {snapshot.master_address}:"
+        f" {'it' if len(masters) == 1 else 'each'} may have restarted from its own files, or may belong to another"
+        " deployment",
         Remedy(
             hold_before_demotion(snapshot, masters, may_be_foreign=True),
             f"Only if it belongs to another deployment, run {_how_to_forget(snapshot)}",
@@ -189,7 +193,7 @@ def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
 def check_duplicate_addresses(snapshot: Snapshot) -> list[Check]:
     found = duplicate_addresses(snapshot)
     if not found:
-        return [ok("every server is known at one address")]
+        return [ok("no server was seen to be listed under several addresses")]
     details = dict.fromkeys(
         f"{joined(it.addresses)} are one server, but Sentinel lists it several times" for it in found
     )

@@ -47,7 +47,7 @@ def check_min_replicas(context: CheckContext) -> list[Check]:
         unmet = would_refuse_writes(context.snapshot, short)
         checks.append(unmet if len(short) == len(candidates) else replace(unmet, status=WARNING))
     nodes = [context.master, *(context.snapshot.node(replica.address) for replica in candidates)]
-    return checks or [_passing_finding(nodes, "min-replicas-to-write is met, and can be met after a move")]
+    return checks or [_passing_finding(nodes, "min-replicas-to-write is met, and can be met after a switchover")]
 
 
 def _passing_finding(nodes: Iterable[NodeView | None], detail: str) -> Check:
@@ -77,7 +77,7 @@ def _check_writes_now(master: NodeView | None) -> list[Check]:
             "min_replicas",
             f"the master {master.address} refuses writes: {good} of the {wanted} replicas that min-replicas-to-write "
             "demands are in sync",
-            "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
+            f"Fix or attach replicas, or send the master CONFIG SET min-replicas-to-write {good}.",
         )
     ]
 
@@ -91,7 +91,9 @@ def too_few_after(snapshot: Snapshot, promoted: Address) -> str:
     if node is None or not node.reachable or not wanted_replicas(node):
         return ""
     wanted, followers = wanted_replicas(node), len(followers_after(snapshot, node))
-    return f"{node.address} demands {wanted} and would have {followers}" if followers < wanted else ""
+    return (
+        f"{node.address} demands {counted(wanted, 'replica')} and would have {followers}" if followers < wanted else ""
+    )
 
 
 def check_writes_without(snapshot: Snapshot, promoted: Address, hosts: Sequence[str]) -> list[Check]:
@@ -107,8 +109,8 @@ def check_writes_without(snapshot: Snapshot, promoted: Address, hosts: Sequence[
             WARNING,
             f"while {with_verb(hosts, 'is', 'are')} down, {node.address} refuses writes:"
             f" its min-replicas-to-write is {wanted_replicas(node)},"
-            f" and it has {counted(left, 'replica')} elsewhere",
-            "Lower that setting for the maintenance (docs/guides/deployments.md#one-replica).",
+            f" and it has {counted(left, 'connected replica')} elsewhere",
+            f"Lower that setting to {left} for the maintenance (docs/guides/deployments.md#one-replica).",
         )
     ]
 
@@ -130,6 +132,6 @@ def would_refuse_writes(snapshot: Snapshot, short: Iterable[str]) -> Check:
     return refusal(
         "min_replicas",
         f"the new master would refuse writes, because its min-replicas-to-write could not be met: {'; '.join(short)}",
-        "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node,"
-        f" and {how_to_save(*snapshot.nodes)}.",
+        "Fix or attach replicas, or on every node CONFIG SET min-replicas-to-write to the number of replicas that the"
+        f" new master would have, and {how_to_save(*snapshot.nodes)}.",
     )

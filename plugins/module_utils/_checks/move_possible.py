@@ -30,7 +30,7 @@ def check_move_possible(context: CheckContext) -> list[Check]:
     if context.forecast.stopped_by_probes:
         return []  # ``replication_login`` or ``sentinel_user`` gives the reason.
     if context.forecast.would:
-        return [ok(f"the module would {context.forecast.would}")]
+        return [ok(f"the failover module would {context.forecast.would}")]
     # ``no_lossless_way`` is only a consequence of the other reasons.
     reasons = [it for it in context.forecast.reasons if it["name"] != "no_lossless_way"] or context.forecast.reasons
     new = [reason for reason in reasons if not _is_reported(reason, context)]

@@ -50,7 +50,7 @@ def check_failover_permitted(snapshot: Snapshot, leaders: Iterable[SentinelView]
 def _failover_permission(views: Sequence[SentinelView]) -> Check:
     refused = [view for view in views if view.failover_refused]
     if not refused:
-        return ok("SENTINEL FAILOVER is permitted")
+        return ok("no Sentinel was seen to refuse SENTINEL FAILOVER")
     check = refusal(
         "sentinel_not_permitted",
         "; ".join(f"Sentinel {view.address} refuses SENTINEL FAILOVER: {view.failover_refused}" for view in refused),
@@ -89,7 +89,7 @@ def check_node_permissions(context: CheckContext) -> list[Check]:
                     else RENAMED_REMEDY,
                 )
             )
-    return checks or [ok("the user has the permissions for a failover on every reachable node")]
+    return checks or [ok("no reachable node refused the collection's user a command that a switchover needs")]
 
 
 @CheckSpec(
@@ -112,12 +112,12 @@ def check_sentinel_user(context: CheckContext) -> list[Check]:
     if unseen or not found:
         return [
             not_known(
-                f"the permissions of Sentinel's user on {joined(unseen) or 'the nodes'} cannot be read (ACL DRYRUN "
-                "from Redis 7.0 on, CLIENT LIST)",
+                f"the permissions of Sentinel's user on {joined(unseen) or 'the nodes'} cannot be read (that needs a"
+                " connected Sentinel, CLIENT LIST and ACL DRYRUN, from Redis 7.0 on)",
             )
         ]
     users = sorted({user for known in found.values() for user in known or ()})
-    return [ok(f"Sentinel's user ({joined(users)}) may change the role of every node")]
+    return [ok(f"Sentinel's user ({joined(users)}) may change the role of every reachable node")]
 
 
 def _coordination_checks(context: CheckContext) -> list[Check]:

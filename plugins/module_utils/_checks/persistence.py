@@ -25,7 +25,7 @@ def check_persistence(context: CheckContext) -> list[Check]:
     if master is None or not master.is_master:
         return []
     if master.info.get("aof_enabled") == "1" or master.config.get("save"):
-        return [ok("the master saves its data")]
+        return [ok("the master is configured to save its data")]
     if "save" not in master.config:
         return [not_known("whether the master saves snapshots (CONFIG GET save)")]
     return [
@@ -33,8 +33,8 @@ def check_persistence(context: CheckContext) -> list[Check]:
             WARNING,
             f"the master {master.address} saves nothing: if it is restarted before Sentinel has replaced it, it loses "
             "its data, and so does every replica",
-            f"On every node, send CONFIG SET appendonly yes and {how_to_save(*context.nodes)}."
-            " Or let nothing restart a crashed node automatically."
-            " If that is already so, or the data may be lost, add persistence to waivers.",
+            f"On every node, send CONFIG SET appendonly yes and {how_to_save(*context.nodes)}. Or turn off automatic"
+            " restarts of crashed nodes. If they are off, or you can afford to lose the data, add persistence to"
+            " waivers.",
         )
     ]

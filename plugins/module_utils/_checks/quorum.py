@@ -29,7 +29,7 @@ from .spec import CheckSpec, Required
 def check_quorum(snapshot: Snapshot) -> list[Check]:
     bad = [view for view in snapshot.monitoring_sentinels if not view.quorum_ok]
     if not bad:
-        return _check_redundancy(snapshot) or [ok("every Sentinel sees quorum and majority")]
+        return _check_redundancy(snapshot) or [ok("no Sentinel reports a lack of quorum or majority")]
     return [
         refusal(
             "no_quorum",
@@ -73,9 +73,9 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
     count = len(snapshot.sentinels)
     if _sees_master_down_alone(snapshot, view):
         return (
-            f"Sentinel {view.address} may be unable to reach the master or log in to it, which it must do to discover"
-            f" the other Sentinels. Check its auth-user and auth-pass (SENTINEL SET {snapshot.master_name}"
-            " auth-pass), then its network."
+            f"Sentinel {view.address} may be unable to reach the master or log in to it, and Sentinels discover each"
+            " other through the master. Check this Sentinel's auth-user and auth-pass (SENTINEL SET"
+            f" {snapshot.master_name} auth-pass), then its network."
         )
     if view.master is not None and view.master.quorum > count:
         return (
@@ -85,6 +85,6 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
     if {other.replaced for other in snapshot.sentinels if not other.reachable} == {True}:
         return FORGET_REPLACED
     return (
-        "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels "
-        "cannot fail over."
+        "Start the Sentinels that are down, or fix the network between them: an automatic failover needs both the"
+        " quorum and a majority."
     )

@@ -44,7 +44,7 @@ def check_refused_clients(context: CheckContext) -> list[Check]:
     unasked = [node.address for node in replicas if context.probes.clients.get(node.address) is None]
     if checks or not unasked:
         return checks or [ok("no client was seen to write to a replica")]
-    return [not_known(f"{joined(unasked)} did not list their clients")]
+    return [not_known(f"CLIENT LIST could not be read on {joined(unasked)}")]
 
 
 def _refused_writes(context: CheckContext, replica: NodeView) -> str:
@@ -54,7 +54,11 @@ def _refused_writes(context: CheckContext, replica: NodeView) -> str:
     rows = [row for row in context.probes.clients.get(replica.address) or () if row.idle_s <= MAX_IDLE_S]
     if found := writers(rows, MAY_WRITE if count else ()):
         return f"refuses the writes of {clients_in_words(found)}"
-    return f"refuses writes ({count} during this check), but CLIENT LIST does not show whose" if count else ""
+    return (
+        f"refuses writes ({count} during this check), but CLIENT LIST does not show which clients sent them"
+        if count
+        else ""
+    )
 
 
 def _published_messages(context: CheckContext, replica: NodeView) -> str:

@@ -65,14 +65,17 @@ def check_no_chain(context: CheckContext) -> list[Check]:
         if _is_listed(context, attached.address) or context.snapshot.same(node.address, context.old_master)
     ]
     if not chains:
-        return [ok("every replica follows the master itself, not another replica")]
+        return [ok("no replica that Sentinel lists was seen to follow another replica")]
     return [_chained(context, follower, node.address) for node, follower in chains]
 
 
 def _chained(context: CheckContext, follower: Address, replica: Address) -> Check:
     snapshot, detail = context.snapshot, f"{follower} is chained behind the replica {replica}"
     if _is_listed(context, follower) and node_state(snapshot, follower).condition == Condition.UNREACHABLE:
-        return ok(f"{detail} and cannot be reached from here; Sentinel repoints it {when_repointed(snapshot)}")
+        return ok(
+            f"{detail} and cannot be reached from here; if Sentinel can reach it, Sentinel repoints it"
+            f" {when_repointed(snapshot)}"
+        )
     return finding(CRITICAL, detail, node_remedy(snapshot, NodeState(follower, Condition.FOLLOWS_ANOTHER, "")))
 
 

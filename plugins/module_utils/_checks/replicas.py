@@ -48,7 +48,7 @@ def check_replicas_exist(snapshot: Snapshot) -> list[Check]:
     return [
         refusal(
             "no_replica",
-            f"no Sentinel knows a replica of {snapshot.master_name}: there is nothing to promote",
+            f"no reachable Sentinel knows a replica of {snapshot.master_name}: there is nothing to promote",
             "Attach a replica (an empty server, with replicaof in its configuration) and wait until Sentinel lists "
             "it, at most ten seconds.",
         )
@@ -83,11 +83,11 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
             )
         state = node_state(snapshot, shown)
         if state.condition == Condition.DEAD and all(entry.down for entry in rows.values()):
-            detail = f"replica {shown} is down, and the Sentinels still list it"
+            detail = f"replica {shown} appears to be down, and the Sentinels still list it"
             checks.append(finding(WARNING, detail, node_remedy(snapshot, state)))
     checks += _unlisted(context, entries)
     count = sum(not snapshot.same(identity, snapshot.master_address) for identity in entries)
-    return checks or [ok(f"every Sentinel lists the same {counted(count, 'replica')}")]
+    return checks or [ok(f"the reachable Sentinels list {counted(count, 'replica')}")]
 
 
 @once_per_snapshot
@@ -109,8 +109,8 @@ def _unlisted(context: CheckContext, entries: Mapping[Address, object]) -> list[
         finding(
             WARNING,
             f"{attached.address} is attached to the master, and no Sentinel lists it",
-            "If it is new, wait ten seconds. Otherwise check it for replica-announced no, with which Sentinel does"
-            " not list it but could still promote it.",
+            "If it is new, wait ten seconds. Otherwise check it for replica-announced no: Sentinel does not list such"
+            " a replica, but could still promote it.",
         )
         for attached in master.replication.attached
         # A program that only reads the stream of changes attaches with port 0.
@@ -143,7 +143,7 @@ def check_hidden_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Check]
     if not behind:
         return [
             ok(
-                "no unlisted replica that is behind could be promoted",
+                "no lagging replica was seen that Sentinel could promote but does not list",
             )
         ]
     return [hidden_check(behind, "may lack writes, and Sentinel could promote it although SENTINEL REPLICAS omits it")]
@@ -158,7 +158,7 @@ def hidden_check(replicas: Iterable[Eligibility], what: str) -> Check:
     return refusal(
         "hidden_replica",
         "; ".join(f"{it.address} {what}" + (f" ({it.why_not})" if it.why_not else "") for it in listed),
-        "Check that it is reachable. If Sentinel does not list it within ten seconds, send it CONFIG SET "
+        "Check that the replica is reachable. If Sentinel does not list it within ten seconds, send it CONFIG SET "
         "replica-announced yes, or CONFIG SET replica-priority 0 so that it is never promoted. Then wait ten "
         "seconds, and run again.",
     )

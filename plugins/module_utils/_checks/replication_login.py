@@ -37,16 +37,20 @@ def check_replication_login(context: CheckContext) -> list[Check]:
         return [not_known(f"the login of {joined(certified)} by certificate cannot be tried")]
     unknown = sorted({follower for (follower, _leader), text in logins.items() if text is None})
     if unknown or not logins:
-        reason = f"masterauth of {joined(unknown)} cannot be read or tried" if unknown else "no replica could be asked"
+        reason = (
+            f"masterauth of {joined(unknown)} cannot be read or tried"
+            if unknown
+            else "there was no promotable replica on which to test a login"
+        )
         return [not_known(reason)]
-    return [ok("every node can log in, as a replica, to each replica that may be promoted")]
+    return [ok("each tested node can log in, as a replica, to the replicas that may be promoted")]
 
 
 def _full_sync_check(address: Address, users: Sequence[str]) -> Check:
     return finding(
         WARNING,
         f"on {address} the user {joined(users)} may not send SYNC: with dual-channel-replication-enabled, a full "
-        "synchronization with it would fail",
+        "synchronization from that node would fail",
         f"On every node: {'; '.join(f'ACL SETUSER {user} +sync' for user in users)}, and save it.",
     )
 
@@ -85,6 +89,6 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
     return refusal(
         "replication_login",
         f"{follower} ({part}) would fail to log in to a new master {lacks} ({errors})",
-        "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too,"
-        f" and {how_to_save(*snapshot.nodes)}.",
+        "On every node, including the master, CONFIG SET masterauth (and masteruser) to the login that the nodes"
+        f" accept for replication, and {how_to_save(*snapshot.nodes)}.",
     )

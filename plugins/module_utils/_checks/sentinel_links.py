@@ -16,7 +16,7 @@ from .._model.address import Address
 from .._model.finding import CRITICAL, WARNING, Check, finding, ok, refusal
 from .._model.replies import MasterEntry
 from .._model.snapshot import Snapshot
-from .._model.wording import joined, with_verb
+from .._model.wording import with_verb
 from .._state.node_state import CALLED_DOWN, DEAD_AFTER_MS, why_cannot_save
 from .context import AFTER, CheckContext
 from .spec import CheckSpec, Required
@@ -53,7 +53,7 @@ def check_sentinel_links(context: CheckContext) -> list[Check]:
             for node in context.nodes
             if not snapshot.same(node.address, master) and (sentinels := locked_out(snapshot, node.address))
         ]
-        or [ok("no node refuses a Sentinel's login")]
+        or [ok("no node was seen to refuse a Sentinel's login")]
     )
 
 
@@ -99,7 +99,7 @@ def login_remedy(snapshot: Snapshot) -> str:
     return (
         f"Most likely Sentinel's password is missing or outdated. Send SENTINEL SET {name} auth-pass PASSWORD to "
         f"every Sentinel, with the password that the nodes accept now.{reconnect} With an ACL user, also check "
-        "auth-user, and that it may send PING."
+        "auth-user, and that this user may send PING."
     )
 
 
@@ -122,7 +122,7 @@ def never_answered(snapshot: Snapshot) -> Check:
     name = snapshot.master_name
     return finding(
         CRITICAL,
-        f"No Sentinel has ever had an answer from {snapshot.master_address}, or knows a replica of it",
+        f"No reachable Sentinel reports any answer from {snapshot.master_address}, or knows a replica of it",
         f"If no applications use {name}, as with the example in a package's sentinel.conf, send SENTINEL REMOVE "
         f"{name} to every Sentinel.",
     )
@@ -146,4 +146,5 @@ def _entries(snapshot: Snapshot, master: Address) -> dict[Address, MasterEntry]:
 
 
 def _cannot_log_in(sentinels: list[Address], node: str) -> str:
-    return f"Sentinel {joined(sentinels)} cannot log in to {node}, which answers its pings with an error"
+    who = with_verb(sentinels, "gets", "get", "Sentinel")
+    return f"{who} PING errors, and so probably cannot log in to {node}"

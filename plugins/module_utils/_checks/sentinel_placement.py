@@ -32,7 +32,7 @@ def check_sentinel_placement(snapshot: Snapshot) -> list[Check]:
         if node.is_master or node.replication is None or node.replication.priority != 0
     }
     found = [check for address in by_host.values() for check in check_host_of_master(snapshot, address)]
-    return found or [ok("no node that could be replaced shares its host with too many Sentinels")]
+    return found or [ok("no problem was found with how the Sentinels are spread over the nodes' hosts")]
 
 
 def check_host_of_master(snapshot: Snapshot, master: Address) -> list[Check]:

@@ -33,8 +33,12 @@ def check_sentinel_votes(snapshot: Snapshot) -> list[Check]:
         effect = ", so Sentinel cannot replace a dead master" if lacks_votes(snapshot) else ""
         return [finding(WARNING, f"{refused_votes(snapshot)}{effect}", _remedy(snapshot))]
     if any(view.refused_voter is None for view in views):
-        return [not_known("whether the Sentinels may ask each other for votes (ACL DRYRUN from Redis 7.0 on)")]
-    return [ok("the Sentinels may ask each other for votes")]
+        return [
+            not_known(
+                "whether the Sentinels may ask each other for votes (the test needs ACL DRYRUN, from Redis 7.0 on)"
+            )
+        ]
+    return [ok("the reachable Sentinels may ask each other for votes")]
 
 
 def _remedy(snapshot: Snapshot) -> str:
@@ -42,8 +46,8 @@ def _remedy(snapshot: Snapshot) -> str:
     # A Sentinel whose login fails goes on as the user default.
     if meant := {view.sentinel_user for view in refusing if view.refused_voter == "default"} - {"", "default"}:
         return (
-            f"They should log in to each other as {joined(sorted(meant))}, but count as the user default, so most"
-            " likely their sentinel-pass is outdated. Send SENTINEL CONFIG SET sentinel-pass PASSWORD to every"
+            f"The Sentinels should log in to each other as {joined(sorted(meant))}, but count as the user default, so"
+            " most likely their sentinel-pass is outdated. Send SENTINEL CONFIG SET sentinel-pass PASSWORD to every"
             " Sentinel, with that user's password. Then restart them one at a time."
         )
     rules = joined(f"ACL SETUSER {user} +sentinel|is-master-down-by-addr" for user in refused_users(snapshot))

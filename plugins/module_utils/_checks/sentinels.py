@@ -54,8 +54,8 @@ def check_unlisted_sentinels(snapshot: Snapshot) -> list[Check]:
     return [
         finding(
             WARNING,
-            f"the option sentinels names {view.address}, which does not answer ({view.error}) and which no Sentinel "
-            f"lists for {snapshot.master_name}",
+            f"the option sentinels names {view.address}, which does not answer ({view.error}) and which no reachable"
+            f" Sentinel lists for {snapshot.master_name}",
             "If it is gone for good, remove it from sentinels.",
         )
         for view in snapshot.unlisted_sentinels
@@ -128,7 +128,7 @@ def _why_missing(view: SentinelView) -> Check:
         "sentinels_missing",
         f"a Sentinel on {view.address.host} came back with another run id, and the others still count the old one "
         "(they list it with port 0)",
-        f"{FORGET_REPLACED} Until then, set min_sentinels to the number of those that run.",
+        f"{FORGET_REPLACED} Until then, set min_sentinels to the number of running Sentinels.",
     )
 
 
@@ -145,7 +145,7 @@ def _why_missing(view: SentinelView) -> Check:
 def _check_known_and_agreed(snapshot: Snapshot) -> list[Check]:
     epochs = {view.master.config_epoch for view in snapshot.monitoring_sentinels if view.master}
     return critical([*check_master_known(snapshot), *check_sentinels_agree(snapshot)]) or [
-        ok(f"all report {snapshot.master_address}, configuration epoch {joined(sorted(epochs))}")
+        ok(f"all Sentinels that answer report {snapshot.master_address}, configuration epoch {joined(sorted(epochs))}")
     ]
 
 
@@ -153,7 +153,7 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
     """Check that every reachable Sentinel monitors a master of this name."""
     not_monitoring = [view.address for view in snapshot.reachable_sentinels if view.master is None]
     if not not_monitoring:
-        return [ok(f"every Sentinel knows {snapshot.master_name}")]
+        return [ok(f"every reachable Sentinel knows {snapshot.master_name}")]
     if not snapshot.monitoring_sentinels:
         return [
             refusal(
@@ -192,7 +192,7 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
         if view.master
     }
     if len(opinions) <= 1:
-        return [ok(f"all report {snapshot.master_address}")]
+        return [ok(f"all Sentinels that answer report {snapshot.master_address}")]
     text = "; ".join(
         f"{view.address} says {view.current} of epoch {view.master.config_epoch}" for view in views if view.master
     )
@@ -202,9 +202,10 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
 def unresolved(host: str) -> str:
     """Return the explanation and remedy for a Sentinel that cannot resolve the new master's host name."""
     return (
-        f"its host probably cannot resolve {host}, or the host name of the Sentinel that told it. The Sentinel does"
-        " not correct this by itself, even once the name resolves. Make the name resolve there, then SENTINEL REMOVE"
-        " and SENTINEL MONITOR on this Sentinel, at the address of the others"
+        f"its host probably cannot resolve {host}, or the host name of the Sentinel that announced the new master. The"
+        " Sentinel does not correct this by itself, even once the name resolves. Make the name resolve there, then"
+        " send this Sentinel SENTINEL REMOVE and SENTINEL MONITOR, with the master address that the other Sentinels"
+        " report"
     )
 
 
@@ -230,10 +231,10 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
     ids = {entry.run_id for entry in entries}
     if len(ids) == 1 and "" not in ids and len({address for address, _epoch in opinions}) > 1:
         return (
-            "These are several addresses of one server (one run id). If an address is right only on the host of its "
-            "Sentinel (127.0.0.1, a private network), map it in address_map to the address of the others. Better: "
-            "let that Sentinel watch the server at the address of the others (SENTINEL REMOVE, then SENTINEL MONITOR "
-            "there)."
+            "These are several addresses of one server (one run id). If an address is right only on the host of its"
+            " Sentinel (127.0.0.1, a private network), map it in address_map to the address that the other Sentinels"
+            " report. Better: let that Sentinel watch the server at the address that the others report (SENTINEL"
+            " REMOVE, then SENTINEL MONITOR there)."
         )
     if len({epoch for _address, epoch in opinions}) == 1:
         if (master := _unresolved_master(snapshot)) is not None:
@@ -245,7 +246,7 @@ def _why_they_disagree(snapshot: Snapshot, opinions: set[tuple[Address | None, i
             " SENTINEL MONITOR with the address of the master."
         )
     return (
-        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If"
+        "Wait ten seconds and check again with topology_info: Sentinels normally learn of a failover within seconds. If"
         " they still disagree, one Sentinel may be cut off from the others: check its network first."
     )
 
@@ -264,7 +265,7 @@ def check_master_seen(snapshot: Snapshot) -> list[Check]:
     views = snapshot.monitoring_sentinels
     seeing_sdown = [view for view in views if view.master and view.master.flags & CALLED_DOWN]
     if not seeing_sdown:
-        return [ok("no Sentinel sees the master down")]
+        return [ok("no Sentinel reports that the master is down")]
     text = "; ".join(
         f"Sentinel {view.address} sees the master {view.master.address} as "
         f"{joined(sorted(view.master.flags & DOWN_FLAGS))}"
@@ -275,8 +276,8 @@ def check_master_seen(snapshot: Snapshot) -> list[Check]:
         remedy = f"If the master runs, check that it answers PING, and that the Sentinels can reach it. {DEAD_MASTER}"
     else:
         remedy = (
-            "The others do not see it down. If that persists, check this Sentinel's network, and its auth-user and"
-            " auth-pass (SENTINEL SET)."
+            "At least one Sentinel does not see the master down. If that persists, check each named Sentinel's"
+            " network, and its auth-user and auth-pass (SENTINEL SET)."
         )
     return [refusal("master_seen", text, remedy)]
 
@@ -299,7 +300,7 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
         if len(set(values.values())) > 1:
             differing.append(f"{label} is " + joined(f"{value} at {address}" for address, value in values.items()))
     if not differing:
-        return [ok("all Sentinels have the same quorum, timeouts and parallel-syncs")]
+        return [ok("all reachable Sentinels have the same quorum, timeouts and parallel-syncs")]
     return [
         finding(
             WARNING,
@@ -323,8 +324,8 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
 ).of_snapshot
 def check_known_sentinels(snapshot: Snapshot) -> list[Check]:
     checks = [*critical(check_sentinels_meet(snapshot)), *_dead_peers(snapshot)]
-    known = len(snapshot.reachable_sentinels)
-    return checks or [ok(f"{counted(known, 'Sentinel')}, each knows and reaches the others")]
+    known = len(snapshot.monitoring_sentinels)
+    return checks or [ok(f"{counted(known, 'reachable Sentinel')}, each knows and reaches the others")]
 
 
 def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
@@ -341,9 +342,9 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         refusal(
                             "sentinels_apart",
                             f"Sentinel {view.address} does not know Sentinel {other.address}",
-                            "They find each other through the nodes in seconds. If they do not: fix the network "
-                            "between this Sentinel and the nodes, and check that its user may PUBLISH and SUBSCRIBE "
-                            "there.",
+                            "They find each other through the nodes in seconds. If they do not: fix the network"
+                            " between both Sentinels and the nodes, and check that their auth-user may PUBLISH and"
+                            " SUBSCRIBE there.",
                         )
                     )
             elif entry.flags & CALLED_DOWN:
@@ -351,7 +352,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                     refusal(
                         "sentinels_apart",
                         f"Sentinel {view.address} does not reach Sentinel {other.address} "
-                        f"({joined(sorted(entry.flags & DOWN_FLAGS))}), which answers here",
+                        f"({joined(sorted(entry.flags & DOWN_FLAGS))}), although this run can reach both",
                         _how_to_reach_peer(snapshot, entry, other),
                     )
                 )
@@ -365,7 +366,7 @@ def check_sentinels_meet(snapshot: Snapshot) -> list[Check]:
                         " network and the logins of both (auth-user, auth-pass, sentinel-user, sentinel-pass).",
                     )
                 )
-    return checks or [ok("each Sentinel knows and reaches the others")]
+    return checks or [ok("each reachable Sentinel knows and reaches the others")]
 
 
 def _how_to_reach_peer(snapshot: Snapshot, entry: PeerEntry, peer: SentinelView) -> str:
@@ -409,12 +410,16 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
     if not silent_ms:
         return []
     known = len(snapshot.sentinels)
-    text = joined(f"{address} (silent for {silence // 1000} s)" for address, silence in sorted(silent_ms.items()))
+    lost = [
+        f"{address} (not heard by another Sentinel for {ms // 1000} s)" for address, ms in sorted(silent_ms.items())
+    ]
+    text = with_verb(lost, "does not answer, and still counts", "do not answer, and still count", "Sentinel")
     return [
         finding(
             WARNING,
-            f"Sentinel {text} does not answer, and still counts: the majority is {known // 2 + 1} of {known}",
-            f"Start it, or make it reachable. If it is gone for good, let the others forget it: {FORGET}.",
+            f"{text} in elections: the majority is {known // 2 + 1} of {known}",
+            "Start each such Sentinel, or make it reachable. If one is gone for good, let the others forget it:"
+            f" {FORGET}.",
         )
     ]
 
@@ -435,12 +440,12 @@ def check_sentinel_ids(snapshot: Snapshot) -> list[Check]:
     """
     found = equal_ids(snapshot)
     if not found:
-        return [ok("every Sentinel has a unique run id")]
+        return [ok("no two Sentinels were seen to share a run id")]
     return [
         refusal(
             "sentinel_ids",
             "; ".join(
-                f"Sentinel {joined(addresses)} have the same run id ({run_id[:8]}...)"
+                f"Sentinels {joined(addresses)} have the same run id ({run_id[:8]}...)"
                 for run_id, addresses in found.items()
             ),
             "Most likely a sentinel.conf was copied. On all but one of these Sentinels: stop it, remove the line"

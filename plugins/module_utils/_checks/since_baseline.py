@@ -102,8 +102,8 @@ def check_history_kept(context: CheckContext) -> list[Check]:
     else:
         return [
             not_known(
-                f"{master.address} has a previous replication id that is not that of {old.address}: the master was "
-                "moved again since, or restarted",
+                f"{master.address} does not report the replication id that {old.address} had in the baseline; perhaps"
+                " the master has moved twice, or a node has restarted",
             )
         ]
     if kept >= old.offset:
@@ -117,8 +117,8 @@ def check_history_kept(context: CheckContext) -> list[Check]:
             CRITICAL,
             f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline"
             " already: any writes in between are lost",
-            "If the old master does not follow the new one yet, stop it before it is overwritten, and recover what "
-            "it holds.",
+            "If the old master does not follow the new one yet, send it SAVE at once and copy its dump file: a resync"
+            " erases the writes that only the old master has.",
         )
     ]
 
@@ -142,9 +142,9 @@ def check_old_master(context: CheckContext) -> list[Check]:
             finding(
                 CRITICAL,
                 f"the old master {node.address} still reports the role master",
-                "Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master"
-                f"{'' if lacks_config_file(node) else ' and ' + how_to_rewrite(node)} on it."
-                " What is written to it meanwhile is lost.",
+                "Sentinel normally demotes it within about 20 s. Otherwise send it REPLICAOF with the new master's"
+                f" host and port{'' if lacks_config_file(node) else ', then ' + how_to_rewrite(node)}. What is written"
+                " to it meanwhile is lost.",
             )
         ]
     saved = context.probes.role_saves.get(node.address)
@@ -152,7 +152,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
         return [
             finding(
                 CRITICAL,
-                f"the old master {node.address} cannot save its role: {saved}",
+                f"the old master {node.address} did not confirm that it can save its role: {saved}",
                 with_loadmodule_step(
                     "Check that its disk is not full, and that it may write its configuration file and directory. "
                     "Until then, a restart may make it a master.",
@@ -180,7 +180,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
     return [
         ok(
             f"{node.address} is a replica; it is not known whether its configuration file says so "
-            "(check_config_writable writes it)",
+            "(set check_config_writable to rewrite the file)",
         )
     ]
 
@@ -198,7 +198,11 @@ def check_resynchronised(context: CheckContext) -> list[Check]:
     if master is None or before is None:
         return []
     if not before.run_id or before.run_id != master.run_id or before.full_resyncs is None:
-        return [not_known(f"{master.address} was restarted since the baseline, or could not be queried then")]
+        return [
+            not_known(
+                f"{master.address} has restarted since the baseline, or the baseline lacks its run id or resync counts"
+            )
+        ]
     full, partial = master.sync_counters
     full -= before.full_resyncs
     partial -= before.partial_resyncs or 0
@@ -234,7 +238,7 @@ def check_priorities_restored(context: CheckContext) -> list[Check]:
         if plain_priority(now) != then:
             changed.append((node.address, then, plain_priority(now)))
     if not changed:
-        return [ok("every node has the replica-priority of the baseline")]
+        return [ok("no replica-priority was seen to differ from the baseline, apart from cordons and temporary values")]
     return [
         finding(
             WARNING,

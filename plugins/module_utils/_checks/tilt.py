@@ -49,12 +49,13 @@ def check_tilt(snapshot: Snapshot) -> list[Check]:
     """Check that no Sentinel is in TILT mode, in which it accepts SENTINEL FAILOVER but does nothing for 30 s."""
     tilted = [view.address for view in snapshot.reachable_sentinels if view.tilt]
     if not tilted:
-        return [ok("no Sentinel is in TILT")]
+        return [ok("no reachable Sentinel is in TILT")]
     return [
         refusal(
             "tilt",
-            f"{with_verb(tilted, 'is in TILT: its', 'are in TILT: on each, its', 'Sentinel')} clock jumped,"
-            " or its process stalled for two seconds",
-            "Wait 30 s: it leaves TILT by itself. If TILT comes back, check for an overloaded or suspended host.",
+            f"{with_verb(tilted, 'is', 'are', 'Sentinel')} in TILT, which follows a clock jump or a stall of two"
+            " seconds or more",
+            "Wait 30 s: a Sentinel leaves TILT by itself. If TILT comes back, check for an overloaded or suspended"
+            " host.",
         )
     ]

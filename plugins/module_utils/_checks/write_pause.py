@@ -49,17 +49,17 @@ def check_modules(context: CheckContext) -> list[Check]:
             finding(
                 WARNING,
                 f"loaded modules that may write in the background: {text}",
-                "Make sure that each writes only when a client asks it to. Most versions of the server abort if a"
-                " module writes from a timer or a thread while writes are paused.",
+                "Make sure that each module writes only when a client asks it to. Most versions of the server abort"
+                " if a module writes from a timer or a thread while writes are paused.",
             )
         ]
     master = context.master
     if master is not None and master.unpausable_commands and not master.may_be_paused:
         commands = joined(master.unpausable_commands)
-        return [ok(f"the master has run {commands}, so a switchover refuses writes and does not pause them")]
+        return [ok(f"the master has run {commands}, so during a switchover it rejects writes instead of pausing them")]
     if unknown:
-        return [not_known(f"MODULE LIST is not permitted on {joined(unknown)}")]
-    return [ok("no loaded module writes in the background")]
+        return [not_known(f"MODULE LIST could not be read on {joined(unknown)}")]
+    return [ok("no module that may write in the background was found")]
 
 
 def _writes_by_itself(context: CheckContext, node: NodeView, module: str) -> bool:
@@ -93,7 +93,7 @@ def check_pause_budget(context: CheckContext) -> list[Check]:
             WARNING,
             f"down-after-milliseconds is {down_after_ms}: a switchover is aborted if the replicas need more than"
             f" {budget_ms} ms to catch up",
-            f"Raise it to {MIN_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): under load, a replica may"
-            " need longer.",
+            f"Raise down-after-milliseconds to {MIN_DOWN_AFTER_MS} or more (SENTINEL SET on every Sentinel): under"
+            " load, a replica may need longer.",
         )
     ]

@@ -212,7 +212,9 @@ def _see_what_the_version_shows(deployment: Deployment) -> None:
     if name.startswith("redis-6"):
         assert told(result, "sentinel_config_writable").startswith("not known: before Redis 7.0 a Sentinel answers OK")
     else:
-        assert f"Sentinel {sentinel.address} cannot save its configuration" in told(result, "sentinel_config_writable")
+        assert f"Sentinel {sentinel.address} did not confirm that it can save its configuration" in told(
+            result, "sentinel_config_writable"
+        )
         assert "disk is not full" in told(result, "sentinel_config_writable")
         expected |= {"sentinel_config_writable"}
     assert wrong(result) == dict.fromkeys(expected, "critical")
@@ -343,7 +345,9 @@ def test_stopped_replica_is_reported_as_unreachable_and_ineligible(sick: Deploym
         assert f"replica {replica.address} is not eligible: " in told(result, "replica")
         assert "it does not answer (Connection refused)" in told(result, "replica")
         assert "Start it" in told(result, "replica")
-        assert f"replica {replica.address} is down, and the Sentinels still list it" in told(result, "known_replicas")
+        assert f"replica {replica.address} appears to be down, and the Sentinels still list it" in told(
+            result, "known_replicas"
+        )
         result = look_at(sick, "after")
         assert wrong(result)["nodes_reachable"] == "critical"
         assert f"node {replica.address}: Connection refused -> Start it" in told(result, "nodes_reachable")
@@ -439,7 +443,7 @@ def test_a_sentinel_is_down_and_then_the_quorum_is_lost(sick: Deployment) -> Non
         said = f"2 of the 3 known Sentinels answer, 3 are required; Sentinel {third.address}"
         assert said in told(result, "sentinels_reachable")
         assert "set min_sentinels to accept that fewer answer" in told(result, "sentinels_reachable")
-        assert f"Sentinel {third.address} (silent for " in told(result, "known_sentinels")
+        assert f"Sentinel {third.address} (not heard by another Sentinel for " in told(result, "known_sentinels")
         assert "does not answer, and still counts" in told(result, "known_sentinels")
         assert "redis_ha.sentinel.forget" in told(result, "known_sentinels")
         second.stop()
@@ -464,7 +468,9 @@ def test_sentinel_with_wrong_auth_pass_is_critical(sick: Deployment) -> None:
         result = look_at(sick)
         assert wrong(result)["master_seen"] == "critical"
         assert f"Sentinel {sentinel.address} sees the master {sick.master().address} as " in told(result, "master_seen")
-        assert f"Sentinel {sentinel.address} cannot log in to the master" in told(result, "sentinel_links")
+        assert f"Sentinel {sentinel.address} gets PING errors, and so probably cannot log in to the master" in told(
+            result, "sentinel_links"
+        )
         assert "SENTINEL SET mymaster auth-pass" in told(result, "master_seen")
     finally:
         sentinel.command("SENTINEL", "SET", "mymaster", "auth-pass", SENTINELS_PASSWORD)
@@ -502,7 +508,7 @@ def test_sentinel_in_tilt_is_critical(sick: Deployment) -> None:
         result = look_at(sick)
         assert wrong(result)["no_tilt"] == "critical"
         assert f"Sentinel {sentinel.address} is in TILT" in told(result, "no_tilt")
-        assert "Wait 30 s: it leaves TILT by itself" in told(result, "no_tilt")
+        assert "Wait 30 s: a Sentinel leaves TILT by itself" in told(result, "no_tilt")
     finally:
         sentinel.command("SENTINEL", "DEBUG", "tilt-trigger", "2000")
         sick.wait_for(lambda: not _is_in_tilt(sentinel), 10, "it to leave TILT")
@@ -562,7 +568,7 @@ def test_unsatisfiable_min_replicas_to_write_is_critical(sick: Deployment) -> No
     with setting(one, min_replicas_to_write=3), setting(other, min_replicas_to_write=3):
         result = look_at(sick)
         assert wrong(result) == {"min_replicas": "critical", "takeover_settings": "warning"}
-        assert f"{one.address} demands 3 and would have 2" in told(result, "min_replicas")
+        assert f"{one.address} demands 3 replicas and would have 2" in told(result, "min_replicas")
         assert "CONFIG SET min-replicas-to-write" in told(result, "min_replicas")
     with setting(sick.master(), min_replicas_to_write=3):
         result = look_at(sick, "after")
@@ -657,7 +663,7 @@ def test_down_after_milliseconds_below_2000_causes_warning(sick: Deployment) -> 
     try:
         result = look_at(sick)
         assert wrong(result) == {"pause_budget": "warning", "sentinel_settings": "warning"}
-        assert "Raise it to 2000 or more" in told(result, "pause_budget")
+        assert "Raise down-after-milliseconds to 2000 or more" in told(result, "pause_budget")
     finally:
         sentinel.command("SENTINEL", "SET", "mymaster", "down-after-milliseconds", "2000")
 
@@ -673,7 +679,9 @@ def test_check_config_writable_finds_unwritable_files_except_in_check_mode(sick:
             assert told(look_at(sick, check_config_writable=True, check_mode=True), "node_config_writable") == ""
             result = look_at(sick, check_config_writable=True)
             assert wrong(result) == {"node_config_writable": "critical"}
-            assert f"{node.address} cannot save its configuration: ERR" in told(result, "node_config_writable")
+            assert f"{node.address} did not confirm that it can save its configuration: ERR" in told(
+                result, "node_config_writable"
+            )
 
 
 def test_health_check_retries_until_transient_problem_clears(sick: Deployment) -> None:
@@ -697,7 +705,7 @@ def test_plain_sentinel_failover_is_reported_as_in_progress_then_as_split_brain(
         deployment.sentinels[0].command("SENTINEL", "FAILOVER", "mymaster")
         result = look(deployment, connect_timeout=0.3)
         assert wrong(result)["no_failover"] == "warning"
-        assert "redis_ha.sentinel.failover joins it" in told(result, "no_failover")
+        assert "redis_ha.sentinel.failover waits for this failover" in told(result, "no_failover")
         assert wrong(result)["fit_replicas"] == "warning"
         for node in deployment.nodes():
             if node is not old:

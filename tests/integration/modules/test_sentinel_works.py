@@ -174,7 +174,10 @@ def test_switchover_warns_with_working_remedy_when_sentinels_cannot_save_config(
             path.mkdir()
         moved = ask(deployment, "failover")
         assert moved["outcome"] == "switched"
-        assert all(f"Sentinel {address} cannot save" in warnings(moved) for address in deployment.sentinel_addresses)
+        assert all(
+            f"Sentinel {address} did not confirm that it can save" in warnings(moved)
+            for address in deployment.sentinel_addresses
+        )
         for path, text in files.items():
             path.rmdir()
             path.write_text(text)

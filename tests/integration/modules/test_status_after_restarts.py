@@ -87,7 +87,7 @@ def test_status_reports_split_brain_when_old_master_returns_and_takes_writes(spe
         old.start()
         own = write_keys(deployment, old, "late", count=5)
         first = status(deployment)["findings"][0]
-        assert first["detail"].startswith(f"{old.address} takes writes beside the master")
+        assert first["detail"].startswith(f"{old.address} has the role master beside the master")
         assert run_printed_recover(first["remedy"])["held"] == [old.address]
         assert keys_of(old) >= own
 

@@ -68,7 +68,7 @@ def moved(deployment: Deployment, lossless: bool = True, **options: Any) -> Resu
 def follow(deployment: Deployment, remedy: str) -> None:
     """Send the settings that a remedy names to the nodes that it names."""
     orders = re.findall(
-        r"On (\S+?)(?:, for the duration of the move)?: (CONFIG SET \S+ [^ ,]+?)(?:,|\.(?: |$))", remedy
+        r"On (\S+?)(?:, for the duration of the switchover)?: (CONFIG SET \S+ [^ ,]+?)(?:,|\.(?: |$))", remedy
     )
     assert orders, remedy
     for address, command in orders:

@@ -150,7 +150,10 @@ def test_redis_beside_valkey_at_their_defaults_differ_in_no_setting() -> None:
         options = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster"}
         assert run_module("replica", address=spares.node(server="valkey-9.1").address, **options)["notes"] == []
         (check,) = (it for it in run_module("health_check", **options)["checks"] if it["name"] == "takeover_settings")
-        assert (check["status"], check["detail"]) == ("ok", "the replicas have the same settings as the master")
+        assert (check["status"], check["detail"]) == (
+            "ok",
+            "no relevant difference was found between the settings of the compared replicas and the master",
+        )
 
 
 @pytest.mark.exhaustive

@@ -134,7 +134,9 @@ def test_a_sentinel_that_cannot_save_is_reported_once(deployment: Deployment, wo
         run = workspace.run("failover.yml", options(deployment))
     screen = strip_slow_save_warnings(run.stdout)
     assert run.succeeded, run.stdout
-    assert [screen.count(f"Sentinel {it} cannot save") for it in deployment.sentinel_addresses] == [1, 1, 1], run.stdout
+    assert [
+        screen.count(f"Sentinel {it} did not confirm that it can save") for it in deployment.sentinel_addresses
+    ] == [1, 1, 1], run.stdout
     was_slow = screen.split() != run.stdout.split()
     pointer = "see 2 warnings above" if was_slow else "see 1 warning above"
     assert screen.count("SENTINEL FLUSHCONFIG") == screen.count(pointer) == 1, run.stdout

@@ -190,7 +190,7 @@ HELD = "Start a:1 with `masteruser hold` and, if masterauth/primaryauth is unset
 @pytest.mark.parametrize(
     ("text", "orders"),
     [
-        ("Wait until it has loaded its data.", Orders()),
+        ("Wait until the master has loaded its data.", Orders()),
         ("Start it. If it is gone for good, let the Sentinels forget it.", Orders(())),
         (f"Start a:1 as it is. To give up its writes: {GIVE_UP}", Orders(())),
         (f"{HELD}, and run: {RECOVER}", Orders(("masteruser hold", "masterauth x"), command=PLAIN)),

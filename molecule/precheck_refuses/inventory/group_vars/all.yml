@@ -28,9 +28,11 @@ remedies:
   target_down: Check that the replica is running, and that Sentinel can reach it and log in to it.
   dead: "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers."
   heard: Make it reachable; behind NAT or a container network set address_map.
-  master_seen: "The others do not see it down. If that persists, check this Sentinel's network, and its auth-user and auth-pass (SENTINEL SET)."
+  master_seen: >-
+    At least one Sentinel does not see the master down.
+    If that persists, check each named Sentinel's network, and its auth-user and auth-pass (SENTINEL SET).
   no_quorum: >-
-    Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels cannot fail over.
+    Start the Sentinels that are down, or fix the network between them: an automatic failover needs both the quorum and a majority.
   known_sentinels: Check the network between the two, and their passwords (sentinel-user, sentinel-pass).
 no_quorum: >-
   Sentinel %s: 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master. Not enough available Sentinels to

@@ -12,10 +12,12 @@ states:
     check_config_writable: true
     said: >-
       mymaster is not ready for a switchover: 2 of N checks failed.
-      FAILED sentinel_config_writable: Sentinel {{ sentinels[1] }} cannot save its configuration: ERR Failed to save config file. Check server logs.
+      FAILED sentinel_config_writable: Sentinel {{ sentinels[1] }} did not confirm that it can save its configuration:
+      ERR Failed to save config file. Check server logs.
       What to do: Check that its disk is not full, and that it may write its configuration file and directory.
-      Then send it SENTINEL FLUSHCONFIG. Until it can save, it forgets at a restart which node is the master.
-      FAILED node_config_writable: {{ nodes[1] }} cannot save its configuration: ERR Rewriting config file: No space left on device
+      Then send it SENTINEL FLUSHCONFIG. Until it can save, a restart gives it the master address in that file, which may be outdated.
+      FAILED node_config_writable: {{ nodes[1] }} did not confirm that it can save its configuration:
+      ERR Rewriting config file: No space left on device
       What to do: Check that its disk is not full, and that it may write its configuration file and directory.
       Until it can save, a restart gives it the role that is in that file.
   - name: a Sentinel is behind a firewall that lets no other Sentinel through
@@ -31,13 +33,13 @@ states:
       mymaster is not ready for a switchover: 5 of N checks failed.
       FAILED quorum: {{ no_quorum | format(sentinels[2]) }}
       What to do: {{ remedies.no_quorum }}
-      FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
+      FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), although this run can reach both
       What to do: {{ remedies.known_sentinels }}
-      FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
+      FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), although this run can reach both
       What to do: as above.
-      FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[0] }} (s_down), which answers here
+      FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[0] }} (s_down), although this run can reach both
       What to do: as above.
-      FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[1] }} (s_down), which answers here
+      FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[1] }} (s_down), although this run can reach both
       What to do: as above.
   - name: the way from a replica's host to the master is closed
     broken:

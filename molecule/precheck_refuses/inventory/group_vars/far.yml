@@ -31,15 +31,15 @@ states:
       What to do: {{ remedies.master_seen }}
       FAILED quorum: {{ no_quorum | format(sentinels[2]) }} (it sees the master down, but others do not)
       What to do: Sentinel {{ sentinels[2] }} may be unable to reach the master or log in to it,
-      which it must do to discover the other Sentinels.
-      Check its auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.
-      FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
+      and Sentinels discover each other through the master.
+      Check this Sentinel's auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.
+      FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), although this run can reach both
       What to do: {{ remedies.known_sentinels }}
-      FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), which answers here
+      FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), although this run can reach both
       What to do: as above.
-      FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[0] }} (s_down), which answers here
+      FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[0] }} (s_down), although this run can reach both
       What to do: as above.
-      FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[1] }} (s_down), which answers here
+      FAILED known_sentinels: Sentinel {{ sentinels[2] }} does not reach Sentinel {{ sentinels[1] }} (s_down), although this run can reach both
       What to do: as above.
       FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
       ({{ nodes[1] }}: Sentinel {{ sentinels[2] }} sees it down (s_down,slave);

@@ -55,7 +55,7 @@ ASPECTS = {
     USERS: Aspect(
         compare_users,
         "Each replica has the master's users, passwords and rules. `ACL SETUSER` is not replicated.",
-        "the replicas have the same ACL users as the master",
+        "no difference was found between the ACL users of the compared replicas and the master",
         ("users", "ACL LIST"),
     ),
     REPLICATION: Aspect(
@@ -63,19 +63,19 @@ ASPECTS = {
         "The master could follow each replica: `tls-replication` fits its port, and before Redis 7.0 neither has "
         "`replica-serve-stale-data no` (on 6.0 a warning). A warning if the old master would be listed at a second "
         "address (`replica-announce-ip`, `replica-announce-port`). Host names are not compared.",
-        "the master could replicate from each replica after a switchover",
+        "no setting was found that would keep the master from following a replica after a switchover",
     ),
     MODULES: Aspect(
         compare_modules,
         "Each replica has the master's modules. Critical for one seen in use.",
-        "the replicas have the same modules as the master",
+        "no relevant difference was found between the modules of the compared replicas and the master",
         ("modules", "MODULE LIST"),
     ),
     SETTINGS: Aspect(
         compare_settings,
         "Each replica has the master's settings. Critical if the master's load exceeds its `maxclients`, `databases` or"
         " `client-query-buffer-limit`, or if it is nearly full and only it evicts.",
-        "the replicas have the same settings as the master",
+        "no relevant difference was found between the settings of the compared replicas and the master",
         ("settings", "CONFIG GET"),
     ),
 }

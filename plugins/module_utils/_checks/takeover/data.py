@@ -24,7 +24,7 @@ DATA = "takeover_data"
 MIN_BYTES_PER_KEY = 7
 """The fewest bytes that one key can add to the replication stream."""
 
-COPY_AGAIN = "force a full sync: stop it, remove its data files, start it as a replica"
+COPY_AGAIN = "force a full sync: stop the replica, remove its data files, start it as a replica"
 
 
 def compare_data(pair: Pair) -> Iterator[Difference]:
@@ -52,7 +52,7 @@ def _version_differences(pair: Pair) -> Iterator[Difference]:
             "version",
             pair.master.program,
             pair.replica.program,
-            f"it skips every {', '.join(skipped)} of this master, and these writes would be lost",
+            f"the replica skips every {', '.join(skipped)} of this master, and any such writes would be lost",
             f"Upgrade {pair.replica.address} to the master's version, and {COPY_AGAIN}.",
         )
 
@@ -66,7 +66,7 @@ def _databases(pair: Pair) -> Iterator[Difference]:
             "databases",
             master,
             replica,
-            f"it has no database {max(beyond)}, and {sum(beyond.values())} of the master's keys would be lost",
+            f"the replica has no database {max(beyond)}, and {sum(beyond.values())} of the master's keys would be lost",
             f"Put databases {master} into the configuration file of {pair.replica.address}, and {COPY_AGAIN}.",
         )
 
@@ -99,11 +99,17 @@ def _find_missing_keys(pair: Pair, missing: int, apart_bytes: int) -> tuple[Weig
     # The counter includes evictions from the node's time as a master, so it proves nothing by itself.
     evicted = counter(pair.replica, "evicted_keys")
     if missing > 0 and evicted and pair.values("replica-ignore-maxmemory")[1] == "no":
-        text = f"it has evicted {evicted} keys by itself (replica-ignore-maxmemory no), and what it lacks would be lost"
+        text = (
+            f"the replica has evicted {evicted} keys and has replica-ignore-maxmemory no; what it lacks would be lost"
+        )
         return Weight.LOSS, text, "replica-ignore-maxmemory"
     skipped = skipped_writes(pair.replica)
     if missing > apart_bytes // MIN_BYTES_PER_KEY and (skipped or not apart_bytes):
-        return Weight.LOSS, f"{skipped or 'it has fewer keys at the same offset'}, and what it lacks would be lost", ""
+        return (
+            Weight.LOSS,
+            f"{skipped or 'the replica has fewer keys at the same offset'}, and what it lacks would be lost",
+            "",
+        )
     return None
 
 
@@ -111,7 +117,7 @@ def _find_extra_keys(pair: Pair, surplus: int, apart_bytes: int) -> tuple[Weight
     """Return (severity, consequence, setting at fault) if the replica provably has extra keys, otherwise ``None``."""
     writable = pair.values("replica-read-only")[1] == "no"
     if surplus > apart_bytes // MIN_BYTES_PER_KEY and (writable or not apart_bytes):
-        text = "it has keys that the master lacks, which applications would see after a switchover"
+        text = "the replica has keys that the master lacks, which applications would see after a switchover"
         return Weight.CRITICAL, text, "replica-read-only" if writable else ""
     return None
 
@@ -129,7 +135,7 @@ def _scripts(pair: Pair) -> Iterator[Difference]:
             "cached scripts",
             str(master),
             str(replica),
-            "EVALSHA would get NOSCRIPT until the client loads the script again",
-            f"Most client libraries do that by themselves. For others, send SCRIPT LOAD to {pair.replica.address}, "
-            "too.",
+            "EVALSHA could get NOSCRIPT until the client loads the script again",
+            "Most client libraries reload scripts by themselves. For others, send SCRIPT LOAD to"
+            f" {pair.replica.address}, too.",
         )

@@ -50,9 +50,9 @@ def _assess_module(
         return None, ""
     beginnings = COMMANDS_OF_MODULES.get(name, (f"{name}.",))
     if replica is None and any(command.startswith(beginnings) for command in pair.of_master.commands):
-        return Weight.CRITICAL, "its commands would be unknown, and the master has run some"
+        return Weight.CRITICAL, "the module's commands would be unknown, and the master has run some"
     if not pair.same_series and (name in BUILT_IN_MODULES or name not in on_one_node):
         return None, ""
     if replica is None:
-        return Weight.HARMFUL, "its commands would be unknown"
+        return Weight.HARMFUL, "the module's commands would be unknown"
     return Weight.SLIGHT, "the old master might not understand what the new one replicates"

@@ -32,7 +32,7 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             "tls-replication",
             shown(uses_tls or "no"),
             shown(follows_by_tls or "no"),
-            f"the old master could not follow it, because its port {replica.port} speaks "
+            f"the old master could not follow this replica, whose port {replica.port} speaks "
             f"{'only' if needed == 'yes' else 'no'} TLS",
             f"On {master}: CONFIG SET tls-replication {shown(needed)}, and {how_to_save(pair.master)}.",
         )
@@ -51,9 +51,10 @@ def compare_replication(pair: Pair) -> Iterator[Difference]:
             "replica-serve-stale-data",
             shown(serves[0]),
             shown(serves[1]),
-            "before Redis 7.0 it must be yes on both, or the replicas may need a full sync after the move",
+            "before Redis 7.0 it must be yes on both nodes, or the replicas may need a full sync after the switchover",
             " ".join(
-                f"On {it}, for the duration of the move: CONFIG SET replica-serve-stale-data yes." for it in strict
+                f"On {it}, for the duration of the switchover: CONFIG SET replica-serve-stale-data yes."
+                for it in strict
             ),
         )
 
@@ -114,7 +115,7 @@ def _listed_twice(pair: Pair, setting: str, wanted: object, where: str, is_certa
         setting,
         shown(pair.values(setting)[0]),
         shown(pair.values(setting)[1]),
-        f"after the move the old master {where} as well as at {master}, and a failback would be refused",
+        f"after the switchover the old master {where} as well as at {master}, and then a failback would be refused",
         f"On {master}: CONFIG SET {setting} {shown(str(wanted))}, and {how_to_save(pair.master)}.",
         prevents_failback=is_certain,
     )

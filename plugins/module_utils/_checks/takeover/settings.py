@@ -76,7 +76,7 @@ def _assess_setting(pair: Pair, name: str, master: str, replica: str) -> tuple[W
     if setting is None:
         if MAY_DIFFER.fullmatch(name) or not pair.same_series:
             return None, ""
-        return Weight.SLIGHT, consequence_within_a_version(name) or "the collection does not know this setting"
+        return Weight.SLIGHT, consequence_within_a_version(name) or "the collection does not know this setting's effect"
     defaults = DEFAULTS_THAT_DIFFER.get(name, {})
     if (master, replica) == (defaults.get(pair.master.product), defaults.get(pair.replica.product)):
         return None, ""
@@ -107,7 +107,7 @@ def _evidence(pair: Pair, name: str) -> str:
         limit = pair.replica.number("maxmemory")
         full = limit and counter(master, "used_memory") > NEARLY_FULL * limit
         return (
-            "it is nearly full of keys that the master never evicts"
+            "the master never evicts, and its used_memory is near or above the replica's maxmemory"
             if full and pair.values(name)[0] == NO_EVICTION
             else ""
         )

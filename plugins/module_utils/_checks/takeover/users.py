@@ -79,15 +79,17 @@ def _difference(pair: Pair, name: str, finding: Finding) -> Difference:
         else "that user could not log in"
     )
     if what == "passwords":
-        consequence = "that user could not log in with every password that the master takes"
+        consequence = "that user could not log in with at least one password that the master accepts"
+    elif what == "requirepass":
+        consequence = "that user might be unable to log in"
     weight = Weight.HARMFUL
     if not less:
-        weight, consequence = Weight.SLIGHT, "that user would have more permissions than now"
+        weight, consequence = Weight.SLIGHT, "that user might have more access than now"
     elif connections:
         weight, consequence = Weight.CRITICAL, f"{consequence}, and has connections to the master now"
     remedy = (
-        f"On {pair.replica.address}: ACL SETUSER {user} reset, followed by the rules that ACL LIST shows for it on "
-        "the master"
+        f"On {pair.replica.address}: ACL SETUSER {user} reset, followed by the rules that ACL LIST shows for that user"
+        " on the master"
         if master != "missing"
         else f"Create the user on the master, too. Or on {pair.replica.address}: ACL DELUSER {user}"
     )

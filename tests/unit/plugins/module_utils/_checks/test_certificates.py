@@ -20,13 +20,15 @@ from lab.servers.certificates import make_certificates
 AT, DAY_S = "2031-02-03 04:05 UTC", 86_400
 
 CASES = [
-    Case("no TLS", "certificates", before(), "ok", ("no server that answers uses TLS",)),
+    Case("no TLS", "certificates", before(), "ok", ("no TLS certificate was read from any server",)),
     Case(
         "more than 14 days",
         "certificates",
         before(with_view(1, certificate=Expiry(AT, 14 * DAY_S))),
         "ok",
-        ("each server's own certificate is valid until 2031-02-03 04:05 UTC at least; those of CAs are not read",),
+        (
+            "each server certificate that was read is valid until 2031-02-03 04:05 UTC at least; those of CAs are not read",
+        ),
     ),
     Case(
         "less than 14 days",

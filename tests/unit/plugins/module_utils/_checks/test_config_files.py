@@ -65,7 +65,8 @@ CASES = [
         before(nodes=nodes(master_node(info={"config_file": "/redis.conf"}, included={"user": ("/users.conf",)}))),
         "warning",
         (
-            "10.0.0.1:6379 has user lines in the included file /users.conf: every move or failover repeats them in /redis.conf, and then the node"
+            "10.0.0.1:6379 has user lines in the included file /users.conf: a CONFIG REWRITE, as in a switchover or"
+            " failover, repeats them in /redis.conf, and then the node"
             " cannot start",
         ),
     ),
@@ -74,7 +75,7 @@ CASES = [
         "sentinel_config_writable",
         before(config_saves={L0: "", L1: "", L2: ""}),
         "ok",
-        ("every Sentinel saved its configuration",),
+        ("every reachable Sentinel saved its configuration",),
         "",
     ),
     Case(
@@ -82,10 +83,11 @@ CASES = [
         "sentinel_config_writable",
         before(config_saves={L0: "", L1: "ERR Failed to save config file. Check server logs.", L2: ""}),
         "critical",
-        ("Sentinel 10.0.0.2:26379 cannot save its configuration: ERR Failed to save config file. Check server logs.",),
+        (
+            "Sentinel 10.0.0.2:26379 did not confirm that it can save its configuration: ERR Failed to save config file. Check server logs.",
+        ),
         "Check that its disk is not full, and that it may write its configuration file and directory. Then send it SENTINEL FLUSHCONFIG. "
-        "Until it can save, it "
-        "forgets at a restart which node is the master.",
+        "Until it can save, a restart gives it the master address in that file, which may be outdated.",
     ),
     Case(
         "too old to say",
@@ -102,14 +104,16 @@ CASES = [
         "node_config_writable",
         before(role_saves={OM: "", R: "", S: ""}),
         "ok",
-        ("3 nodes saved their configuration",),
+        ("CONFIG REWRITE succeeded on 3 nodes",),
     ),
     Case(
         "a replica cannot save",
         "node_config_writable",
         before(role_saves={OM: "", R: "ERR Rewriting config file: Permission denied", S: ""}),
         "critical",
-        ("10.0.0.2:6379 cannot save its configuration: ERR Rewriting config file: Permission denied",),
+        (
+            "10.0.0.2:6379 did not confirm that it can save its configuration: ERR Rewriting config file: Permission denied",
+        ),
     ),
     Case(
         "files",

@@ -82,7 +82,7 @@ SICK: dict[str, tuple[Snapshot, str]] = {
             views(replicas=()),
             [replace(DEMOTED, replication=replica_node(OM, link={"master": R, "link_up": False}).replication)],
         ),
-        "Do not make it a master by hand",
+        "Do not make any node a master by hand",
     ),
 }
 
@@ -142,7 +142,7 @@ def test_a_master_that_is_loading_is_replaced_by_plain_without_accept_loss() -> 
 def test_a_master_that_is_loading_is_waited_for_if_no_replica_has_data() -> None:
     found = diagnose(snapshot_with(master_node(info={"loading": "1"})))
     assert found is not None
-    assert found.remedy == "Wait until it has loaded its data."
+    assert found.remedy == "Wait until the master has loaded its data."
 
 
 def test_no_op_plan_still_warns_of_split_brain() -> None:

@@ -44,14 +44,14 @@ DISTURBED = [
 ]
 
 CASES = [
-    Case("no failover", "no_failover", before(), "ok", ("no failover is in progress",), ""),
+    Case("no failover", "no_failover", before(), "ok", ("no Sentinel reports a failover in progress",), ""),
     Case(
         "a failover, before",
         "no_failover",
         before(with_view(1, master=LEADING)),
         "warning",
         ("Sentinel 10.0.0.2:26379 leads a failover (reconf_slaves)",),
-        "redis_ha.sentinel.failover joins it and waits for it. Or wait until it has finished.",
+        "redis_ha.sentinel.failover waits for this failover. Or check again once the failover has finished.",
     ),
     case_after(
         id="a failover, after",
@@ -61,7 +61,7 @@ CASES = [
         ),
         status="critical",
         details=("Sentinel 10.0.0.1:26379 leads a failover (reconf_slaves)",),
-        remedy="Wait until it has finished: it lasts until every replica was told to follow the new master, at most failover-timeout.",
+        remedy="Wait until the failover has finished. Sentinel ends it once the replicas follow the new master, or when a step exceeds failover-timeout.",
     ),
     case_after(
         id="a FAILOVER of a node's own, after",

@@ -134,20 +134,20 @@ CASES = [
     ineligible(
         "not hearing from the master",
         "it has heard nothing from the master for 31 s",
-        "Check the network between it and the master, and the master's load.",
+        "Check the network between the replica and the master, and the master's load.",
         **own_reply(info={"loading": "0", "master_last_io_seconds_ago": "31"}),
     ),
     ineligible(
         "paused",
         "writes are paused on it: PUBLISH of sentinel-1-cmd waits",
-        "Send it CLIENT UNPAUSE, or wait until the pause ends. A paused replica applies no writes.",
+        "Send the replica CLIENT UNPAUSE, or wait for the pause to end. Until then it applies no writes.",
         held={R: "PUBLISH of sentinel-1-cmd waits"},
     ),
     ineligible(
         "too small",
         "its maxmemory is 1000 bytes, and the master uses 2000: it would evict keys or refuse writes; its maxmemory is 1000 bytes, the master's is not "
         "limited",
-        "Raise its maxmemory to at least the master's. Set its maxmemory to the master's.",
+        "Raise its maxmemory to at least the master's. Set the replica's maxmemory to the master's.",
         nodes=nodes(
             master_node(info={"used_memory": "2000"}, config=settings()),
             replica_node(R, config=settings(maxmemory="1000")),
@@ -162,20 +162,20 @@ CASES = [
     reserved(
         "writable",
         "it has replica-read-only no: it may have data that the master lacks",
-        "CONFIG SET replica-read-only yes on it, and check that no client wrote to it.",
+        "CONFIG SET replica-read-only yes on the replica, and check that no client wrote to it.",
         **own_reply(link={"read_only": False}),
     ),
     reserved(
         "incomplete",
         "it could not run commands of its master (3 so far), and skipped them: it may lack writes",
-        "Its log has the errors. Fix the cause, such as a module or command that only the master has, or an older version. Then force a full sync: stop it, "
-        "remove its data files, start it as a replica.",
+        "Look for the errors in the replica's log. Fix the cause, such as a module or command that only the master"
+        " has, or an older version. Then force a full sync: stop the replica, remove its data files, start it as a replica.",
         **own_reply(info={"loading": "0", "unexpected_error_replies": "3"}),
     ),
     reserved(
         "less memory",
         "its maxmemory is 1000 bytes, the master's is 2000",
-        "Set its maxmemory to the master's.",
+        "Set the replica's maxmemory to the master's.",
         nodes=nodes(
             master_node(info={"used_memory": "500"}, config=settings(maxmemory="2000")),
             replica_node(R, config=settings(maxmemory="1000")),
@@ -185,7 +185,7 @@ CASES = [
     reserved(
         "no eviction",
         "its maxmemory-policy is noeviction, the master's is allkeys-lru",
-        "Give it the maxmemory-policy of the master.",
+        "Give the replica the maxmemory-policy of the master.",
         nodes=nodes(
             master_node(
                 info={"used_memory": "500", "maxmemory_policy": "allkeys-lru"}, config=settings(maxmemory="2000")
@@ -197,19 +197,19 @@ CASES = [
     reserved(
         "older",
         "it runs redis 6.2.5, the master redis 7.0.15",
-        "Upgrade it first, or promote another one: replicas are upgraded before their master.",
+        "Upgrade the replica to the master's version: an older replica may not understand all that its master sends.",
         **own_reply(version=(6, 2, 5), compatible_version=(6, 2, 5)),
     ),
     reserved(
         "newer",
         "it runs valkey 9.1.2, the master redis 7.0.15",
-        "This is normal during an upgrade. Upgrade the others soon: they may be unable to read a full synchronization of a newer version.",
+        "This is normal during an upgrade. Upgrade the older nodes soon: they may be unable to do a full resync from a newer version.",
         **own_reply(product="valkey", version=(9, 1, 2), compatible_version=(7, 2, 4)),
     ),
     reserved(
         "hidden from applications",
-        "it has replica-announced no: applications do not see it",
-        "CONFIG SET replica-announced yes on it, or set its replica-priority to 0.",
+        "it has replica-announced no: Sentinel hides it from applications",
+        "CONFIG SET replica-announced yes on the replica, or set its replica-priority to 0.",
         **seen_by_sentinel(announced=False),
     ),
     reserved(
@@ -229,7 +229,7 @@ CASES = [
         ),
         "warning",
         (
-            f"{OF_R} is eligible, but: its backlog begins at offset 996, so 10.0.0.3:6379 would need a full"
+            f"{OF_R} is eligible, but: its backlog begins at offset 996, so 10.0.0.3:6379 may need a full"
             " synchronization to follow it",
         ),
     ),
@@ -250,7 +250,8 @@ CASES = [
         before(write_rate_bytes_s=1_000_000.0),
         "warning",
         tuple(
-            f"{replica} is eligible, but: its backlog holds 1048576 bytes, and 4000000 may be written until the last replica follows (1000000 bytes/s now)"
+            f"{replica} is eligible, but: its backlog holds 1048576 bytes, and 4000000 bytes may be written before"
+            " all replicas have reconnected after a switchover (1000000 bytes/s now)"
             for replica in (OF_R, OF_S)
         ),
     ),
@@ -317,7 +318,7 @@ CASES = [
         "fit_replicas",
         before(views(replicas=()), [master_node()]),
         "critical",
-        ("no Sentinel knows a replica of mymaster: there is nothing to promote",),
+        ("no reachable Sentinel knows a replica of mymaster: there is nothing to promote",),
         "Attach a replica (an empty server, with replicaof in its configuration) and wait until Sentinel lists it, at most ten seconds.",
     ),
 ]

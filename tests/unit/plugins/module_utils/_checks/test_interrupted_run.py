@@ -32,7 +32,9 @@ from unit.situations import (
 )
 
 CASES = [
-    Case("no fence", "no_fence", before(), "ok", ("no node refuses writes because of an interrupted run",), ""),
+    Case(
+        "no fence", "no_fence", before(), "ok", ("no reachable node refuses writes because of an interrupted run",), ""
+    ),
     Case(
         "a fence",
         "no_fence",
@@ -53,10 +55,15 @@ CASES = [
         "no_fence",
         before(nodes=nodes(master_node(config={}))),
         "ok",
-        ("not known: CONFIG GET is not permitted on 10.0.0.1:6379",),
+        ("not known: CONFIG GET min-replicas-to-write gave no value on 10.0.0.1:6379",),
     ),
     Case(
-        "no steering", "no_steering", before(), "ok", ("no replica-priority was left raised by an interrupted run",), ""
+        "no steering",
+        "no_steering",
+        before(),
+        "ok",
+        ("no temporary replica-priority from an interrupted run was seen",),
+        "",
     ),
     Case(
         "steering",
@@ -84,14 +91,14 @@ CASES = [
         "no_pause",
         before(held={OM: None, R: "", S: ""}),
         "ok",
-        ("not known: 10.0.0.1:6379 permits neither PFCOUNT nor CLIENT LIST, and INFO shows no pause",),
+        ("not known: neither PFCOUNT nor CLIENT LIST showed whether writes are paused on 10.0.0.1:6379",),
     ),
     case_after(
         id="no fence",
         name="no_fence",
         context=after(),
         status="ok",
-        details=("no node refuses writes because of an interrupted run",),
+        details=("no reachable node refuses writes because of an interrupted run",),
     ),
     case_after(
         id="a fence",
@@ -116,7 +123,7 @@ CASES = [
         name="no_steering",
         context=after(),
         status="ok",
-        details=("no replica-priority was left raised by an interrupted run",),
+        details=("no temporary replica-priority from an interrupted run was seen",),
     ),
     case_after(
         id="steering",

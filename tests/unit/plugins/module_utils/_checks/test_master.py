@@ -103,14 +103,14 @@ CASES = [
         before(nodes=nodes(master_node(config={"replica-read-only": "no"}))),
         "critical",
         ("10.0.0.1:6379 has replica-read-only no: once demoted, it would still accept writes, which are then lost",),
-        "CONFIG SET replica-read-only yes on it.",
+        "CONFIG SET replica-read-only yes on 10.0.0.1:6379.",
     ),
     case_after(
         id="one",
         name="one_master",
         context=after(),
         status="ok",
-        details=("10.0.0.2:6379 is the only master among 3 nodes",),
+        details=("10.0.0.2:6379 is the only master among 3 reachable nodes",),
     ),
     case_after(
         id="two",

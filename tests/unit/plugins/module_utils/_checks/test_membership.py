@@ -46,7 +46,7 @@ CASES = [
         before(nodes=nodes(master_node(S, link={"replid": "f" * 40}, info={"db0": "keys=1"}))),
         "critical",
         (
-            f"{S} takes writes beside the master 10.0.0.1:6379: it has restarted from its own files, or belongs to another deployment",
+            f"{S} has the role master beside the master 10.0.0.1:6379: it may have restarted from its own files, or may belong to another deployment",
         ),
     ),
     Case(
@@ -64,10 +64,12 @@ CASES = [
         "other_names",
         before(),
         "ok",
-        ("no Sentinel monitors these servers under a name other than mymaster",),
+        ("no Sentinel was seen to monitor these servers under a name other than mymaster",),
     ),
-    Case("all ours", "foreign_nodes", before(), "ok", ("every reachable node belongs to this deployment",)),
-    Case("one address each", "one_address", before(), "ok", ("every server is known at one address",)),
+    Case("all ours", "foreign_nodes", before(), "ok", ("no listed node was seen to belong to another deployment",)),
+    Case(
+        "one address each", "one_address", before(), "ok", ("no server was seen to be listed under several addresses",)
+    ),
 ]
 
 

@@ -24,7 +24,7 @@ CASES = [
         "min_replicas",
         before(nodes=nodes(replica_node(R, config=settings(min_replicas_to_write="2")))),
         "ok",
-        ("min-replicas-to-write is met, and can be met after a move",),
+        ("min-replicas-to-write is met, and can be met after a switchover",),
         "",
     ),
     Case(
@@ -39,7 +39,7 @@ CASES = [
         "min_replicas",
         before(nodes=nodes(replica_node(R, config=settings(min_replicas_to_write="9", min_replicas_max_lag="0")))),
         "ok",
-        ("min-replicas-to-write is met, and can be met after a move",),
+        ("min-replicas-to-write is met, and can be met after a switchover",),
     ),
     Case(
         "one replica could not meet it",
@@ -47,9 +47,10 @@ CASES = [
         before(nodes=nodes(replica_node(R, config=settings(min_replicas_to_write="3")))),
         "warning",
         (
-            "the new master would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 and would have 2",
+            "the new master would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 replicas and would have 2",
         ),
-        "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met on every node, and CONFIG REWRITE.",
+        "Fix or attach replicas, or on every node CONFIG SET min-replicas-to-write to the number of replicas that"
+        " the new master would have, and CONFIG REWRITE.",
     ),
     Case(
         "no replica could meet it",
@@ -62,8 +63,8 @@ CASES = [
         ),
         "critical",
         (
-            "the new master would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 and would have 2; "
-            "10.0.0.3:6379 demands 3 and would have 2",
+            "the new master would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 replicas and would have 2; "
+            "10.0.0.3:6379 demands 3 replicas and would have 2",
         ),
     ),
     Case(
@@ -76,7 +77,7 @@ CASES = [
         (
             "the master 10.0.0.1:6379 refuses writes: 1 of the 2 replicas that min-replicas-to-write demands are in sync",
         ),
-        "Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
+        "Fix or attach replicas, or send the master CONFIG SET min-replicas-to-write 1.",
     ),
     Case(
         "under our fence it is what was set before",
@@ -90,7 +91,7 @@ CASES = [
             )
         ),
         "ok",
-        ("min-replicas-to-write is met, and can be met after a move",),
+        ("min-replicas-to-write is met, and can be met after a switchover",),
     ),
     case_after(id="met", name="min_replicas", context=after(), status="ok", details=("min-replicas-to-write is met",)),
     case_after(
@@ -108,7 +109,7 @@ CASES = [
         details=(
             "the master 10.0.0.2:6379 refuses writes: 1 of the 2 replicas that min-replicas-to-write demands are in sync",
         ),
-        remedy="Fix or attach replicas, or CONFIG SET min-replicas-to-write to what can be met.",
+        remedy="Fix or attach replicas, or send the master CONFIG SET min-replicas-to-write 1.",
     ),
 ]
 

@@ -14,11 +14,11 @@ from unit.situations import Case, before, nodes, unreachable, views
 
 CASES = [
     Case(
-        "the module would move it",
+        "the failover module would move it",
         "move_possible",
         before(),
         "ok",
-        ("the module would move the master to 10.0.0.2:6379, with strategy fenced",),
+        ("the failover module would move the master to 10.0.0.2:6379, with strategy fenced",),
     ),
     Case(
         "a password was changed on one replica",
@@ -62,5 +62,5 @@ def test_dead_master_failover_is_possible_despite_failed_replication_logins() ->
     down = views(master=master_entry(flags=frozenset({"master", "s_down", "o_down"})))
     case = before(down, nodes(unreachable(OM)), logins={(S, R): "WRONGPASS", (OM, R): "WRONGPASS"})
     assert [check.detail for check in findings(case, BEFORE) if check.name == "move_possible"] == [
-        f"the module would move the master to {R}, with strategy plain"
+        f"the failover module would move the master to {R}, with strategy plain"
     ]

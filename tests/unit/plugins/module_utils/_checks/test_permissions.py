@@ -26,7 +26,9 @@ LACKS = (
 
 
 CASES = [
-    Case("permitted", "sentinel_permissions", before(), "ok", ("SENTINEL FAILOVER is permitted",), ""),
+    Case(
+        "permitted", "sentinel_permissions", before(), "ok", ("no Sentinel was seen to refuse SENTINEL FAILOVER",), ""
+    ),
     Case(
         "refused by one",
         "sentinel_permissions",
@@ -50,7 +52,7 @@ CASES = [
         "node_permissions",
         before(),
         "ok",
-        ("the user has the permissions for a failover on every reachable node",),
+        ("no reachable node refused the collection's user a command that a switchover needs",),
         "",
     ),
     Case(
@@ -66,7 +68,7 @@ CASES = [
         "node_permissions",
         before(nodes=nodes(master_node(refused={"CLIENT PAUSE": "ERR syntax"}, write_pause=False))),
         "ok",
-        ("the user has the permissions for a failover on every reachable node",),
+        ("no reachable node refused the collection's user a command that a switchover needs",),
     ),
     Case(
         "a replica cannot be steered",
@@ -83,7 +85,7 @@ CASES = [
         "sentinel_user",
         before(),
         "ok",
-        ("Sentinel's user (default) may change the role of every node",),
+        ("Sentinel's user (default) may change the role of every reachable node",),
         "",
     ),
     Case(
@@ -100,7 +102,8 @@ CASES = [
         before(sentinel_refused={OM: None, R: {"default": ()}, S: {}}),
         "ok",
         (
-            "not known: the permissions of Sentinel's user on 10.0.0.1:6379, 10.0.0.3:6379 cannot be read (ACL DRYRUN from Redis 7.0 on, CLIENT LIST)",
+            "not known: the permissions of Sentinel's user on 10.0.0.1:6379, 10.0.0.3:6379 cannot be read (that"
+            " needs a connected Sentinel, CLIENT LIST and ACL DRYRUN, from Redis 7.0 on)",
         ),
     ),
     Case("the move is fenced", "sentinel_user", before(coordination_refused=NOT_COORDINATED), "warning", (LACKS,)),

@@ -16,15 +16,15 @@ def case(name: str, status: str, said: str, remedy: str = "", aof: str = "0", **
 
 
 CASES = [
-    case("snapshots", "ok", "the master saves its data", save="3600 1"),
-    case("an append-only file", "ok", "the master saves its data", aof="1", save=""),
+    case("snapshots", "ok", "the master is configured to save its data", save="3600 1"),
+    case("an append-only file", "ok", "the master is configured to save its data", aof="1", save=""),
     case("save may not be read", "ok", "not known: whether the master saves snapshots (CONFIG GET save)"),
     case(
         "nothing is saved",
         "warning",
         "the master 10.0.0.1:6379 saves nothing: if it is restarted before Sentinel has replaced it, it loses its data, and so does every replica",
-        "On every node, send CONFIG SET appendonly yes and CONFIG REWRITE. Or let nothing restart a crashed node automatically."
-        " If that is already so, or the data may be lost, add persistence to waivers.",
+        "On every node, send CONFIG SET appendonly yes and CONFIG REWRITE. Or turn off automatic restarts of crashed"
+        " nodes. If they are off, or you can afford to lose the data, add persistence to waivers.",
         save="",
     ),
 ]

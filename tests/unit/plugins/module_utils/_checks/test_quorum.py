@@ -18,7 +18,7 @@ DOWN = frozenset({"master", "s_down"})
 
 
 CASES = [
-    Case("quorum", "quorum", before(), "ok", ("every Sentinel sees quorum and majority",), ""),
+    Case("quorum", "quorum", before(), "ok", ("no Sentinel reports a lack of quorum or majority",), ""),
     Case(
         "two Sentinels",
         "quorum",
@@ -41,7 +41,7 @@ CASES = [
         before(with_view(0, quorum_ok=False, quorum_detail="1 usable Sentinels. Not enough available Sentinels")),
         "critical",
         ("Sentinel 10.0.0.1:26379: 1 usable Sentinels. Not enough available Sentinels",),
-        "Start the Sentinels that are down, or fix the network between them: without a majority the other Sentinels cannot fail over.",
+        "Start the Sentinels that are down, or fix the network between them: an automatic failover needs both the quorum and a majority.",
     ),
     Case(
         "one alone does not get into the master",
@@ -49,8 +49,8 @@ CASES = [
         before(with_view(1, quorum_ok=False, quorum_detail="NOQUORUM", master=master_entry(flags=DOWN))),
         "critical",
         ("Sentinel 10.0.0.2:26379: NOQUORUM (it sees the master down, but others do not)",),
-        "Sentinel 10.0.0.2:26379 may be unable to reach the master or log in to it, which it must do to discover the"
-        " other Sentinels. Check its auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.",
+        "Sentinel 10.0.0.2:26379 may be unable to reach the master or log in to it, and Sentinels discover each"
+        " other through the master. Check this Sentinel's auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.",
     ),
     Case(
         "a quorum that no number of votes reaches",

@@ -41,7 +41,7 @@ CASES = [
         context=after(clients={OM: (client("get"),)}, refusals={OM: Refusals(3)}),
         status="warning",
         details=(
-            "the replica 10.0.0.1:6379 refuses writes (3 during this check), but CLIENT LIST does not show whose",
+            "the replica 10.0.0.1:6379 refuses writes (3 during this check), but CLIENT LIST does not show which clients sent them",
         ),
     ),
     case_after(

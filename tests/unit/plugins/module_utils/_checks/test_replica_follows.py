@@ -134,7 +134,7 @@ CASES = [
         name="no_chain",
         context=after(),
         status="ok",
-        details=("every replica follows the master itself, not another replica",),
+        details=("no replica that Sentinel lists was seen to follow another replica",),
     ),
     case_after(
         id="one that only Sentinel can tell",
@@ -144,7 +144,8 @@ CASES = [
         ),
         status="ok",
         details=(
-            "10.0.0.3:6379 is chained behind the replica 10.0.0.1:6379 and cannot be reached from here; Sentinel repoints it about 60 s after the"
+            "10.0.0.3:6379 is chained behind the replica 10.0.0.1:6379 and cannot be reached from here; if Sentinel"
+            " can reach it, Sentinel repoints it about 60 s after the"
             " switchover (failover-timeout)",
         ),
     ),

@@ -21,7 +21,7 @@ from unit.situations import (
 )
 
 CASES = [
-    Case("the same replicas", "known_replicas", before(), "ok", ("every Sentinel lists the same 2 replicas",), ""),
+    Case("the same replicas", "known_replicas", before(), "ok", ("the reachable Sentinels list 2 replicas",), ""),
     Case(
         "one does not list a replica",
         "known_replicas",
@@ -41,7 +41,7 @@ CASES = [
             nodes(unreachable(GONE)),
         ),
         "warning",
-        ("replica 10.0.0.9:6379 is down, and the Sentinels still list it",),
+        ("replica 10.0.0.9:6379 appears to be down, and the Sentinels still list it",),
         "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
     ),
     Case(
@@ -56,7 +56,7 @@ CASES = [
         ),
         "warning",
         ("10.0.0.9:6379 is attached to the master, and no Sentinel lists it",),
-        "If it is new, wait ten seconds. Otherwise check it for replica-announced no, with which Sentinel does not list it but could still promote it.",
+        "If it is new, wait ten seconds. Otherwise check it for replica-announced no: Sentinel does not list such a replica, but could still promote it.",
     ),
     Case(
         "a program that reads the stream of changes is no replica",
@@ -65,7 +65,7 @@ CASES = [
             nodes=nodes(master_node(link={"attached": (AttachedReplica(replace(GONE, port=0), "online", 1000, 0),)}))
         ),
         "ok",
-        ("every Sentinel lists the same 2 replicas",),
+        ("the reachable Sentinels list 2 replicas",),
     ),
     Case(
         "one that hides and lags",
@@ -86,7 +86,7 @@ CASES = [
         "hidden_replicas",
         before(),
         "ok",
-        ("no unlisted replica that is behind could be promoted",),
+        ("no lagging replica was seen that Sentinel could promote but does not list",),
     ),
 ]
 

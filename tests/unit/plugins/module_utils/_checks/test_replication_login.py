@@ -15,7 +15,7 @@ CASES = [
         "replication_login",
         before(),
         "ok",
-        ("every node can log in, as a replica, to each replica that may be promoted",),
+        ("each tested node can log in, as a replica, to the replicas that may be promoted",),
         "",
     ),
     Case(
@@ -27,7 +27,7 @@ CASES = [
             "10.0.0.1:6379 (the master) would fail to log in to a new master because it has no masterauth (10.0.0.2:6379: it refuses the login: Authentication "
             "required.)",
         ),
-        "CONFIG SET masterauth (and masteruser) to what a replica needs, on every node, the master too, and CONFIG REWRITE.",
+        "On every node, including the master, CONFIG SET masterauth (and masteruser) to the login that the nodes accept for replication, and CONFIG REWRITE.",
     ),
     Case(
         "a replica has a wrong masterauth",
@@ -49,14 +49,20 @@ CASES = [
         "ok",
         ("not known: masterauth of 10.0.0.1:6379 cannot be read or tried",),
     ),
-    Case("nobody to try", "replication_login", before(logins={}), "ok", ("not known: no replica could be asked",)),
+    Case(
+        "nobody to try",
+        "replication_login",
+        before(logins={}),
+        "ok",
+        ("not known: there was no promotable replica on which to test a login",),
+    ),
     Case(
         "two channels",
         "replication_login",
         before(full_sync_refused={R: ("copy",)}),
         "warning",
         (
-            f"on {R} the user copy may not send SYNC: with dual-channel-replication-enabled, a full synchronization with it would fail",
+            f"on {R} the user copy may not send SYNC: with dual-channel-replication-enabled, a full synchronization from that node would fail",
         ),
         "On every node: ACL SETUSER copy +sync, and save it.",
     ),

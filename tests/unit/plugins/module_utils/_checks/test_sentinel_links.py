@@ -24,27 +24,27 @@ UNANSWERED = master_entry(run_id="", last_ping_sent_ms=4000, last_ok_ping_ms=400
 AT_A_REPLICA = with_view(1, replicas=(replica_entry(R, is_ping_refused=True), replica_entry(S)))
 
 CASES = [
-    Case("all answer", "sentinel_links", before(), "ok", ("no node refuses a Sentinel's login",)),
+    Case("all answer", "sentinel_links", before(), "ok", ("no node was seen to refuse a Sentinel's login",)),
     Case(
         "the master refuses",
         "sentinel_links",
         before(with_view(1, master=REFUSED)),
         "critical",
-        ("Sentinel 10.0.0.2:26379 cannot log in to the master 10.0.0.1:6379, which answers its pings with an error",),
+        ("Sentinel 10.0.0.2:26379 gets PING errors, and so probably cannot log in to the master 10.0.0.1:6379",),
     ),
     Case(
         "a replica refuses",
         "sentinel_links",
         before(AT_A_REPLICA),
         "warning",
-        ("Sentinel 10.0.0.2:26379 cannot log in to replica 10.0.0.2:6379, which answers its pings with an error",),
+        ("Sentinel 10.0.0.2:26379 gets PING errors, and so probably cannot log in to replica 10.0.0.2:6379",),
     ),
     Case(
         "a master that cannot save refuses every ping",
         "sentinel_links",
         before(views(master=REFUSED), nodes(master_node(info={"rdb_last_bgsave_status": "err"}))),
         "ok",
-        ("no node refuses a Sentinel's login",),
+        ("no node was seen to refuse a Sentinel's login",),
     ),
     case_after(
         id="no answer from the new master",

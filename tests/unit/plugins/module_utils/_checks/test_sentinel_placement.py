@@ -29,7 +29,7 @@ def case(name: str, hosts: str, said: str = "", quorum: int = 2, priority: int =
     found = (
         ("warning", (said,), REMEDY)
         if said
-        else ("ok", ("no node that could be replaced shares its host with too many Sentinels",), "")
+        else ("ok", ("no problem was found with how the Sentinels are spread over the nodes' hosts",), "")
     )
     return Case(name, "sentinel_placement", seen, *found)
 

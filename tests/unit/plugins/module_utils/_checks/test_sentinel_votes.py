@@ -23,7 +23,7 @@ CASES = [
         "sentinel_votes",
         before(views(refused_voter="")),
         "ok",
-        ("the Sentinels may ask each other for votes",),
+        ("the reachable Sentinels may ask each other for votes",),
     ),
     Case(
         "one refuses",

@@ -60,7 +60,8 @@ CUT_OFF = Case(
     before(with_view(1, master=master_entry(flags=frozenset({"master", "s_down", "disconnected"})))),
     "critical",
     ("Sentinel 10.0.0.2:26379 sees the master 10.0.0.1:6379 as disconnected, s_down",),
-    "The others do not see it down. If that persists, check this Sentinel's network, and its auth-user and auth-pass (SENTINEL SET).",
+    "At least one Sentinel does not see the master down. If that persists, check each named Sentinel's network, and"
+    " its auth-user and auth-pass (SENTINEL SET).",
 )
 
 
@@ -97,7 +98,14 @@ CASES = [
         ("Sentinel 10.0.0.3:26379: it refuses the login: Authentication required.",),
         "Set sentinel_username and sentinel_password to a user that this server accepts, or leave them out if it requires no login.",
     ),
-    Case("of one mind", "sentinels_agree", before(), "ok", ("all report 10.0.0.1:6379, configuration epoch 1",), ""),
+    Case(
+        "of one mind",
+        "sentinels_agree",
+        before(),
+        "ok",
+        ("all Sentinels that answer report 10.0.0.1:6379, configuration epoch 1",),
+        "",
+    ),
     Case(
         "another address, of one epoch",
         "sentinels_agree",
@@ -122,7 +130,8 @@ CASES = [
             "10.0.0.3:26379 says 10.0.0.9:6379 of epoch 1",
         ),
         "These are several addresses of one server (one run id). If an address is right only on the host of its Sentinel (127.0.0.1, a private network), map "
-        "it in address_map to the address of the others. Better: let that Sentinel watch the server at the address of the others (SENTINEL REMOVE, then "
+        "it in address_map to the address that the other Sentinels report. Better: let that Sentinel watch the"
+        " server at the address that the others report (SENTINEL REMOVE, then "
         "SENTINEL MONITOR there).",
     ),
     Case(
@@ -134,7 +143,7 @@ CASES = [
             "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 7; "
             "10.0.0.3:26379 says 10.0.0.1:6379 of epoch 1",
         ),
-        "Wait ten seconds and check again with topology_info: the hellos of a failover spread within seconds. If"
+        "Wait ten seconds and check again with topology_info: Sentinels normally learn of a failover within seconds. If"
         " they still disagree, one Sentinel may be cut off from the others: check its network first.",
     ),
     Case(
@@ -157,7 +166,7 @@ CASES = [
             "10.0.0.3:26379 says 10.0.0.2:6379 of epoch 2 (a failover is in progress)",
         ),
     ),
-    Case("the master is seen", "master_seen", before(), "ok", ("no Sentinel sees the master down",), ""),
+    Case("the master is seen", "master_seen", before(), "ok", ("no Sentinel reports that the master is down",), ""),
     CUT_OFF,
     Case(
         "the master is down",
@@ -179,7 +188,7 @@ CASES = [
         "sentinel_settings",
         before(),
         "ok",
-        ("all Sentinels have the same quorum, timeouts and parallel-syncs",),
+        ("all reachable Sentinels have the same quorum, timeouts and parallel-syncs",),
         "",
     ),
     Case(
@@ -198,7 +207,7 @@ CASES = [
         "known_sentinels",
         before(),
         "ok",
-        ("3 Sentinels, each knows and reaches the others",),
+        ("3 reachable Sentinels, each knows and reaches the others",),
         "",
     ),
     Case(
@@ -206,7 +215,7 @@ CASES = [
         "known_sentinels",
         before(with_view(0, peers=(peer_entry(L1, flags=frozenset({"sentinel", "master_down"})), peer_entry(L2)))),
         "ok",
-        ("3 Sentinels, each knows and reaches the others",),
+        ("3 reachable Sentinels, each knows and reaches the others",),
     ),
     Case(
         "one does not know another",
@@ -214,7 +223,8 @@ CASES = [
         before(with_view(0, peers=(peer_entry(L1),))),
         "critical",
         ("Sentinel 10.0.0.1:26379 does not know Sentinel 10.0.0.3:26379",),
-        "They find each other through the nodes in seconds. If they do not: fix the network between this Sentinel and the nodes, and check that its user may "
+        "They find each other through the nodes in seconds. If they do not: fix the network between both Sentinels"
+        " and the nodes, and check that their auth-user may "
         "PUBLISH and SUBSCRIBE there.",
     ),
     Case(
@@ -222,14 +232,14 @@ CASES = [
         "known_sentinels",
         before([replace(views(run_id="")[0], address=GONE), *views(run_id="")[1:]]),
         "ok",
-        ("3 Sentinels, each knows and reaches the others",),
+        ("3 reachable Sentinels, each knows and reaches the others",),
     ),
     Case(
         "one does not reach another",
         "known_sentinels",
         before(with_view(0, peers=(peer_entry(L1), peer_entry(L2, flags=L2_DOWN)))),
         "critical",
-        ("Sentinel 10.0.0.1:26379 does not reach Sentinel 10.0.0.3:26379 (s_down), which answers here",),
+        ("Sentinel 10.0.0.1:26379 does not reach Sentinel 10.0.0.3:26379 (s_down), although this run can reach both",),
         "Check the network between the two, and their passwords (sentinel-user, sentinel-pass).",
     ),
     Case(
@@ -246,17 +256,20 @@ CASES = [
         "known_sentinels",
         before(peers_without_l2()),
         "warning",
-        ("Sentinel 10.0.0.3:26379 (silent for 90 s) does not answer, and still counts: the majority is 2 of 3",),
-        "Start it, or make it reachable. If it is gone for good, let the others forget it: run redis_ha.sentinel.forget with its address in servers.",
+        (
+            "Sentinel 10.0.0.3:26379 (not heard by another Sentinel for 90 s) does not answer, and still counts in elections: the majority is 2 of 3",
+        ),
+        "Start each such Sentinel, or make it reachable. If one is gone for good, let the others forget it: run"
+        " redis_ha.sentinel.forget with its address in servers.",
     ),
     Case(
         "a copied configuration",
         "sentinel_ids",
         before(with_view(1, run_id=f"sentinel-{L0}")),
         "critical",
-        ("Sentinel 10.0.0.1:26379, 10.0.0.2:26379 have the same run id (sentinel...)",),
+        ("Sentinels 10.0.0.1:26379, 10.0.0.2:26379 have the same run id (sentinel...)",),
     ),
-    Case("an id each", "sentinel_ids", before(), "ok", ("every Sentinel has a unique run id",)),
+    Case("an id each", "sentinel_ids", before(), "ok", ("no two Sentinels were seen to share a run id",)),
 ]
 
 

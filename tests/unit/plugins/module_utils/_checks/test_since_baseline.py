@@ -84,7 +84,8 @@ CASES = [
         details=(
             "10.0.0.2:6379 took over at offset 900, and 10.0.0.1:6379 had been at 1000 in the baseline already: any writes in between are lost",
         ),
-        remedy="If the old master does not follow the new one yet, stop it before it is overwritten, and recover what it holds.",
+        remedy="If the old master does not follow the new one yet, send it SAVE at once and copy its dump file: a"
+        " resync erases the writes that only the old master has.",
     ),
     case_after(
         id="another history",
@@ -92,8 +93,8 @@ CASES = [
         context=after(nodes=nodes_after(new_master(link={"replid2": "c" * 40}))),
         status="ok",
         details=(
-            "not known: 10.0.0.2:6379 has a previous replication id that is not that of 10.0.0.1:6379: the master was moved again since, or "
-            "restarted",
+            "not known: 10.0.0.2:6379 does not report the replication id that 10.0.0.1:6379 had in the baseline;"
+            " perhaps the master has moved twice, or a node has restarted",
         ),
     ),
     case_after(
@@ -102,7 +103,7 @@ CASES = [
         context=after(nodes=nodes_after(follower(OM, info={"loading": "0", "config_file": "redis.conf"}))),
         status="ok",
         details=(
-            "10.0.0.1:6379 is a replica; it is not known whether its configuration file says so (check_config_writable writes it)",
+            "10.0.0.1:6379 is a replica; it is not known whether its configuration file says so (set check_config_writable to rewrite the file)",
         ),
     ),
     case_after(
@@ -117,7 +118,9 @@ CASES = [
         name="old_master",
         context=after(role_saves={OM: "ERR Rewriting config file: Permission denied"}),
         status="critical",
-        details=("the old master 10.0.0.1:6379 cannot save its role: ERR Rewriting config file: Permission denied",),
+        details=(
+            "the old master 10.0.0.1:6379 did not confirm that it can save its role: ERR Rewriting config file: Permission denied",
+        ),
         remedy=(
             "Check that its disk is not full, and that it may write its configuration file and directory. Until"
             " then, a restart may make it a master."
@@ -139,7 +142,8 @@ CASES = [
         context=after(nodes=nodes_after(master_node(OM))),
         status="critical",
         details=("the old master 10.0.0.1:6379 still reports the role master",),
-        remedy="Sentinel demotes it within about 20 s. If it does not: REPLICAOF the new master and CONFIG REWRITE on it. What is written to it meanwhile "
+        remedy="Sentinel normally demotes it within about 20 s. Otherwise send it REPLICAOF with the new master's"
+        " host and port, then CONFIG REWRITE. What is written to it meanwhile "
         "is lost.",
     ),
     case_after(
@@ -179,14 +183,16 @@ CASES = [
         name="resynchronised",
         context=after(nodes=nodes_after(new_master(run_id="f" * 40))),
         status="ok",
-        details=("not known: 10.0.0.2:6379 was restarted since the baseline, or could not be queried then",),
+        details=(
+            "not known: 10.0.0.2:6379 has restarted since the baseline, or the baseline lacks its run id or resync counts",
+        ),
     ),
     case_after(
         id="restored",
         name="priorities_restored",
         context=after(),
         status="ok",
-        details=("every node has the replica-priority of the baseline",),
+        details=("no replica-priority was seen to differ from the baseline, apart from cordons and temporary values",),
     ),
     case_after(
         id="changed",

@@ -20,14 +20,14 @@ from unit.situations import (
 )
 
 CASES = [
-    Case("no TILT", "no_tilt", before(), "ok", ("no Sentinel is in TILT",), ""),
+    Case("no TILT", "no_tilt", before(), "ok", ("no reachable Sentinel is in TILT",), ""),
     Case(
         "TILT",
         "no_tilt",
         before(with_view(1, tilt=True)),
         "critical",
-        ("Sentinel 10.0.0.2:26379 is in TILT: its clock jumped, or its process stalled for two seconds",),
-        "Wait 30 s: it leaves TILT by itself. If TILT comes back, check for an overloaded or suspended host.",
+        ("Sentinel 10.0.0.2:26379 is in TILT, which follows a clock jump or a stall of two seconds or more",),
+        "Wait 30 s: a Sentinel leaves TILT by itself. If TILT comes back, check for an overloaded or suspended host.",
     ),
     case_after(
         id="TILT since the baseline",

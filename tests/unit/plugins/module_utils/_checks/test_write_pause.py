@@ -10,13 +10,13 @@ from unit.builders import master_entry, master_node
 from unit.situations import Case, before, nodes, views
 
 CASES = [
-    Case("no module", "modules", before(), "ok", ("no loaded module writes in the background",), ""),
+    Case("no module", "modules", before(), "ok", ("no module that may write in the background was found",), ""),
     Case(
         "modules that write when told to",
         "modules",
         before(nodes=nodes(master_node(modules=("vectorset", "ReJSON", "lua")))),
         "ok",
-        ("no loaded module writes in the background",),
+        ("no module that may write in the background was found",),
     ),
     Case(
         "a module of which nothing is known",
@@ -24,7 +24,8 @@ CASES = [
         before(nodes=nodes(master_node(modules=("rg", "vectorset")))),
         "warning",
         ("loaded modules that may write in the background: rg on 10.0.0.1:6379",),
-        "Make sure that each writes only when a client asks it to. Most versions of the server abort if a module writes from a timer or a thread while writes "
+        "Make sure that each module writes only when a client asks it to. Most versions of the server abort if a"
+        " module writes from a timer or a thread while writes "
         "are paused.",
     ),
     Case(
@@ -32,7 +33,7 @@ CASES = [
         "modules",
         before(nodes=nodes(master_node(modules=None))),
         "ok",
-        ("not known: MODULE LIST is not permitted on 10.0.0.1:6379",),
+        ("not known: MODULE LIST could not be read on 10.0.0.1:6379",),
     ),
     Case(
         "enough time",
@@ -48,7 +49,7 @@ CASES = [
         before(views(master=master_entry(down_after_ms=1000))),
         "warning",
         ("down-after-milliseconds is 1000: a switchover is aborted if the replicas need more than 500 ms to catch up",),
-        "Raise it to 2000 or more (SENTINEL SET on every Sentinel): under load, a replica may need longer.",
+        "Raise down-after-milliseconds to 2000 or more (SENTINEL SET on every Sentinel): under load, a replica may need longer.",
     ),
 ]
 

@@ -192,7 +192,7 @@ def test_a_sentinel_is_not_called_dead_while_its_hellos_arrive(hello_ms, ping_ms
     row = peer_entry(L0, flags=DOWN, last_hello_ms=hello_ms, last_ok_ping_ms=ping_ms)
     seen = outage()
     views = [replace(view, peers=(row, *view.peers[1:])) if view.reachable else view for view in seen.sentinels]
-    assert ("and still counts" in str(examine(before(views, seen.nodes), "before"))) == is_dead
+    assert ("and still count" in str(examine(before(views, seen.nodes), "before"))) == is_dead
 
 
 def test_there_is_no_outage_while_the_master_answers():
