@@ -169,7 +169,8 @@ class ActionModule(WindowAction):
             return ""
         return (
             "The planned replica is already the master. If an earlier job was cancelled, "
-            f"launch Sentinel switchover with target={planned} failover_save_roles=true to finish it."
+            f"launch Sentinel switchover with target={planned} failover_save_roles=true to finish that job's "
+            "switchover."
         )
 
     def _result_with_failback(self, verdict: Verdict) -> dict[str, Any]:
@@ -230,7 +231,7 @@ class ActionModule(WindowAction):
         try:
             pages = self._render_report(verdict, result, given, now.strftime("%Y-%m-%d %H:%M:%S UTC"))
             if unknown := set(listed(given["formats"])) - ENDINGS.keys():
-                raise AnsibleError(f"report_formats: {', '.join(sorted(unknown))} is neither html nor markdown.")
+                raise AnsibleError(f"report_formats: write html or markdown, not {', '.join(sorted(unknown))}.")
             folder = Path(str(given["directory"])).expanduser().resolve()
             wanted = {name: pages[name] for name in listed(given["formats"])}
             return pages, save(folder, self._report_file_name(pages, str(given["name"]), now), wanted), ""

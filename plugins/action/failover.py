@@ -38,7 +38,7 @@ class ActionModule(MoveOnceAction):
         if BEFORE not in task_vars or self._task.check_mode or not parse(Switchover, first).has_unknown_outcome:
             return first
         self._terminal.show(
-            f"The module did not finish: {first.get('msg') or NOT_KNOWN_WHY} It is run once more, to finish the "
+            f"The outcome is not known: {first.get('msg') or NOT_KNOWN_WHY} The module is run once more, to finish the "
             "switchover."
         )
         asked = self._task.args

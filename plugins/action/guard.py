@@ -165,8 +165,8 @@ class ActionModule(LocatingAction):
             raise GuardError(
                 "option_unsupported",
                 f"Nothing was changed: with the strategy {play_of(self._task).strategy} the hosts do not wait for "
-                f"each other, and {rivals[0]} runs the role {asked.role} for the same deployment. Give the play "
-                "strategy: linear, or serial: 1.",
+                f"each other, and {rivals[0]} may also run the role {asked.role} for the same deployment. Give the "
+                "play strategy: linear, or serial: 1.",
             )
 
     def _verify_ignored_guards(

@@ -99,7 +99,7 @@ def report(result: Any, *args: Any, **more: Any) -> dict[str, str]:
     """Render the report for one result of the module ``failover``."""
     if not isinstance(result, dict):
         raise AnsibleFilterError(
-            "redis_ha.sentinel.report: what redis_ha.sentinel.failover returned is a dictionary, "
+            "redis_ha.sentinel.report: the input must be the result of redis_ha.sentinel.failover, a dictionary, "
             f"not {type(result).__name__}"
         )
     return make_report(result, *args, **more)

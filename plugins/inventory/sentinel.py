@@ -133,7 +133,7 @@ from ..plugin_utils._inventory.server_rows import ServerRow, server_rows
 from ..plugin_utils._inventory.warnings import warnings
 
 ENDINGS = ("sentinel.yml", "sentinel.yaml")
-BRACES = "If it has braces of its own, write !unsafe before it, or give it in the environment."
+BRACES = "If the value contains literal braces, tag it with !unsafe, or set it in the environment."
 
 
 def _label(deployment: str) -> str:
@@ -232,7 +232,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         rows = [row for name, options in deployments.items() for row in self._rows_of(name, options)]
         watched = {name for row in rows for name in row["master_names"]}
         if missing := sorted(set(self.get_option("master_names")) - watched):
-            raise AnsibleParserError(f"None of the named Sentinels watches {', '.join(missing)}")
+            raise AnsibleParserError(f"No Sentinel that answered monitors {', '.join(missing)}")
         return rows
 
     def _deployments(self) -> dict[str, dict[str, Any]]:

@@ -99,7 +99,7 @@ class LookupModule(LookupBase):
         self.set_options(var_options=variables, direct=options)
         names = [str(term) for term in terms]
         if not names or not all(name.strip() for name in names):
-            raise AnsibleError("Name a master, as Sentinel does.")
+            raise AnsibleError("Give the name under which Sentinel monitors the master, such as mymaster.")
         # Ansible would read an empty environment variable as the path of the current directory.
         given = {name: self.get_option(name) for name in CONNECTION if name in options}
         of_variables = self._of_variables(variables or {}, given)

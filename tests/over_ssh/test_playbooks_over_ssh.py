@@ -47,7 +47,7 @@ def test_switchover_skips_unreachable_delegate_and_prints_working_failback(site)
     old, dead = site.master(), replicas(site)[0]
     site.on(dead, "iptables -A INPUT -p tcp --dport 22 -j REJECT")
     output = site.run(f"failover -e avoid={old} -e history_file=moves")
-    assert f"{dead} does not answer" in output
+    assert f"{dead} is unreachable" in output
     assert site.master() != old
     site.on(dead, "iptables -F INPUT")
     site.paste(output, "failover")
@@ -78,7 +78,7 @@ def test_delegate_dropping_packets_mid_run_is_replaced_by_next(site):
     hook = site.write("cut.yml", [{"command": cut}])
     output = site.run(f"failover -e avoid={old} -e failover_before_tasks={hook}")
     site.on(silent, "iptables -F INPUT")
-    assert f"{silent} does not answer" in output
+    assert f"{silent} is unreachable" in output
     assert site.master() != old
 
 

@@ -164,8 +164,8 @@ def _missing_option_hint(option: str, context: ModuleContext) -> str:
     if not context.reads_variables:
         name = next((name for name in (variable, option) if name in context.variables), "")
         return name and (
-            f"{name} is set, but a module reads no variables. Pass it as a template in the option {option}, "
-            "or use a playbook."
+            f"{name} is set, but a module reads no variables. Pass the variable in the option {option}, or use a "
+            "playbook of the collection."
         )
     if groups := context.owners((variable, option)):
         return (
@@ -175,7 +175,7 @@ def _missing_option_hint(option: str, context: ModuleContext) -> str:
     if option.endswith("password") and "redis_ha_playbook" in context.variables:
         return (
             f"{variable} is not set for this run. The playbook reads the variables of the group all, or of the hosts "
-            "that --limit selects. It finds group_vars beside the inventory, but not beside a playbook that imports "
-            "it."
+            "that --limit selects. Put group_vars beside the inventory: those beside an importing playbook are not "
+            "read."
         )
     return ""

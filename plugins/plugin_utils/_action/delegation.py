@@ -304,11 +304,11 @@ def _last_line(error: Exception) -> str:
 
 
 def _why_delegate_unusable(result: Mapping[str, Any]) -> str:
-    """Return why a delegate host could not run a module, such as "lacks redis-py"; an empty string if it could."""
+    """Return why a delegate host could not run a module, such as "is unreachable"; an empty string if it could."""
     if result.get("unreachable"):
-        return f"does not answer ({result['msg']})"
+        return f"is unreachable ({result['msg']})"
     if result.get("error") in _REDIS_PY_ERROR_CODES:
-        return "lacks redis-py" if result["error"] == "library_missing" else "has a redis-py that is too old"
+        return "cannot import redis-py" if result["error"] == "library_missing" else "has a redis-py that is too old"
     return "lacks the Python interpreter" if result.get("rc") == _RC_COMMAND_NOT_FOUND else ""
 
 
@@ -333,8 +333,8 @@ def _no_delegate_result(faults: Mapping[str, Mapping[str, Any]]) -> dict[str, An
         "outcome": "refused",
         "error": "delegate_unavailable",
         "remedy": (
-            "Make one of them reachable, or name other hosts or a group of the inventory in redis_ha_delegate_to. "
-            "Then run it again."
+            "Make sure that Ansible can reach one of these hosts and run Python there, or name other hosts or a "
+            "group of the inventory in redis_ha_delegate_to. Then run it again."
         ),
     }
     result = next((result for result in faults.values() if result.get("error") in _REDIS_PY_ERROR_CODES), unreachable)
@@ -354,8 +354,8 @@ def _connection_lost_result(host: str, cause: str) -> dict[str, Any]:
         "failed": True,
         "error": "delegate_lost",
         "msg": (
-            f"The connection to {host} was lost while the module ran there ({cause}). The module may have finished, "
+            f"The connection to {host} was lost during the task ({cause}). The module may have finished, "
             "or may still be running."
         ),
-        "remedy": "Run it again: the run finishes what was begun.",
+        "remedy": "Run it again if work is left. The status playbook shows where the master is.",
     }

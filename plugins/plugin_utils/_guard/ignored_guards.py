@@ -40,7 +40,7 @@ def would_be_broken(
     if short == "expected_master":
         ports = {entry.port for entry in entries}
         is_master = any(it["role"] == "master" and ports & {None, it["port"]} for it in servers)
-        return "" if is_master else "that is not the master"
+        return "" if is_master else "no master was found at that address"
     replicas = [it for it in servers if it["role"] == "replica"]
     if replicas and options.get("target"):
         targets = locate([entry.host for entry in entries_in(options["target"])])

@@ -207,7 +207,7 @@ def _examine_prefixed(name: str, is_extra: bool, known: Known, found: _Found) ->
         found.refused.append(_unknown(name, nearest(name, known.roles | known.plain, 0.6)))
     else:
         found.warnings.append(
-            f"The variable {name} is not used. If it belongs to something else, "
+            f"The variable {name} is not used by this collection. If it belongs to something else, "
             "put its name into redis_ha_other_variables."
         )
 
@@ -221,7 +221,7 @@ def _examine_plain(name: str, is_extra: bool, known: Known, found: _Found) -> No
         if meant := nearest(name, known.plain):
             found.refused.append(_unknown(name, meant))
     elif meant := next((meant for meant in sorted(known.plain) if len(meant) > 3 and is_one_typo(name, meant)), ""):
-        found.warnings.append(f"The variable {name} is not used. If {meant} is meant, correct it.")
+        found.warnings.append(f"The variable {name} is not used by this collection. Did you mean {meant}?")
 
 
 def _unknown(name: str, meant: str) -> str:

@@ -103,9 +103,9 @@ def _play_host_sort_key(host: SelectedHost) -> tuple[bool, bool, bool, int, bool
 def several_deployments(selection: Selection) -> str:
     """Return the error message for a ``--limit`` that spans several deployments."""
     return (
-        "No server was contacted: --limit selects several deployments. "
+        "No server was contacted: --limit seems to select several deployments. "
         f"{abridged([selection.hosts[0], *selection.rivals])} differ in their Sentinels or in master_name. Limit the "
-        "run to the hosts of one, or use the playbook redis_ha.sentinel.fleet."
+        "run to the hosts of one deployment, or use the playbook redis_ha.sentinel.fleet."
     )
 
 
@@ -114,7 +114,7 @@ def foreign_deployment(selection: Selection, servers: Sequence[str]) -> str:
     return (
         f"Nothing was changed: no host of --limit ({abridged(selection.hosts)}) matches a node or Sentinel of the "
         f"deployment on {abridged(servers)}. Set redis_ha_sentinels in the group_vars of the selected hosts. If they "
-        "do belong to it, set redis_ha_address on each to the address that Sentinel shows."
+        "do belong to that deployment, set redis_ha_address on each to the address that Sentinel shows."
     )
 
 

@@ -139,7 +139,7 @@ def _unused_master_name(resolver: Resolver) -> Iterator[str]:
             and name not in followed
             and "redis_ha_failover" not in resolver.variables.extra
         ):
-            yield f"The playbook {resolver.playbook} ignores {name}: it is not limited to one master."
+            yield f"The playbook {resolver.playbook} ignores {name}: the run is not limited to one master."
 
 
 def _unchecked_certificates(resolver: Resolver) -> Iterator[str]:

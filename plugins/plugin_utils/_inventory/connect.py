@@ -62,7 +62,9 @@ def open_connection_pool(values: Mapping[str, Any], names: InventoryNames | None
 def _require_library() -> None:
     wanted = redis_py_to_install()
     if REDIS_IMPORT_ERROR is not None:
-        raise AnsibleError(f"redis-py is missing. Install redis-py {wanted} or later for the Python that runs Ansible.")
+        raise AnsibleError(
+            f"redis-py cannot be imported. Install redis-py {wanted} or later for the Python that runs Ansible."
+        )
     if redis_py_version() < MINIMUM_REDIS_PY:
         found = ".".join(map(str, redis_py_version()))
         raise AnsibleError(

@@ -23,7 +23,7 @@ def warnings(snapshots: Mapping[str, Snapshot]) -> list[str]:
     There is one warning for all such Sentinels, and one for all such nodes.
     """
     found = [
-        f"{voted.reason} None of its nodes is in {FIXED_GROUPS[MASTER]}."
+        f"{voted.reason} No node of {voted.master_name} is in {FIXED_GROUPS[MASTER]}."
         for voted in map(votes, snapshots.values())
         if voted.master is None
     ]

@@ -19,8 +19,8 @@ PARTS = (
     ("agreed", "the Sentinels agree on that"),
     ("elected", "a Sentinel is elected to lead"),
     ("promoted", "a replica is promoted"),
-    ("named", "every Sentinel reports it"),
-    ("followed", "every other replica follows it"),
+    ("named", "the Sentinels report it"),
+    ("followed", "the other replicas follow it"),
 )
 """The phases of an automatic failover that watch_failover times, each with its label."""
 

@@ -82,6 +82,8 @@ def read_drill(result: Mapping[str, Any], run: ParsedRun) -> DrillPage:
 
 
 def _headline(subject: str, drill: Drill) -> str:
+    if not drill.proven and drill.new_master:
+        return f"The drill of {subject} failed after the failover from {drill.old_master} to {drill.new_master}."
     if not drill.proven:
         return f"The drill of {subject} has not shown that Sentinel moves the master by itself."
     pause = f" The write pause was {duration(drill.write_gap_ms)}." if drill.write_gap_ms is not None else ""
@@ -126,9 +128,7 @@ def _key_figures(drill: Drill) -> tuple[Fact, ...]:
     automatic_ms, planned_ms = drill.write_gap_ms, drill.planned.write_gap_ms
     facts = []
     if automatic_ms is not None:
-        since = (
-            "from the last answer of the old master until every Sentinel reported the new one and it accepted writes"
-        )
+        since = "from the last answer of the old master until the Sentinels reported the new one and it accepted writes"
         facts.append(Fact("Automatic failover: write pause", duration(automatic_ms), since, NEUTRAL))
     if planned_ms is not None:
         facts.append(Fact("Switchover: write pause", duration(planned_ms), drill.planned.what, NEUTRAL))
@@ -146,5 +146,7 @@ def _key_figures(drill: Drill) -> tuple[Fact, ...]:
 def _todos(message: str, stays_away: bool, old: str) -> tuple[Todo, ...]:
     found = [Todo(message, "")] if message else []
     if stays_away:
-        found.append(Todo(f"The failback to {old} did not succeed.", "Move it back if it should be there."))
+        found.append(
+            Todo(f"The failback to {old} was not confirmed.", "Run the status playbook, and fail back if needed.")
+        )
     return tuple(found)

@@ -45,7 +45,7 @@ def _writes_lost(run: ParsedRun, traced: Trace | None) -> Fact | None:
         return Fact(label, "none", run.lossless_reason, GOOD)
     if run.moved or run.lossless is False:
         both_ms = traced.two_masters_ms if traced is not None else 0.0
-        value = f"all that the old master took in {duration(both_ms)}" if both_ms else "not ruled out"
+        value = f"any that the old master took in {duration(both_ms)}" if both_ms else "not ruled out"
         return Fact(label, value, run.lossless_reason, loss_sentence(run, traced)[0])
     if run.outcome == Outcome.UNKNOWN:
         return Fact(label, "not known", run.lossless_reason if run.lossless else "", ATTENTION)
@@ -68,18 +68,18 @@ def _write_pause(run: ParsedRun, traced: Trace | None) -> Fact | None:
         return Fact("Expected write pause", f"about {duration(expected)}", explanation.strip("; "), NEUTRAL)
     if run.write_gap_ms is not None:
         since = f"from {run.fenced_at} " if run.fenced_at else ""
-        until = "until every Sentinel reported the new master and it took writes"
+        until = "until the Sentinels reported the new master and it took writes"
         return Fact(label, duration(run.write_gap_ms), f"{since}{until}", NEUTRAL)
     if traced is not None and traced.stops:
         return _write_pause_by_events(run, traced)
     if run.moved:
-        return Fact(label, "not measured", _UNFENCED.get(run.strategy, "this run did not pause writes"), NEUTRAL)
+        return Fact(label, "not measured", _UNFENCED.get(run.strategy, "no write pause was recorded"), NEUTRAL)
     return None
 
 
 _UNFENCED = {
     "plain": "the strategy plain does not pause writes",
-    "coordinated": "the servers paused writes by themselves",
+    "coordinated": "with the strategy coordinated, the servers pause writes themselves",
 }
 
 
@@ -87,7 +87,7 @@ def _write_pause_by_events(run: ParsedRun, traced: Trace) -> Fact:
     lengths = [stop.end_ms - stop.start_ms for stop in traced.stops if stop.end_ms is not None]
     if len(lengths) < len(traced.stops):
         return Fact("Write pause", "not known", "the events do not show when writes resumed", ATTENTION)
-    then = "then they resumed at the new master" if run.moved else "then they resumed at the same master"
+    then = "then writes resumed at the new master" if run.moved else "then writes resumed at the same master"
     times = f", {count(len(lengths), 'time')}" if len(lengths) > 1 else ""
     return Fact("Write pause", f"{duration(sum(lengths))}{times}", then, NEUTRAL)
 
@@ -107,7 +107,7 @@ def _replicas(run: ParsedRun, traced: Trace | None) -> Fact | None:
         resyncs[-1] += ": any writes that only those nodes had were discarded"
     excused = sum(1 for replica in run.replicas if replica.excused and not replica.following)
     if excused:
-        resyncs.append(f"{excused} down before")
+        resyncs.append(f"{excused} not waited for")
     value = f"{len(following)} of {len(run.replicas)} follow"
     well = len(following) == len(run.replicas) and not discarded
     return Fact("Replicas", value, ", ".join(resyncs), GOOD if well else ATTENTION)

@@ -54,12 +54,12 @@ def loss_sentence(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
     if run.lossless or not (run.moved or run.lossless is False):
         return "", ""
     if run.strategy == "coordinated":
-        return ATTENTION, "The servers handed over by themselves; it is not proven that no write was lost."
+        return ATTENTION, "With the strategy coordinated, it is not proven that no write was lost."
     both_ms = traced.two_masters_ms if traced is not None else 0.0
     if not both_ms:
         return BAD, "Acknowledged writes may be lost."
     return BAD, (
-        f"Acknowledged writes may be lost: {run.old_master} remained a master for {duration(both_ms)} after "
+        f"Acknowledged writes may be lost: {run.old_master} remained a master for about {duration(both_ms)} after "
         f"{run.new_master} had become the master, and any writes that it accepted in that time are lost."
     )
 
@@ -81,11 +81,11 @@ def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
     if problems:
         tone, sentence = worse, f"{sentence} The post-check found {count(len(problems), 'problem')}."
     elif run.after.why_unchecked:
-        tone, sentence = worse, f"{sentence} The post-check could not run."
+        tone, sentence = worse, f"{sentence} The post-check gave no result."
     elif run.after and tone == BAD and run.error != "postcheck_failed":
-        tone, sentence = ATTENTION, f"{sentence} The post-check found nothing wrong."
+        tone, sentence = ATTENTION, f"{sentence} The post-check passed."
     if has_failed_outside_module(run):
-        tone, sentence = worse, f"{sentence} A hook task failed."
+        tone, sentence = worse, f"{sentence} Another task failed."
     loss_tone, loss = loss_sentence(run, traced)
     if loss:  # a possible loss of writes comes first
         tone, sentence = BAD if BAD in (tone, loss_tone) else loss_tone, f"{loss} {sentence}"
@@ -114,7 +114,7 @@ def _from_to(run: ParsedRun) -> str:
 def _switched(run: ParsedRun) -> tuple[str, str]:
     moved = f"{_subject(run)} was moved{_from_to(run)}"
     if run.plan.action == "join":
-        moved += " by a failover that this run did not start"
+        moved += " by a failover that was already in progress"
     if not run.lossless:
         return ATTENTION, f"{moved}."
     if run.write_gap_ms is None:
@@ -170,7 +170,7 @@ def _refused(run: ParsedRun) -> tuple[str, str]:
             ATTENTION,
             f"{_subject(run)} was not moved. Only repairs were made.",
         )
-    said = f"{_subject(run)} was not moved; nothing was tried"
+    said = f"{_subject(run)} was not moved; the run was refused"
     if len(run.seen.reasons) > 1:
         return ATTENTION, f"{said}, for {len(run.seen.reasons)} reasons."
     return ATTENTION, _ended(": ".join(filter(None, (said, short_cause(run)))))

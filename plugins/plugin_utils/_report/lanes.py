@@ -49,14 +49,14 @@ NAMES_OLD = "names_old"
 NAMES_NEW = "names_new"
 
 STATES: dict[str, tuple[str, str]] = {
-    MASTER: ("master", "takes writes"),
+    MASTER: ("master", "has the master role"),
     STOPPED: ("writes stopped", "a master that acknowledges no writes"),
     REPLICA: ("replica", ""),
     PROMOTING: ("promoting", "a replica that is to become the master"),
-    REDIRECTED: ("redirected", "a replica that was sent to the new master, until Sentinel saw it follow"),
+    REDIRECTED: ("redirected", "a replica that was told to follow the new master, and was not yet seen to do so"),
     STRAY: ("still a master", "a second master: what it acknowledges is lost"),
     DOWN: ("down", "it could not be reached"),
-    DOUBT: ("not known", "the connection was lost"),
+    DOUBT: ("not known", "its demotion was not confirmed"),
     NAMES_OLD: ("names old", "tells clients the address of the old master"),
     NAMES_NEW: ("names new", "tells clients the address of the new master"),
 }
@@ -379,7 +379,7 @@ class _Walk:
         if self._fenced_ms is not None:
             return self._fenced_ms, "writes stop"
         if self._triggered_ms is not None:
-            return self._triggered_ms, "Sentinel is told to fail over"
+            return self._triggered_ms, "the failover is started"
         return self._run.timeline[0].at_ms, "the run begins"
 
     def _focus(self, zero_ms: float, end_ms: float) -> tuple[float, float]:

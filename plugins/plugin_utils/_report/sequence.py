@@ -34,7 +34,7 @@ LEADER = "leader"
 
 _TOLD_BY_SENTINEL = {
     "+try-failover": "begins the failover",
-    "+elected-leader": "leads it",
+    "+elected-leader": "leads the failover",
     "+failover-end": "the failover is over",
     "+failover-end-for-timeout": "gives up waiting for replicas",
     "+tilt": "goes into TILT",
@@ -282,12 +282,12 @@ def _announced(said: _ModuleEntry) -> Iterator[Message]:
 
 def _announce_failed(said: _ModuleEntry) -> Iterator[Message]:
     yield from said.call(said.subject, "PUBLISH hello: the new master")
-    yield from said.note("does not report the new master")
+    yield from said.note("has not confirmed the new master")
 
 
 def _agreed(said: _ModuleEntry) -> Iterator[Message]:
     leader = LEADER if said.columns.key(said.run.leader) else PROGRAM
-    yield from said.reply(leader, CLIENTS, "every Sentinel reports the new master")
+    yield from said.reply(leader, CLIENTS, "the Sentinels report the new master")
 
 
 def _disconnected(said: _ModuleEntry) -> Iterator[Message]:
@@ -308,7 +308,7 @@ def _noting(text: str) -> Callable[[_ModuleEntry], Iterator[Message]]:
 MESSAGES: dict[str, Callable[[_ModuleEntry], Iterator[Message]]] = {
     EntryKind.STEP_BEGINS: _step_begins,
     EntryKind.REPAIRED: _noting("restored"),
-    EntryKind.PRIORITY_RAISED: _calling("CONFIG SET replica-priority: not to be chosen"),
+    EntryKind.PRIORITY_RAISED: _calling("CONFIG SET replica-priority: ranked last"),
     EntryKind.PRIORITY_RESTORED: _calling("CONFIG SET replica-priority: as it was"),
     EntryKind.FENCE_RAISED: _fence_raised,
     EntryKind.FENCE_LIFTED: _fence_lifted,
@@ -320,7 +320,7 @@ MESSAGES: dict[str, Callable[[_ModuleEntry], Iterator[Message]]] = {
     EntryKind.TRIGGER_REFUSED: _trigger_refused,
     EntryKind.TRIGGER_IN_DOUBT: _noting("may have been told to fail over"),
     EntryKind.TRIGGER_NOT_REACHED: _noting("is not reached"),
-    EntryKind.CONCURRENT_FAILOVER_SEEN: _noting("starts its own failover"),
+    EntryKind.CONCURRENT_FAILOVER_SEEN: _noting("reports another failover or master"),
     EntryKind.PROMOTED: _promoted,
     EntryKind.ANNOUNCED: _announced,
     EntryKind.ANNOUNCE_FAILED: _announce_failed,
@@ -328,12 +328,12 @@ MESSAGES: dict[str, Callable[[_ModuleEntry], Iterator[Message]]] = {
     EntryKind.AGREED: _agreed,
     EntryKind.FOLLOWING: _calling("REPLICAOF the new master"),
     EntryKind.DISCONNECTED: _disconnected,
-    EntryKind.SETTLED: _noting("every replica follows it"),
+    EntryKind.SETTLED: _noting("the replicas follow it"),
     EntryKind.NOT_SETTLED: _noting("something is left"),
     EntryKind.MOVED_ON: _noting("Sentinel has made it the master"),
     EntryKind.GOES_ON: _noting("is moved again"),
-    EntryKind.EVENTS_LOST: _noting("has stopped sending events"),
-    EntryKind.SLOW_DISK: _noting("finds the disks slow"),
+    EntryKind.EVENTS_LOST: _noting("its events are not received"),
+    EntryKind.SLOW_DISK: _noting("finds the Sentinels slow"),
     EntryKind.WAITING: _noting("waits"),
 }
 """Kind of an entry of the module -> the messages that it stands for."""

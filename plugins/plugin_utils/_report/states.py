@@ -70,7 +70,7 @@ _INNER: dict[str, tuple[str, str, str]] = {
     EntryKind.FENCE_RAISED: ("WritesWait", "Writes wait", "the old master acknowledges none"),
     EntryKind.DEMOTED: ("Demoted", "No master", "the old master is a replica"),
     EntryKind.TRIGGERED: ("Triggered", "Sentinel at work", "it has begun the failover"),
-    EntryKind.PROMOTED: ("Promoted", "Promoted", "not every Sentinel reports it yet"),
+    EntryKind.PROMOTED: ("Promoted", "Promoted", "the Sentinels have yet to confirm it"),
 }
 
 
@@ -115,7 +115,7 @@ def _end(run: ParsedRun) -> State:
     if run.outcome in (Outcome.ABORTED, Outcome.REFUSED):
         return State("NotMoved", "Not moved", f"{run.error or run.outcome}".replace("_", " "))
     if run.outcome == Outcome.UNKNOWN:
-        return State("NotKnown", "Not known", "it may still finish")
+        return State("NotKnown", "Not known", "the switchover may still finish")
     return State("Ended", run.outcome.capitalize(), run.error.replace("_", " "))
 
 

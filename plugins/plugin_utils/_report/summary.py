@@ -139,7 +139,9 @@ def _todos(run: ParsedRun) -> tuple[Todo, ...]:
     # After this error, the last copy of the data has to be saved before anything else is fixed.
     todos += own + found if run.error == "new_master_restarted" else found + own
     if run.after.why_unchecked:
-        todos.append(Todo(f"the post-check failed: {run.after.why_unchecked}", "Run health_check with phase=after."))
+        todos.append(
+            Todo(f"the post-check gave no result: {run.after.why_unchecked}", "Run health_check with phase=after.")
+        )
     return tuple(dict.fromkeys(todos))
 
 

@@ -280,16 +280,15 @@ def _refusal(role: str, groups: Sequence[Sequence[Member]]) -> tuple[str, str] |
     """
     if len(groups) > 1 and role not in CHECK_ROLES and any(member.run_once for group in groups for member in group):
         return "several_deployments", (
-            f"Nothing was changed: {abridged([group[0].host for group in groups])} differ in their master, "
-            "or their Sentinels do not show "
-            "that they are one deployment. To act on each deployment, set redis_ha_run_once: false. "
-            "Otherwise run the play for the hosts of one."
+            f"Nothing was changed: {abridged([group[0].host for group in groups])} name different masters, or could "
+            "not be confirmed as one deployment. To act on each deployment, set redis_ha_run_once: false. "
+            "Otherwise run the play for the hosts of one deployment."
         )
     for one, other, names in chain(*map(_conflicts, groups)):
         return "hosts_disagree", (
             f"Nothing was changed: {one.host} and {other.host} belong to one deployment, "
             f"but differ in {', '.join(names)}. "
-            "Give all its hosts the same value, or let them take turns with serial: 1."
+            "Give all its hosts the same value, or run them one at a time with serial: 1."
         )
     return None
 

@@ -140,7 +140,7 @@ def _beyond_write_limits(window: Result, approved: list[str]) -> list[str]:
     limits = [change.removeprefix(_WRITE_LIMIT) for change in approved if change.startswith(_WRITE_LIMIT)]
     plans = window["plan"]["planned"] if limits else ()
     return [
-        f"it would overwrite writes that {node} has taken since the plan was made"
+        f"it would overwrite more writes on {node} than were approved"
         for plan in plans
         for node in nodes_over_write_limit(plan, limits)
     ]

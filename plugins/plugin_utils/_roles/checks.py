@@ -88,7 +88,7 @@ def postcheck(
     The wait for replicas (``wait``) and the test write (``marker``) count as checks, and can be waived.
     """
     if "checks" not in health:
-        return {"lines": [], "failure": f"The post-check did not run: {health.get('msg') or NOT_KNOWN_WHY}"}
+        return {"lines": [], "failure": f"The post-check gave no result: {health.get('msg') or NOT_KNOWN_WHY}"}
     checks = [*(wait.get("unsettled") or ()), *_marker_checks(unless_skipped(marker)), *health["checks"]]
     return _verdict(checks, options["waivers"], f"{options['master_name']} failed the post-check", is_verbose)
 
@@ -98,7 +98,11 @@ def _marker_checks(marker: Result) -> list[dict[str, str]]:
         return []
     # A module that was killed returns no error at all.
     has_failed = marker.get("error", "module_failed")
-    detail = marker.get("msg") or NOT_KNOWN_WHY if has_failed else "a write on the master has arrived on every replica"
+    detail = (
+        marker.get("msg") or NOT_KNOWN_WHY
+        if has_failed
+        else "a write on the master has arrived on every replica that was checked"
+    )
     return [{"name": "marker", "status": "critical" if has_failed else "ok", "detail": detail, "remedy": ""}]
 
 

@@ -74,8 +74,8 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
         # does.
         reason = moved.reason.strip().partition("\n")[0].rstrip(".")
         return (
-            f"The drain ended without a result ({reason}). Run it again: "
-            "the run finishes what was begun, and moves the rest."
+            f"The drain ended without a result ({reason}). Run it again to finish any half-done switchover, and to "
+            "move the other masters."
         )
     if last.has_failed:
         return f"{_without_remedies(last) or 'The module ended without a result.'} {last.remedy}".strip()

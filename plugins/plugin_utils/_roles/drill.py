@@ -82,7 +82,7 @@ def refusal(run: DrillRun) -> str:
     expected = run.expected_master
     if not run.allowed:
         return (
-            "A drill stops the master of a deployment and waits until Sentinel has moved it: "
+            "A drill stops the master of a deployment and waits for Sentinel's failover: "
             "writes pause for seconds, and writes that were not "
             "replicated are lost. Set drill: true (drill_allowed in a role or a survey) if this deployment may be "
             "disrupted. Nothing was done."
@@ -98,7 +98,10 @@ def refusal(run: DrillRun) -> str:
                 f"Sentinel shows the master as {master}, and a drill does not ask DNS whether that is {expected}. "
                 f"If it is, set expected_master to {master}. If not, find out what moved the master. Nothing was done."
             )
-        return f"The master is {master}, not {expected} as expected. Find out what moved it. Nothing was done."
+        return (
+            f"The master is {master}, not {expected} as expected. Check expected_master, or find out what moved the "
+            "master. Nothing was done."
+        )
     if not run.host and len(names := hosts_of(expected, run.hosts)) > 1:
         return (
             f"In the inventory {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. "
@@ -107,8 +110,8 @@ def refusal(run: DrillRun) -> str:
     if not run.host_to_stop:
         return (
             f"No host of the inventory is known to have the address of {expected}. "
-            "Name it in drill_host, or give that host the variable "
-            "redis_ha_address. Nothing was done."
+            f"Name the master's host in drill_host, or set redis_ha_address on that host to {host_part(expected)}. "
+            "Nothing was done."
         )
     return ""
 
@@ -125,12 +128,12 @@ def plan_lines(run: DrillRun) -> list[str]:
     lines = [
         f"{run.master_name}: a drill of the automatic failover",
         f"stop      {run.expected_master}, on {run.host_to_stop}: {run.stop_command}",
-        f"start     {run.start_command}, whatever happens",
+        f"start     {run.start_command}, even if the drill fails",
     ]
     if down_after_s:
         demands = any(row.min_replicas_to_write and row.min_replicas_max_lag_s for row in run.precheck.snapshot.nodes)
         longer = ", and until min-replicas-to-write is met" if demands else ""
-        lines.append(f"writes    pause for some {down_after_s + 1:.0f} to {down_after_s + 4:.0f} s{longer}")
+        lines.append(f"writes    are expected to pause for {down_after_s + 1:.0f} to {down_after_s + 4:.0f} s{longer}")
     lines.append(
         "loss      writes that the master has not replicated when it stops, "
         "and writes that still reach it after its restart"
@@ -198,7 +201,7 @@ def _failure_message(run: DrillRun) -> str:
             if is_known_as_older(run.precheck.snapshot.server_versions, run.old_master, new)
             else "Fix the error, then run the failback command"
         )
-        text += f" The master is on {new} and was not moved back. {advice}."
+        text += f" The master failed over to {new} and was not moved back. {advice}."
     return text
 
 

@@ -94,4 +94,4 @@ def _refuse_unknown_target(name: str, address: str, masters: Mapping[str, Result
     if not masters[name].get("master"):
         raise RefusalError(f"The Sentinels do not report one master of {name}.")
     if address not in _nodes(masters[name]):
-        raise RefusalError(f"{name} has no node {address}.")
+        raise RefusalError(f"The Sentinels list no node {address} for {name}.")

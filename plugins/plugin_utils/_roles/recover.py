@@ -83,7 +83,7 @@ def _has_changes(rows: Iterable[Result]) -> bool:
 
 def _all_plan_lines(plans: Iterable[Result], waiting: Sequence[str]) -> list[str]:
     return [line for row in plans for line in _plan_lines(row, row["name"] in waiting)] or [
-        "No master needs a recovery."
+        "No master was found that needs a recovery."
     ]
 
 
@@ -94,7 +94,7 @@ def _approvals(planned: Sequence[Result]) -> dict[str, list[str]]:
 
 def _holds_after_plan_message(rows: Sequence[Result]) -> str:
     released = (
-        "Planning has unblocked a node's replication or writes. No node is kept from replicating now."
+        "Planning has unblocked a node's replication or writes. This run keeps no node from replicating."
         if _has_changes(rows)
         else ""
     )
@@ -164,11 +164,11 @@ def _masters_to_plan(options: Result, masters: list[str], unhealthy: list[str]) 
 def _missing_master_name_error(options: Result, masters: Result, examined: Sequence[Result]) -> str:
     """Return the error message if ``target`` or ``nodes`` is ambiguous without ``master_name``; otherwise empty."""
     if options["target"] and len(masters) > 1:
-        return "target needs master_name, because the Sentinels monitor several masters."
+        return "The option target needs master_name, because the Sentinels monitor several masters."
     if names := ", ".join(row["name"] for row in examined if row.get("outcome") != "unchanged"):
         return (
-            f"nodes needs master_name: the Sentinels see no fault, but a named node may belong to {names}. Nothing "
-            "was changed, and no node was protected from a resync."
+            f"The option nodes needs master_name: every master looks healthy, but a named node may belong to {names}. "
+            "Nothing was changed, and no node was protected from a resync."
         )
     return ""
 
@@ -213,7 +213,7 @@ def _advice_after_refusal(row: Result, is_in_workflow: bool) -> str:
     advice = workflow_advice(row.get("remedy_commands") or (), is_in_workflow)
     if not any(answer in advice for answer in ("accept_loss=true", "target=")):
         return advice
-    return f'First read "What to do" above, because the following answers can give up writes. {advice}'
+    return f'First read "What to do" above, because the following answers can lose writes. {advice}'
 
 
 def _failure_message(seen: Result, rows: Sequence[Result]) -> str:

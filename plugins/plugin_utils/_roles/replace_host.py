@@ -85,7 +85,7 @@ def _planned_steps(plan: Replacement, options: Result) -> list[str]:
     steps += [f"{node['master_name']}: attach {node['new']}, and compare it with the master." for node in nodes]
     if masters := ", ".join(node["master_name"] for node in nodes if node["is_master"]):
         stay = (
-            f", but not to {', '.join(plan.avoid)}: nodes with an older version could not replicate from there"
+            f", but not to {', '.join(plan.avoid)}: nodes with an older version may be unable to replicate from there"
             if plan.avoid
             else ""
         )
@@ -101,7 +101,9 @@ def _planned_steps(plan: Replacement, options: Result) -> list[str]:
 
 def _steps_taken(tasks: Mapping[str, TaskResult]) -> list[str]:
     """Return the messages of the steps that have succeeded."""
-    comparison = replace(tasks["compared"], msg="Each new server passed the comparison with its master.")
+    comparison = replace(
+        tasks["compared"], msg="Each new server passed the comparison with its master, apart from any waivers."
+    )
     steps = [tasks["finished"], *tasks["attached"].results, comparison]
     steps += [tasks[name] for name in ("drained", "detached", "forgotten")]
     return [step.msg for step in steps if step and step.msg and not step.failed]
@@ -125,5 +127,5 @@ def _summary(plan: Replacement, options: Result, keeps_sentinel: bool, state: st
     nodes = "would be left" if state == "planned" else "is left"
     return (
         f"No node {nodes} on {old}, but its Sentinel {', '.join(plan.sentinels)} still runs and counts towards the "
-        "majority. Stop it, and run again, so that the others forget it."
+        "majority. Stop that Sentinel, and run again, so that the other Sentinels forget it."
     )

@@ -162,7 +162,7 @@ def _not_begun(move: Move) -> Move:
         outcome="not_begun",
         changed=False,
         new_master=move.old_master,
-        msg="The run ended before this master was moved.",
+        msg="The run ended before the switchover of this master began.",
     )
 
 

@@ -100,7 +100,7 @@ def drain_lines(result: Drain) -> list[str]:
     lines += [_host_master_count_line(host, masters) for host in result.hosts]
     lines += client_lines(row for master in result.moves_with_outcome("planned") for row in master.clients)
     unknown = result.unknown_hosts
-    return lines + ([f"No server is on {', '.join(unknown)}."] if unknown else [])
+    return lines + ([f"No server was found on {', '.join(unknown)}."] if unknown else [])
 
 
 def _drain_headline(result: Drain) -> str:
@@ -182,7 +182,7 @@ def _failback_lines(drill: Drill) -> Sequence[str]:
     if drill.given_back is None:
         return ()
     old = drill.old_master
-    return (f"  the master is on {old} again" if drill.given_back else f"  the failback to {old} did NOT succeed",)
+    return (f"  the master is on {old} again" if drill.given_back else f"  the failback to {old} was NOT confirmed",)
 
 
 def _format_ms(value: float) -> str:

@@ -28,7 +28,7 @@ _REPLICA_RANKING_EXPLANATION_TEXT = (
 def status_lines(masters: Mapping[str, Mapping[str, Any]], is_verbose: bool = False) -> list[str]:
     """Format the status: a table row for each master, then the topology and checks of those with details."""
     if not masters:
-        return ["The Sentinels monitor no master."]
+        return ["The Sentinels that answered monitor no master."]
     lines = table(HEADER, [_master_row(name, row) for name, row in masters.items()], indent="")
     if cordoned := [address for row in masters.values() for address in row["cordoned"]]:
         lines += ["", f"Cordoned: {', '.join(cordoned)}"]

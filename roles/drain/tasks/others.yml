@@ -18,6 +18,7 @@
 - name: Warn about masters that stay on the hosts
   redis_ha.sentinel.say:
     warning: >-
-      Only {{ __drain_options.master_names | join(', ') }} is drained. These masters stay on the hosts: {{ __drain_flow.summary.not_asked_for | join(', ') }}.
+      The drain is limited to {{ __drain_options.master_names | join(', ') }}.
+      These masters stay on the hosts: {{ __drain_flow.summary.not_asked_for | join(', ') }}.
       To move every master, leave out master_name and drain_master_names.
   when: __drain_flow.summary.not_asked_for | length > 0

@@ -23,7 +23,9 @@ __fleet_artifact: "{{ __fleet_seen | redis_ha.sentinel.decide('fleet') }}"
 __fleet_begun:
   deployment: "{{ inventory_hostname }}"
   role: "{{ __fleet_options.role }}"
-  failure: The run has begun, but left no result. A hook's host may have been unreachable. Check where the masters are before you run again.
+  failure: >-
+    The run has begun, but left no result. It may still be running, have been interrupted, or have lost a hook's host.
+    Check where the masters are before you run again.
 __fleet_unfinished: "{{ __fleet_begun | redis_ha.sentinel.decide('fleet') }}"
 __fleet_entries: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='fleet_result', default={}) }}"
 # The first host of the batch chooses the role for all. That must not cause a switchover in a deployment that only asked

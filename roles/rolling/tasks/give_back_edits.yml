@@ -7,5 +7,5 @@
 
 - name: Fail if pending edits could not be kept
   ansible.builtin.fail:
-    msg: Pending edits could not be kept on {{ __rolling_give_back.failure }}
+    msg: Pending edits of configuration files may not have been kept on {{ __rolling_give_back.failure }}
   when: __rolling_give_back.failure | length > 0

@@ -15,7 +15,7 @@
 
 - name: Ask for confirmation
   ansible.builtin.pause:
-    prompt: Type yes to go on; anything else leaves everything as it is
+    prompt: Type yes to go on; anything else stops the run
   register: __window_answer
   run_once: true # Without it only the first host gets the answer.
 

@@ -236,11 +236,11 @@ def test_inventory_warns_about_unreachable_servers_and_still_lists_groups(
             {},
             "Deployment shop: sentinel_password cannot be evaluated as a template",
         ),
-        ({"master_names": ["gamma"]}, {}, "None of the named Sentinels watches gamma"),
+        ({"master_names": ["gamma"]}, {}, "No Sentinel that answered monitors gamma"),
         (
             {"deployments": [{"name": "shop"}], "master_names": ["alpha", "gamma"]},
             {},
-            "None of the named Sentinels watches gamma",
+            "No Sentinel that answered monitors gamma",
         ),
         ({"connect_timeout": 100}, {}, "connect_timeout=100"),
         ({"deployments": [{"sentinels": ["127.0.0.1:1"]}]}, {}, "needs a name of its own"),

@@ -129,7 +129,7 @@ def test_lookup_error_lists_answers_of_disagreeing_sentinels(shared: Deployment,
     ("words", "environment", "said"),
     [
         ("'gamma'", {}, "No reachable Sentinel knows a master called gamma"),
-        ("'  '", {}, "Name a master"),
+        ("'  '", {}, "Give the name under which Sentinel monitors"),
         ("'alpha', sentinels=['127.0.0.1:1']", {}, "No Sentinel can be asked for the master of alpha"),
         ("'alpha'", {"REDIS_SENTINEL_PASSWORD": "wrong"}, "refuses the login"),
         ("'alpha', sentinels=['127.0.0.1:0']", {}, "the port must be from 1 to 65535"),

@@ -55,7 +55,7 @@ def test_documented_min_replicas_steps_keep_single_replica_master_writable(
         given |= {"rolling_maintenance_tasks": str(RESTART), "restarter": restarter.url}
         planned = roll(workspace, tmp_path, check=True, **given)
         assert planned.succeeded, planned.stdout
-        assert "mymaster will refuse writes while a node is down, because min-replicas-to-write" in planned.stdout
+        assert "mymaster may refuse writes while a node is down, because fewer replicas" in planned.stdout
 
         send(lower)
         done = roll(workspace, tmp_path, **given)

@@ -177,7 +177,7 @@ def test_reports_of_real_runs_show_outcome_and_contain_no_password(tmp_path: Pat
         moved = f"mymaster was moved from {old_master} to {new_master}. No acknowledged write was lost"
         assert moved in switched
         assert "CHG0031337" in switched
-        assert "every Sentinel reports the new master" in switched
+        assert "the Sentinels report the new master" in switched
         assert "Checks after" in switched
         assert "Dry run, nothing was changed." in made[f"planned.{ending}"]
         assert "127.0.0.1:1 is not a known replica of mymaster" in made[f"refused.{ending}"]

@@ -174,7 +174,9 @@ def test_rerun_finishes_drain_killed_at_promotion_without_losing_writes(
         with CommandFaultProxy(two_hosts.addresses, "REPLICAOF NO ONE", delivered=True) as wire:
             killed = workspace.run("drain.yml", {**answers, "redis_ha_address_map": wire.address_map})
         assert killed.status == "failed"
-        assert killed.message.endswith("Run it again: the run finishes what was begun, and moves the rest.")
+        assert killed.message.endswith(
+            "Run it again to finish any half-done switchover, and to move the other masters."
+        )
         assert wire.struck, "it was killed there"
         again = workspace.run("drain.yml", answers)
         written = writers.end()

@@ -202,7 +202,7 @@ def test_drill_gives_restart_and_failback_commands_when_master_host_becomes_unre
     assert "Data could not be sent to remote host" in run.message, "Ansible says why"
     new = run.artifacts["redis_ha_drill"]["new_master"]
     assert f"The master {old.address} may still be stopped: run kill -CONT {old.pid} on redis-1." in run.message
-    assert f"The master is on {new} and was not moved back." in run.message
+    assert f"The master failed over to {new} and was not moved back." in run.message
     deployment.wait_for(lambda: old.command("ROLE")[0] != "master", 30, "Sentinel to make the old master a replica")
     deployment.wait_ready()
     status, output = workspace.type(run.artifacts["redis_ha_drill"]["way_back"])

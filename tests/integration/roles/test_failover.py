@@ -36,7 +36,7 @@ TRIGGER = "SENTINEL FAILOVER mymaster"
 """The command that begins the failover. By then the old master is a replica. No other replica was told yet to follow the new master."""
 FAREWELL = "CLIENT KILL TYPE normal"
 """The command that sends clients away from the old master. By then the new master is a master."""
-AGAIN = "It is run once more"
+AGAIN = "The module is run once more"
 
 
 def answers(deployment: Deployment, **more: Any) -> dict[str, Any]:
@@ -169,7 +169,7 @@ def test_retry_after_interruption_fails_when_master_is_not_requested_target(
     found = summary(run)
     assert (found["outcome"], found["error"]) == ("incomplete", "master_elsewhere")
     assert found["new_master"] == elsewhere.address
-    assert f"the master is {elsewhere.address}, but the request was {target.address}" in run.message
+    assert f"the master is {elsewhere.address}, but the request was to move to {target.address}" in run.message
     assert "master_elsewhere" in report_of(run)
     deployment.wait_ready(60)
 
@@ -307,7 +307,7 @@ def test_unknown_prefixed_inventory_variable_is_refused_unless_allowlisted(
         "failover.yml", {**given, "redis_ha_other_variables": "failover_timeout_ms"}, inventory=inventory
     )
     assert "No server was contacted" not in run.message
-    assert "The variable tagret is not used. If target is meant, correct it." in " ".join(run.stdout.split())
+    assert "The variable tagret is not used by this collection. Did you mean target?" in " ".join(run.stdout.split())
     assert asked
 
 
@@ -401,7 +401,7 @@ def test_failure_hook_runs_after_failed_postcheck_even_if_history_is_unwritable(
     assert (summary(run)["outcome"], summary(run)["error"]) == ("incomplete", "postcheck_failed")
     assert run.result("Own task: note the failure")["msg"].startswith("postcheck: ")
     assert not run.results("Own task: note the result")
-    assert "found nothing wrong" not in report_of(run)
+    assert "The post-check passed." not in report_of(run)
     deployment.wait_ready()
 
 
@@ -546,7 +546,7 @@ def test_replicas_that_come_after_the_time_of_the_module_are_waited_for(
     assert run.result("Move the master")["outcome"] == "incomplete"
     assert (summary(run)["outcome"], summary(run)["error"]) == ("switched", None)
     assert slow.command("CONFIG", "GET", "replica-priority")[1] == "100"
-    assert "The post-check later found these steps done" in report_of(run)
+    assert "The post-check passed later" in report_of(run)
     deployment.wait_ready(60)
 
 

@@ -130,8 +130,8 @@ def test_rolling_maintenance_does_not_restart_node_until_first_aof_is_written(
         with writing_its_first_file(three, node):
             stopped = restart(workspace, tmp_path, three, node, rolling_timeout=1)
             assert (stopped.succeeded, node.pid) == (False, process_id), stopped.stdout
-            assert f"the append-only file of {node.address} is still being written" in stopped.message
-            assert "before anything was changed" in stopped.message
+            assert f"the append-only file of {node.address} was not seen to be complete" in stopped.message
+            assert "in the checks before its maintenance" in stopped.message
             # The second run has begun to wait when it has looked more often than the whole first run.
             enough = 2 * looks() + 2
             running = pool.submit(restart, workspace, tmp_path, three, node)

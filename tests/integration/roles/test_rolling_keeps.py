@@ -292,7 +292,7 @@ def test_rolling_restart_stops_before_draining_last_node_with_unsaved_acl_user(
             node.command(*user)
         stopped = site.roll()
         assert stopped.message.startswith(
-            "Stopped at redis-1, before anything was changed: mymaster would move to a node that lacks the ACL user app."
+            "Stopped at redis-1, in the checks before its maintenance: mymaster would move to a node that lacks the ACL user app."
         )
         assert (site.deployment.master(), site.restarter.restarted) == (site.nodes[0], list(HOSTS[1:]))
         for node in () if is_waived else site.nodes:

@@ -220,7 +220,7 @@ def test_switchover_is_refused_with_report_when_no_delegate_is_reachable(site):
     site.write("dead-stg1", "")
     status, output = site.run("failover --limit staging -e redis_ha_delegate_to=stg1")
     assert (status, "delegate_unavailable" in output) == (2, True)
-    assert "stg1 does not answer" in next(site.workspace.reports.glob("*.md")).read_text()
+    assert "stg1 is unreachable" in next(site.workspace.reports.glob("*.md")).read_text()
 
 
 @exhaustive
@@ -307,7 +307,7 @@ def test_unreachable_delegate_is_skipped_under_mitogen(site):
     site.write("host_vars/stg2", {"ansible_connection": "local"})
     mitogen = {"ANSIBLE_STRATEGY": "mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS": str(plugins)}
     status, output = site.run("precheck --limit staging -e redis_ha_delegate_to=stg1,stg2", **mitogen)
-    assert (status, "stg1 does not answer" in output) == (0, True)
+    assert (status, "stg1 is unreachable" in output) == (0, True)
 
 
 @exhaustive

@@ -28,7 +28,7 @@ def test_playbook_fails_on_unwritable_configs_unless_rewrite_config_is_false(
     assert not failed.succeeded
     assert (summary["outcome"], summary["error"], summary["lossless"]) == ("incomplete", "left_to_do", True)
     assert "rewrite_config" in summary["remedy"]
-    assert "found these steps done" not in failed.stdout
+    assert "The post-check passed later" not in failed.stdout
     assert green.succeeded, green.stdout
     assert "rewrite_config is false" in green.stdout
 

@@ -173,7 +173,9 @@ def test_drain_limited_to_one_master_warns_about_masters_left_on_host(workspace)
         run = workspace.run("drain.yml", {**given, "drain_report": False})
         assert run.succeeded, run.stdout
         assert [host(two.master(name)) for name in NAMES] == [HOSTS[1], HOSTS[0]]
-    assert "[WARNING]: Only shop is drained. These masters stay on the hosts: search." in " ".join(run.stdout.split())
+    assert "[WARNING]: The drain is limited to shop. These masters stay on the hosts: search." in " ".join(
+        run.stdout.split()
+    )
     assert run.artifacts["redis_ha_drain"]["not_asked_for"] == ["search"]
     assert run.result("Save the result")["not_asked_for"] == ["search"]
 

@@ -131,7 +131,7 @@ def _failure_overrides(stage: str, results: TaskResults, result: Switchover) -> 
             "phase": "after",
             "error": "after_tasks_failed",
             "remedy": (
-                "The master is where it should be. Check the output of failover_after_tasks, "
+                "Do not repeat the switchover. Check the output of failover_after_tasks, "
                 "and complete those tasks by hand."
             ),
         },
@@ -169,14 +169,14 @@ def _late_sync_overrides(results: TaskResults) -> dict[str, Any]:
         else:
             replicas.append({**row, "following": True, "detail": "follows after a delay"})
     msg = f"The master is {result.new_master}, and the replicas have followed after a delay."
-    note = f"the module timed out with steps left: {result.msg}"
+    note = f"the module ended with steps left: {result.msg}"
     if failed:
         waived = ", ".join(dict.fromkeys(failed))
         unseen = f" Not seen to follow it: {', '.join(missing)}." if missing else ""
         msg = f"The master is {result.new_master}.{unseen} These checks failed, but are waived: {waived}."
         note = warning(f"{note} The post-check passed only because of the waiver of {waived}")
     else:
-        note = f"{note} The post-check later found these steps done"
+        note = f"{note} The post-check passed later"
     return {
         "outcome": "switched",
         "msg": msg,

@@ -145,7 +145,9 @@ def _result_keys_if_target_unverified(request: Request, place: Switchover, resul
     if place.plan.action in ACTIONS_WITHOUT_MOVE:
         return {}
     hosts = ", ".join(request.avoid)
-    asked = " and ".join(filter(None, (request.target, hosts and f"to leave {hosts}")))
+    asked = " and ".join(
+        filter(None, (request.target and f"to move to {request.target}", hosts and f"to leave {hosts}"))
+    )
     message = [
         f"the first run ended without a known outcome; the master is {result.new_master}, but the request was {asked}"
     ]

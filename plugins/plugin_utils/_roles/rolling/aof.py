@@ -102,8 +102,8 @@ def waiting_line(nodes: list[str], waited_s: float) -> str:
 def timeout_message(nodes: list[str], waited_s: float) -> str:
     """Return why the run stops before the maintenance of these hosts, and the remedy."""
     return (
-        f"the append-only file of {abridged(nodes)} is still being written after {waited_s:.0f} s. After a full resync,"
-        " a node cannot stop or take over safely until it has written that file. Wait until its INFO shows"
+        f"the append-only file of {abridged(nodes)} was not seen to be complete within {waited_s:.0f} s. After a full "
+        "resync, a node cannot stop or take over safely until it has written that file. Wait until its INFO shows"
         " aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0, or raise rolling_timeout. If the rewrite fails, its"
         " log says why"
     )

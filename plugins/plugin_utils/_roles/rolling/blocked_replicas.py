@@ -67,7 +67,7 @@ def plan_repairs(
         if blockers and any(check.name in checks for check in by_name[group.name].unwaived(waivers)):
             warning = (
                 f"Warning: no replica of {group.name} can take over: {_describe(blockers)} The hosts of these "
-                "replicas are maintained first, and the master moves only if that repairs one of them."
+                "replicas are maintained first, and the master moves only if a replica can take over by then."
             )
             repairs.append(Repair(group, tuple(nodes[it.address] for it in blockers), checks, warning))
     return repairs

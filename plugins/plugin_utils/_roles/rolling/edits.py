@@ -17,7 +17,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from ....module_utils._model.abridged import abridged
-from ....module_utils._model.wording import with_verb
 from ..._common.results import NOT_KNOWN_WHY
 from ..._records.parser import Message
 from .order import MasterGroup, Node
@@ -119,7 +118,7 @@ def _findings(answer: Answer) -> Iterator[str]:
             )
     if answer.failure or answer.files("unreachable"):
         files = answer.files("unreachable")
-        why = answer.failure or f"{with_verb(files, 'is', 'are')} in a container, or cannot be replaced"
+        why = answer.failure or f"{', '.join(files)} may be in a container, missing, or not writable"
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
 
 

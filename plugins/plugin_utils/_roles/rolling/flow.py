@@ -177,7 +177,7 @@ def _users_left_behind(progress: Batch, leaving: list[MasterGroup], chosen: Mapp
                 f"{group.name} would move to a node that lacks the ACL {', '.join(lost)}. One possible cause is a "
                 "restart, which drops a user that was never saved. Create the user on every node as ACL LIST shows "
                 f"it on {group.master}. Then send ACL SAVE to all nodes, or without an aclfile add it to their "
-                f"configuration files. To go on without it, add {USERS} to waivers."
+                f"configuration files. To go on without the user, add {USERS} to waivers."
             )
     return ""
 
@@ -188,8 +188,8 @@ def _target_suffix(target: str | None) -> str:
 
 STAGES = {
     "late": "at the end of the maintenance window",
-    "look": "before anything was changed",
-    "lost": "because a host is unreachable",
+    "look": "in the checks before its maintenance",
+    "lost": "because a host became unreachable or left the play",
     "before": "in rolling_before_tasks",
     "edits": "while preserving pending edits of configuration files",
     "cordon": "while trying to cordon it",

@@ -261,10 +261,10 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
     )
     where = "by its name, its ansible_host or its redis_ha_address"
     if not chosen:
-        raise RefusalError(f"No host of the inventory runs a server that the Sentinels know, {where}.")
+        raise RefusalError(f"No host of the inventory matches a server that the Sentinels know, {where}.")
     for host in chosen:
         if not any(group.touched_by([host]) for group in found):
-            raise RefusalError(f"{host} runs no server that the Sentinels know, {where}.")
+            raise RefusalError(f"{host} matches no server that the Sentinels know, {where}.")
     return chosen
 
 
@@ -285,11 +285,11 @@ def takedown_refusal(groups: Sequence[MasterGroup], batch: Sequence[str], min_re
         if lost := [node.address for node in group.nodes if not node.host]:
             # Such a node may be on one of these hosts, and may be the master.
             return (
-                f"{together} cannot be taken down: the inventory has no host for {', '.join(lost)} of {group.name}. "
+                f"{together} cannot be taken down: no inventory host matches {', '.join(lost)} of {group.name}. "
                 f"Set redis_ha_address for the host that {'it' if len(lost) == 1 else 'each'} is on, or add that host."
             )
         if len({node.host for node in group.on(batch)}) > 1:
-            return f"{together} cannot be taken down together: each of them has a node of {group.name}."
+            return f"{together} cannot be taken down together: more than one of them has a node of {group.name}."
         reason = (
             _too_few_sentinels(group, batch)
             or _too_few_matched_sentinels(group, batch)
@@ -326,10 +326,10 @@ def _too_few_matched_sentinels(group: MasterGroup, batch: Sequence[str]) -> str:
     if not (silent and at_risk) or left >= group.needed:
         return ""
     return (
-        f"{with_verb(silent, 'does', 'do')} not answer, and the inventory has no host for {', '.join(unmatched)}, so "
+        f"{with_verb(silent, 'does', 'do')} not answer, and no inventory host matches {', '.join(unmatched)}, so "
         f"only {left} of {len(group.sentinels)} Sentinels of {group.name} may be left, and {group.needed} are needed. "
-        f"Bring back the unreachable Sentinel{'s' * (len(silent) > 1)}. Or set redis_ha_address for the hosts that "
-        "the others are on, or add those hosts."
+        f"Bring back the unreachable Sentinel{'s' * (len(silent) > 1)}. Or set redis_ha_address for the hosts of the "
+        "unmatched Sentinels, or add those hosts."
     )
 
 
@@ -342,8 +342,8 @@ def warn_of_unmatched_sentinels(groups: Sequence[MasterGroup]) -> list[str]:
             unmatched |= {sentinel.address for sentinel in alive if not sentinel.host}
     warning = (
         f"Warning: a Sentinel is unreachable, and automatic failover needs {', '.join(sorted(unmatched))}. "
-        "The inventory has no host for them, so the run assumes that it does not stop them. "
-        "If it does, set redis_ha_address for their hosts."
+        "No inventory host matches these addresses, so the run assumes that those Sentinels stay up. If one is on a "
+        "host to maintain, set redis_ha_address for that host."
     )
     return [warning] if unmatched else []
 
@@ -355,7 +355,7 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
     # One of the nodes that stay is the master, or becomes it.
     left = len(stay) - 1
     if left < 0:
-        return f"every node of {group.name} that is in sync would be down."
+        return f"no node of {group.name} that is in sync would be left."
     if left >= min_replicas:
         return ""
     least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} required (rolling_min_replicas)"

@@ -248,7 +248,7 @@ def _refuse_outside_limit(hosts: Sequence[str], selected: Sequence[str]) -> None
     if outside := [host for host in hosts if host not in selected]:
         raise RefusalError(
             f"--limit leaves out {abridged(outside)}, which this run would maintain. "
-            "Widen the limit, or name only its hosts in rolling_hosts."
+            "Widen the limit, or set rolling_hosts to hosts within the limit."
         )
 
 
@@ -301,7 +301,7 @@ def too_late(not_after: str, now: str) -> str:
 
 def _refuse_after_deadline(inputs: PlanInput, now: str) -> None:
     if why := too_late(inputs.not_after, now):
-        raise RefusalError(f"No host was started: {why}.")
+        raise RefusalError(f"This run maintains no host: {why}.")
 
 
 def _warn_of_failing_starts(inputs: PlanInput) -> list[str]:

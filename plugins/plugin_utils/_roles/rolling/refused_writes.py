@@ -23,9 +23,9 @@ def refused_writes(masters: Mapping[str, MasterView], groups: Sequence[MasterGro
     if not names:
         return []
     return [
-        f"Warning: {abridged(names)} will refuse writes while a node is down, "
-        "because min-replicas-to-write cannot be met then."
-        " Lower it for the maintenance (docs/guides/deployments.md#one-replica)."
+        f"Warning: {abridged(names)} may refuse writes while a node is down, because fewer replicas would be in sync "
+        "than min-replicas-to-write requires. Lower that setting for the maintenance "
+        "(docs/guides/deployments.md#one-replica)."
     ]
 
 

@@ -286,9 +286,9 @@ def refuse_other_deployment(record: Record, groups: Sequence[MasterGroup], hosts
     found += [sentinel.address for group in groups for sentinel in group.sentinels]
     if record.servers and places(record.servers).isdisjoint(places(found)):
         raise RefusalError(
-            "rolling_state_file belongs to a maintenance of another deployment, "
-            f"with {abridged(sorted(record.servers))}, "
-            f"that was begun at {record.began_at} and is not done. {_REMEDY}"
+            "rolling_state_file may belong to another deployment: the Sentinels list none of its servers "
+            f"({abridged(sorted(record.servers))}). That maintenance was begun at {record.began_at} and is not done. "
+            f"{_REMEDY}"
         )
 
 

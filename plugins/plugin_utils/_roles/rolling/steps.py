@@ -270,14 +270,14 @@ class Steps:
         progress = parse(Batch, self.seen)
         groups = self._groups_of(progress.topology)
         if not self._owns_cordon() and cordoned_hosts(groups, progress.batch):
-            return "The existing cordon stays. Sentinel may promote any replica that it does not cover"
+            return "The existing cordon stays. Sentinel may promote any replica that is not cordoned"
         if not self.options["cordon"]:
             self._save_cordoned(progress.batch)
             hosts = self._compute_batch_state()["step"]["leave"]
             result = self.run_module("cordon", {"hosts": hosts, "rewrite_config": False})
             if result.get("failed"):
                 return (
-                    "Sentinel may still promote this replica if the master dies, because the cordon failed: "
+                    "Sentinel may still promote this replica if the master dies, because the cordon was not confirmed: "
                     f"{result['msg']}"
                 )
         return "The host is cordoned, so that Sentinel promotes it last. The resumed run lifts the cordon"

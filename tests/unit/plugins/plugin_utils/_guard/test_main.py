@@ -187,7 +187,7 @@ def test_read_only_playbook_accepts_options_of_other_playbooks():
 @pytest.mark.parametrize("name", ["master_name", "redis_ha_master_name"])
 def test_all_masters_playbook_warns_that_master_name_is_ignored(playbook, name):
     (warning,) = admitted(playbook, **{name: "m"}).warnings
-    assert warning == f"The playbook {playbook} ignores {name}: it is not limited to one master."
+    assert warning == f"The playbook {playbook} ignores {name}: the run is not limited to one master."
     assert admitted(playbook, {name: "m"}).warnings == ()
 
 

@@ -102,7 +102,7 @@ def test_every_valid_variable_name_is_accepted(name: str) -> None:
 def test_typo_of_unprefixed_option_outside_extra_vars_only_warns() -> None:
     found = examine({"tagret"}, [], KNOWN)
     assert not found.refused
-    assert found.warnings == ("The variable tagret is not used. If target is meant, correct it.",)
+    assert found.warnings == ("The variable tagret is not used by this collection. Did you mean target?",)
     assert examine({"tagret"}, {"tagret"}, Known(ROLE_NAMES)) == examine([], [], KNOWN), "a play of somebody else"
 
 
@@ -117,7 +117,9 @@ def test_unrelated_variable_with_role_prefix_only_warns(name: str) -> None:
     for extra in ((), (name,)):
         found = examine({name}, extra, Known(ROLE_NAMES))
         assert not found.refused
-        assert found.warnings[0].startswith(f"The variable {name} is not used. If it belongs to something else, put")
+        assert found.warnings[0].startswith(
+            f"The variable {name} is not used by this collection. If it belongs to something else, put"
+        )
 
 
 def test_variable_declared_as_unrelated_is_not_refused_as_typo() -> None:

@@ -102,7 +102,7 @@ def test_missing_redis_py_fails_with_install_advice_for_controller(monkeypatch: 
     monkeypatch.setattr(_access, "REDIS_IMPORT_ERROR", "Traceback: No module named 'redis'")
     assert (
         refusal()
-        == f"redis-py is missing. Install redis-py {redis_py_to_install()} or later for the Python that runs Ansible."
+        == f"redis-py cannot be imported. Install redis-py {redis_py_to_install()} or later for the Python that runs Ansible."
     )
 
 

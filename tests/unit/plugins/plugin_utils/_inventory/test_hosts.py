@@ -183,7 +183,7 @@ def test_sentinel_disagreement_leaves_master_and_replica_groups_empty_and_warns(
     (warning,) = warnings({NAME: split})
     assert warning.startswith("No majority of the Sentinels reports one master of mymaster")
     assert f"Sentinel {L0}: {OM}" in warning
-    assert warning.endswith("None of its nodes is in redis_masters.")
+    assert warning.endswith("No node of mymaster is in redis_masters.")
 
 
 def test_unreachable_nodes_stay_in_inventory_with_single_warning() -> None:

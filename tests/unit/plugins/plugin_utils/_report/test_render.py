@@ -169,7 +169,7 @@ def test_report_filter_returns_headline_html_and_markdown() -> None:
 
 
 def test_report_filter_rejects_non_dictionary_input() -> None:
-    with pytest.raises(AnsibleFilterError, match="is a dictionary, not list"):
+    with pytest.raises(AnsibleFilterError, match="a dictionary, not list"):
         report([])
 
 
@@ -212,7 +212,13 @@ def test_report_renders_result_of_older_release_without_newer_fields() -> None:
 
 @pytest.mark.parametrize("made", [pages(PLAIN).html, pages(PLAIN).markdown], ids=["html", "markdown"])
 def test_a_full_resynchronization_after_a_loss_is_discarded_history(made: str) -> None:
-    assert made.count("its own history was discarded") == 2
+    assert made.count("any writes that only it had were discarded") == 2
+
+
+@pytest.mark.parametrize(("outcome", "says_not_moved"), [("unknown", False), ("aborted", True)])
+def test_report_says_not_moved_only_if_outcome_is_known(outcome: str, says_not_moved: bool) -> None:
+    made = render(read_run({"outcome": outcome, "old_master": SWITCHED["old_master"]}))
+    assert ("<span>not moved</span>" in made.html) is says_not_moved
 
 
 def test_dry_run_report_has_no_empty_sections() -> None:

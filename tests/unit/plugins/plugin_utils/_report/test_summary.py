@@ -55,18 +55,18 @@ HEADLINES = {
     ),
     "plain": (
         "bad",
-        f"Acknowledged writes may be lost: {OLD} remained a master for 10.1 s after {NEW} had become the master, "
+        f"Acknowledged writes may be lost: {OLD} remained a master for about 10.1 s after {NEW} had become the master, "
         f"and any writes that it accepted in that time are lost. orders was moved from {OLD} to {NEW}.",
     ),
     "coordinated": (
         "attention",
-        "The servers handed over by themselves; it is not proven that no write was lost. "
+        "With the strategy coordinated, it is not proven that no write was lost. "
         f"orders was moved from {OLD} to {NEW}.",
     ),
     "joined": (
         "bad",
-        f"Acknowledged writes may be lost: {OLD} remained a master for 10.1 s after {NEW} had become the master, "
-        f"and any writes that it accepted in that time are lost. orders was moved from {OLD} to {NEW} by a failover that this run did not start.",
+        f"Acknowledged writes may be lost: {OLD} remained a master for about 10.1 s after {NEW} had become the master, "
+        f"and any writes that it accepted in that time are lost. orders was moved from {OLD} to {NEW} by a failover that was already in progress.",
     ),
     "incomplete": ("bad", f"orders was moved from {OLD} to {NEW}, and something is left to do."),
     "aborted": ("attention", f"Moving orders from {OLD} to {NEW} was attempted and aborted; it was not moved."),
@@ -80,7 +80,7 @@ HEADLINES = {
     ),
     "refused": (
         "attention",
-        "orders was not moved; nothing was tried: 192.0.2.99:6379 is not a replica of orders; "
+        "orders was not moved; the run was refused: 192.0.2.99:6379 is not a replica of orders; "
         f"its replicas are {NEW}, {OTHER}.",
     ),
     "unchanged": ("neutral", f"There was nothing to do: orders was not moved, its master is {OLD}."),
@@ -123,14 +123,14 @@ def test_a_check_that_was_waived_is_no_problem_and_is_counted_as_waived() -> Non
 def test_postcheck_that_could_not_run_turns_headline_into_warning() -> None:
     said = summary(SWITCHED, checks(), {"failed": True, "msg": "no Sentinel answers"})
     assert said.tone == "attention"
-    assert "could not run" in said.headline
+    assert "gave no result" in said.headline
     assert "no Sentinel answers" in said.todos[0].what
 
 
 def test_passed_postcheck_lowers_severity_of_incomplete_switchover() -> None:
     said = summary(INCOMPLETE, checks(), checks())
     assert (said.tone, said.word) == ("attention", "Incomplete")
-    assert said.headline.endswith("The post-check found nothing wrong.")
+    assert said.headline.endswith("The post-check passed.")
 
 
 def test_headline_about_unwritable_files_includes_step_for_loadmodule() -> None:
@@ -193,7 +193,7 @@ def test_dry_run_headline_describes_planned_action(the_plan: dict[str, Any], ton
 def test_multiple_refusal_reasons_are_counted_in_headline_and_get_own_remedies() -> None:
     reasons = REFUSED["seen"]["reasons"] + [{"name": "tilt", "detail": "in TILT", "remedy": "Wait 30 s."}]
     said = summary({**REFUSED, "seen": {"reasons": reasons}})
-    assert said.headline == "orders was not moved; nothing was tried, for 2 reasons."
+    assert said.headline == "orders was not moved; the run was refused, for 2 reasons."
     assert [todo.remedy for todo in said.todos][1] == "Wait 30 s."
 
 
@@ -221,7 +221,7 @@ def test_failed_precheck_is_summarized_as_not_attempted_with_remedies() -> None:
     told = "orders is not ready for a switchover: 1 of 6 checks failed. quorum: Fix quorum."
     stopped = {**REFUSED, "error": "precheck_failed", "msg": told, "seen": {}, "remedy": "Fix what has failed."}
     said = summary(stopped, checks("quorum"), failure=told)
-    assert said.headline == "orders was not moved; nothing was tried: the pre-check found 1 problem."
+    assert said.headline == "orders was not moved; the run was refused: the pre-check found 1 problem."
     assert said.why == ""
     assert [todo.remedy for todo in said.todos] == ["Fix quorum.", "Fix what has failed."]
 
@@ -229,9 +229,9 @@ def test_failed_precheck_is_summarized_as_not_attempted_with_remedies() -> None:
 def test_hook_veto_reason_appears_in_headline_unless_too_long() -> None:
     vetoed = {**REFUSED, "error": "vetoed", "msg": "the freeze has begun", "seen": {}, "remedy": "Run it again."}
     said = summary(vetoed, checks("quorum"), failure="the freeze has begun")
-    assert said.headline == "orders was not moved; nothing was tried: the freeze has begun."
+    assert said.headline == "orders was not moved; the run was refused: the freeze has begun."
     long = summary({**vetoed, "msg": "the freeze has begun " * 20}, checks())
-    assert long.headline == "orders was not moved; nothing was tried."
+    assert long.headline == "orders was not moved; the run was refused."
     assert long.why.startswith("the freeze has begun the freeze")
 
 
@@ -251,7 +251,7 @@ def test_failed_postcheck_is_summarized_with_problem_count_and_remedies() -> Non
 def test_hook_failure_after_successful_switchover_appears_in_headline() -> None:
     said = summary(SWITCHED, failure="the monitoring could not be told")
     assert said.tone == "attention"
-    assert said.headline.endswith("A hook task failed.")
+    assert said.headline.endswith("Another task failed.")
     assert said.why == "the monitoring could not be told"
 
 
@@ -283,13 +283,13 @@ def test_switchover_summary_lists_data_loss_write_pause_replicas_and_checks() ->
     ]
     assert fact(said, "Acknowledged writes lost").explanation == SWITCHED["lossless_reason"]
     assert fact(said, "Write pause").explanation == (
-        "from 2026-11-27 01:02:04.492 UTC until every Sentinel reported the new master and it took writes"
+        "from 2026-11-27 01:02:04.492 UTC until the Sentinels reported the new master and it took writes"
     )
 
 
 def test_lost_writes_are_quantified_by_split_brain_duration() -> None:
     for result in (PLAIN, JOINED):
-        assert fact(summary(result), "Acknowledged writes lost").value == "all that the old master took in 10.1 s"
+        assert fact(summary(result), "Acknowledged writes lost").value == "any that the old master took in 10.1 s"
 
 
 def test_report_step_descriptions_match_step_definitions() -> None:
@@ -318,7 +318,7 @@ def test_replica_down_before_switchover_is_flagged_in_summary() -> None:
     told = fact(summary(down), "Replicas")
     assert (told.value, told.explanation, told.tone) == (
         "1 of 2 follow",
-        "1 partial resynchronization, 1 down before",
+        "1 partial resynchronization, 1 not waited for",
         "attention",
     )
 

@@ -275,7 +275,7 @@ def test_time_offsets_are_formatted_with_sign_and_unit(ms: float, text: str) -> 
 
 def test_sequence_diagram_lists_fenced_switchover_messages_in_order() -> None:
     assert lines(SWITCHED) == [
-        "this run → replica: CONFIG SET replica-priority: not to be chosen",
+        "this run → replica: CONFIG SET replica-priority: ranked last",
         "this run → master before: CLIENT PAUSE … WRITE",
         "master before → clients: writes wait",
         "master after → this run: has applied every write",
@@ -289,12 +289,12 @@ def test_sequence_diagram_lists_fenced_switchover_messages_in_order() -> None:
         "Sentinel, leads → clients: names the new master",
         f"this run → Sentinel {SECOND}: PUBLISH hello: the new master",
         f"this run → Sentinel {THIRD}: PUBLISH hello: the new master",
-        "Sentinel, leads → clients: every Sentinel reports the new master",
+        "Sentinel, leads → clients: the Sentinels report the new master",
         "this run → replica: REPLICAOF the new master",
         "this run → master before: CONFIG REWRITE, CLIENT KILL",
         "master before → clients: connections closed",
         "this run → replica: CONFIG SET replica-priority: as it was",
-        "master after: every replica follows it",
+        "master after: the replicas follow it",
     ]
 
 
@@ -353,7 +353,7 @@ def test_sequence_diagram_merges_many_servers_into_shared_columns() -> None:
     assert len(sequence.participants) <= 9
     assert [it.name for it in sequence.participants if it.key in ("replicas", "Sentinels")] == ["10 more", "9 more"]
     merged = [message.full_text for message in sequence.messages if message.times > 1]
-    assert "CONFIG SET replica-priority: not to be chosen (9 times)" in merged
+    assert "CONFIG SET replica-priority: ranked last (9 times)" in merged
 
 
 def test_long_sequence_diagram_is_truncated_with_count_of_omitted_messages() -> None:

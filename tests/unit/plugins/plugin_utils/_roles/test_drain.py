@@ -60,7 +60,7 @@ def test_drain_output_lists_switched_and_refused_masters() -> None:
         "  What to do: Wait.",
         f"{A}: 2 -> 1 masters, 0 were planned",
         f"{B}: 0 -> 1 masters, 2 were planned",
-        "No server is on db-9.",
+        "No server was found on db-9.",
     ]
 
 
@@ -127,7 +127,7 @@ def test_drain_stops_on_planning_error_or_on_refusal_with_stop_on_failure(
     assert flow(plan, stop_on_failure=stop_on_failure)["stop"] is stop
 
 
-RUN_AGAIN = "Run it again: the run finishes what was begun, and moves the rest."
+RUN_AGAIN = "Run it again to finish any half-done switchover, and to move the other masters."
 
 
 @pytest.mark.parametrize(

@@ -97,8 +97,8 @@ def test_drill_is_refused_without_opt_in_matching_expected_master_or_known_host(
 def test_drill_plan_shows_host_stop_and_start_commands_and_expected_downtime() -> None:
     told = "\n".join(plan_lines(parse(DrillRun, seen())))
     assert f"{OLD}, on redis-1: stop it" in told
-    assert "start it, whatever happens" in told
-    assert "some 6 to 9 s" in told
+    assert "start it, even if the drill fails" in told
+    assert "pause for 6 to 9 s" in told
 
 
 def test_drill_result_compares_automatic_failover_with_failback_write_pause() -> None:
@@ -214,7 +214,7 @@ def test_failed_drill_names_current_master_if_failback_was_skipped(more: dict[st
     given = seen(failed=True, cause={"msg": "1 check failed."}, stop={"rc": 0}, start={"rc": 0}, give_back=True)
     message = conclude(parse(DrillRun, {**given, "watch": watched(), **more}))["msg"]
     assert message.startswith("1 check failed.")
-    assert (f"The master is on {NEW} and was not moved back." in message) is said
+    assert (f"The master failed over to {NEW} and was not moved back." in message) is said
 
 
 def test_drill_host_is_required_if_two_inventory_hosts_share_master_address() -> None:
@@ -273,8 +273,8 @@ def test_drill_report_compares_each_failover_phase_with_planned_switchover() -> 
     assert found["the first Sentinel marks the master as down"] == ("5.10 s", "none is needed")
     assert found["a replica is promoted"][0] == "5.40 s"
     assert found["a replica is promoted"][1].endswith(" ms")
-    assert found["every Sentinel reports it"] == ("6.40 s", duration(SWITCHED["write_gap_ms"]))
-    assert found["every other replica follows it"][0] == "not seen"
+    assert found["the Sentinels report it"] == ("6.40 s", duration(SWITCHED["write_gap_ms"]))
+    assert found["the other replicas follow it"][0] == "not seen"
     assert found["clients can write again"] == ("6.40 s", "12 ms")
     assert [(fact.label, fact.value) for fact in page.facts] == [
         ("Automatic failover: write pause", "6.40 s"),
@@ -289,8 +289,13 @@ def test_drill_report_without_failback_uses_write_pause_from_history() -> None:
     result = conclude(parse(DrillRun, seen(watch=watched(), stop={"rc": 0}, start={"rc": 0}, history=json.dumps(move))))
     page = read_drill(result, read_run({}, master_name="shop"))
     assert page.drill.planned.what == "the move of Tuesday"
-    assert parts(page)["every Sentinel reports it"] == ("6.40 s", "")
+    assert parts(page)["the Sentinels report it"] == ("6.40 s", "")
     assert parts(page)["clients can write again"] == ("6.40 s", "11 ms")
+
+
+def test_report_of_drill_that_fails_after_failover_names_new_master() -> None:
+    page = read_drill({**drilled(), "proven": False}, read_run({}, master_name="shop"))
+    assert page.headline == f"The drill of shop failed after the failover from {OLD} to {NEW}."
 
 
 def test_report_of_failed_drill_shows_not_proven_and_next_step() -> None:
@@ -302,7 +307,7 @@ def test_report_of_failed_drill_shows_not_proven_and_next_step() -> None:
     assert "run start it on redis-1" in page.todos[0].what
     elsewhere = read_drill({**drilled(), "given_back": False}, read_run({}, master_name="shop"))
     assert elsewhere.tone == "attention"
-    assert elsewhere.todos[0].what == f"The failback to {OLD} did not succeed."
+    assert elsewhere.todos[0].what == f"The failback to {OLD} was not confirmed."
 
 
 @pytest.mark.parametrize("result", [{}, SWITCHED, {"outcome": "refused"}])

@@ -176,12 +176,12 @@ WOULD_MOVE = {**PLANNED, "plan": {"action": "move"}}
 @pytest.mark.parametrize(
     ("request_", "second", "place", "told"),
     [
-        ({"target": "a:1"}, UNCHANGED, WOULD_MOVE, "a:1"),
+        ({"target": "a:1"}, UNCHANGED, WOULD_MOVE, "to move to a:1"),
         ({"avoid": "a, b"}, UNCHANGED, WOULD_MOVE, "to leave a, b"),
-        ({"target": "a:1", "avoid": ["b"]}, SWITCHED, WOULD_MOVE, "a:1 and to leave b"),
-        ({"target": "a:1"}, LATE, WOULD_MOVE, "a:1; left to do: 192.0.2.23:6379"),
-        ({"target": "a:1"}, UNCHANGED, REFUSED, "a:1; a check of that request has failed: it lags"),
-        ({"target": "a:1"}, UNCHANGED, LOST, f"a:1; a check of that request has failed: {LOST['msg']}"),
+        ({"target": "a:1", "avoid": ["b"]}, SWITCHED, WOULD_MOVE, "to move to a:1 and to leave b"),
+        ({"target": "a:1"}, LATE, WOULD_MOVE, "to move to a:1; left to do: 192.0.2.23:6379"),
+        ({"target": "a:1"}, UNCHANGED, REFUSED, "to move to a:1; a check of that request has failed: it lags"),
+        ({"target": "a:1"}, UNCHANGED, LOST, f"to move to a:1; a check of that request has failed: {LOST['msg']}"),
     ],
     ids=["target", "avoid", "both", "late replicas", "refused", "host lost"],
 )
@@ -279,7 +279,7 @@ def test_failed_postcheck_fails_run_and_lists_failed_checks() -> None:
     assert (found["result"]["outcome"], found["result"]["error"]) == ("incomplete", "postcheck_failed")
     assert found["window"]["failure"].startswith("shop failed the post-check: 1 of 2 checks failed.\nFAILED   no_pause")
     assert run(**seen, postcheck_waivers=["no_pause"])["window"]["checks"][-1] == "ok       1 check passed"
-    assert "The post-check did not run: Failed to connect" in run(move=SWITCHED, postcheck=LOST)["window"]["failure"]
+    assert "The post-check gave no result: Failed to connect" in run(move=SWITCHED, postcheck=LOST)["window"]["failure"]
 
 
 def test_failing_failure_hook_does_not_hide_original_error() -> None:
@@ -418,7 +418,7 @@ def test_incomplete_switchover_becomes_switched_once_late_replicas_follow() -> N
     assert (result["outcome"], result["error"], result["failure"]) == ("switched", None, {})
     assert [row["following"] for row in result["replicas"]] == [True, False], "what was down before is not waited for"
     assert result["repaired"] == ["put back"]
-    assert result["notes"][-1].endswith("The post-check later found these steps done")
+    assert result["notes"][-1].endswith("The post-check passed later")
     assert found["excused"] == ["[fd00::4]:6379"]
 
 

@@ -139,7 +139,7 @@ def test_refused_awx_recovery_warns_before_suggesting_options_that_lose_writes(a
     command = f"ansible-playbook redis_ha.sentinel.recover -e {answer}"
     refused = {"outcome": "refused", "error": "master_heard", "msg": "It may be alive.", "remedy_commands": [command]}
     before, _advice = of(plans=loop(shop=refused), is_job=True)["window"]["failure"].split("In AWX, launch")
-    assert ("can give up writes" in before) is warns
+    assert ("can lose writes" in before) is warns
 
 
 @pytest.mark.parametrize(

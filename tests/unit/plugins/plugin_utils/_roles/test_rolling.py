@@ -143,11 +143,11 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     "a host that nobody has": (asked(MIXED, wanted=["redis-9"]), "no host and no group redis-9"),
     "an inventory without servers": (
         asked({"shop": master(6379, (11, 12, 13), (11, 12, 13))}),
-        "No host of the inventory runs a server",
+        "No host of the inventory matches a server",
     ),
     "a host without a server": (
         asked({"shop": master(6379, (1, 2, 3))}, wanted=["redis-1", "redis-5"]),
-        "redis-5 runs no server",
+        "redis-5 matches no server",
     ),
     "the quorum would be lost": (
         asked({"shop": master(6379, (1, 2, 3), (1, 2, 3), 3)}),
@@ -166,7 +166,7 @@ REFUSED: dict[str, tuple[dict[str, Any], str]] = {
     ),
     "a node on no host of the inventory, which may be the host that goes": (
         asked({"shop": master(6379, (11, 2, 3))}),
-        "cannot be taken down: the inventory has no host for 192.0.2.11:6379 of shop. Set redis_ha_address",
+        "cannot be taken down: no inventory host matches 192.0.2.11:6379 of shop. Set redis_ha_address",
     ),
     "every replica would be away": (
         asked({"shop": master(6379, (1, 2))}),
@@ -488,7 +488,7 @@ def watched_by(numbers: Sequence[int], silent: int = 0, quorum: int = 2, **of_no
     ("masters", "host", "said"),
     [
         (watched_by((11, 12, 13), 13), "redis-2", ""),
-        (watched_by((1, 12, 3), 3), "redis-2", "no host for 192.0.2.12:26379, so only 1 of 3"),
+        (watched_by((1, 12, 3), 3), "redis-2", "no inventory host matches 192.0.2.12:26379, so only 1 of 3"),
         (watched_by((1, 2, 4), 1), "redis-4", "1 of 3 Sentinels of shop would be left"),
         (watched_by((1, 12, 3), 3), "redis-3", ""),
         (watched_by((1, 4, 13), 13), "redis-2", ""),
@@ -557,7 +557,7 @@ def test_batch_with_two_nodes_of_same_master_is_refused_at_run_time() -> None:
     found = flow(at(["redis-2", "redis-3"], min_replicas=0))
     assert (
         found["step"]["refusal"]
-        == "redis-2 and redis-3 cannot be taken down together: each of them has a node of shop."
+        == "redis-2 and redis-3 cannot be taken down together: more than one of them has a node of shop."
     )
 
 
@@ -742,7 +742,7 @@ def stopped_at_redis_3(sentinels: str = "", **more: Any) -> dict[str, Any]:
 def test_the_state_file_of_another_deployment_with_the_same_host_names_is_refused(more: dict[str, Any]) -> None:
     other = asked({"shop": master(6379, (11, 12, 13), (11, 12, 13))}, hosts=OTHER_HOSTS)
     refusal = plan({**other, "state": stopped_at_redis_3(**more)})["refusal"]
-    assert "belongs to a maintenance of another deployment, with 192.0.2.1:" in refusal
+    assert "may belong to another deployment: the Sentinels list none of its servers (192.0.2.1:" in refusal
     assert refusal.endswith("Finish that maintenance, name another state file, or remove this one. Nothing was done.")
     for usable in ("", stopped_at_redis_3(ended_at=NOW)):
         assert len(plan({**other, "state": usable})["order"]) == 3
@@ -835,7 +835,7 @@ def test_failback_does_nothing_if_all_masters_are_on_target() -> None:
     [
         ({}, "Set move_back_targets"),
         ({"blog": "192.0.2.1:6379"}, "No reachable Sentinel knows a master called blog"),
-        ({"shop": "192.0.2.5:6379"}, "shop has no node 192.0.2.5:6379"),
+        ({"shop": "192.0.2.5:6379"}, "The Sentinels list no node 192.0.2.5:6379 for shop"),
     ],
 )
 def test_failback_refuses_missing_targets_unknown_master_or_unknown_node(wanted: dict[str, str], reason: str) -> None:

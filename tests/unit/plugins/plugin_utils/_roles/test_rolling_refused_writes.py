@@ -30,5 +30,5 @@ def test_plan_warns_if_min_replicas_to_write_will_block_writes_during_maintenanc
         node |= {"min_replicas_to_write": demanded, "min_replicas_max_lag_s": max_lag_s}
     found = plan(asked({"shop": shop}, min_replicas=0, wanted=wanted))
     assert found["order"] == [wanted]
-    said = "shop will refuse writes while a node is down, because min-replicas-to-write"
+    said = "shop may refuse writes while a node is down, because fewer replicas"
     assert (said in found["summary"], said in " ".join(found["lines"])) == (is_said, is_said)
