@@ -75,7 +75,7 @@
       wrong-name: >-
         If the servers share a certificate that does not name them, set tls_check_hostname=false: the CA is still
         checked. Otherwise add this host to the certificate, or use address_map to connect by a name that it has.
-    closed: it closes the connection without an answer (Connection reset by peer); if it accepts only TLS, set tls
+    closed: it closes the connection without an answer (Connection reset by peer); if it accepts only TLS, set tls=true
   tasks:
     - name: Start Sentinels that do not speak TLS, one that waits for a first word and one that turns strangers away at once
       ansible.builtin.raw: |
@@ -143,7 +143,7 @@
           sentinels: ["{{ hostvars['tls-1'].address }}:{{ patient_port }}"]
           access: "{{ access | combine({'connect_timeout': 1}) }}"
           error: sentinel_unreachable
-          each: the TLS handshake timed out; if it does not use TLS, unset tls
+          each: the TLS handshake timed out; if the server does not use TLS, turn off tls or sentinel_tls
           remedy: >-
             A Sentinel that accepts connections and does not answer is probably stalled, not down. With resolve-hostnames it waits for every DNS
             look-up: on its host, check that the names of all servers resolve at once, also those of dead ones (getent hosts NAME), or put

@@ -162,13 +162,13 @@ def _brief_status(result: Result) -> dict[str, Any]:
 def _topology(result: Result, _params: Result) -> str:
     masters = result["masters"]
     places = [
-        f"{name} on {it['master']}" if it["master"] else f"{name} (the Sentinels agree on no address)"
+        f"{name} on {it['master']}" if it["master"] else f"{name} (the Sentinels gave no address, or different ones)"
         for name, it in masters.items()
     ]
     return (
         f"{counted(len(masters), 'master')}: {abridged(places, MAX_NAMED)}"
         if masters
-        else "The Sentinels monitor no master"
+        else "The Sentinels that answered monitor no master"
     )
 
 
@@ -207,7 +207,7 @@ def _replicas(result: Result, params: Result) -> str:
 
 def _servers(result: Result, _params: Result) -> str:
     if result["settled"]:
-        return "Every expected server is up, in sync, and seen by every Sentinel"
+        return "Every expected server is up, with replicas in sync and Sentinels ready"
     first = next((f"{it['detail']}. " for it in result["missing"] if it["master_name"] and not it["server"]), "")
     servers = list(dict.fromkeys(f"{it['server']} {it['detail']}" for it in result["missing"] if it["server"]))
     return f"{first}Not every server is back" + (f": {abridged(servers, MAX_NAMED)}" if servers else "")

@@ -80,7 +80,7 @@ def waivers_of(params: Mapping[str, Any]) -> tuple[str, ...]:
     """
     waivers = read("waivers", checks, params["waivers"])
     if unknown := [name for name in waivers if name not in WAIVABLE]:
-        raise invalid(f"waivers: {shown(unknown)} is not the name of a check: write it as health_check does")
+        raise invalid(f"waivers: {shown(unknown)} is not the name of a check: docs/reference/checks.md lists the names")
     return waivers
 
 

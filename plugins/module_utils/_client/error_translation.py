@@ -85,7 +85,7 @@ def link_error(address: Address, access: Access, error: BaseException, sent: boo
     if not answered and _is_closed(causes):
         if handshake:
             return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent, ErrorKind.HANDSHAKE_CLOSED)
-        text = f"it closes the connection without an answer ({text}); if it accepts only TLS, set tls"
+        text = f"it closes the connection without an answer ({text}); if it accepts only TLS, set tls=true"
     return (ClosedError if sent else LinkError)(name, text, sent, _kind_of(error))
 
 
@@ -133,7 +133,7 @@ def _whitespace_hint(access: Access) -> str:
         if text and text != text.strip():
             blank = "a line break" if text != text.strip("\r\n") else "a blank"
             return (
-                f" (the {what} that was given begins or ends with {blank}; remove it, for example with the filter trim)"
+                f" (the {what} that was given begins or ends with {blank}; if that is unintended, use the filter trim)"
             )
     return ""
 
@@ -155,7 +155,10 @@ def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> Li
             return LinkError(name, "the reply timed out", sent, ErrorKind.NO_REPLY)
         if any("handshake" in str(cause) for cause in causes):
             return LinkError(
-                name, "the TLS handshake timed out; if it does not use TLS, unset tls", sent, ErrorKind.NO_REPLY
+                name,
+                "the TLS handshake timed out; if the server does not use TLS, turn off tls or sentinel_tls",
+                sent,
+                ErrorKind.NO_REPLY,
             )
         return LinkError(name, "the connection timed out", sent, ErrorKind.NO_CONTACT)
     for cause in causes:

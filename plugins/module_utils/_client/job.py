@@ -99,9 +99,10 @@ class Job:
         unlisted = [{view.address for view in snapshot.unlisted_sentinels} for snapshot in snapshots]
         if unlisted and (gone := set.intersection(*unlisted)):
             text = (
-                f"the option sentinels names {joined(sorted(gone))}, which does not answer and which no Sentinel lists"
+                f"the option sentinels names {joined(sorted(gone))}, which this host cannot reach and which no "
+                "reachable Sentinel lists"
             )
-            self.note(warning(f"{text}. If it is gone for good, remove it from sentinels"))
+            self.note(warning(f"{text}. If a Sentinel is gone for good, remove it from sentinels"))
 
     def note_faults(self, snapshot: Snapshot) -> None:
         """Add warnings to the result about problems in ``snapshot`` that the module ``recover`` does not fix.
@@ -140,8 +141,8 @@ class Job:
         for node in nodes if self.rewrite_config else ():
             if self.check_mode:
                 self.note(
-                    "check mode cannot tell whether the configuration files are writable. The run fails before any "
-                    "change if one is not; for read-only files, set rewrite_config: false"
+                    "check mode cannot tell whether the configuration files are writable. If one is not, the run "
+                    "fails before it changes a role; for read-only files, set rewrite_config: false"
                 )
             elif not is_loading(node):
                 try:
@@ -162,7 +163,10 @@ class Job:
         if not self.rewrite_config:
             if first and not self.check_mode:
                 self.pool.node(address).query_many(list(first))
-            self.note(f"rewrite_config is false: after a restart, {address} takes the role in its configuration file")
+            self.note(
+                f"rewrite_config is false: after a restart, {address} takes the role in its configuration file or "
+                "command line"
+            )
         elif not self.check_mode:
             refusal = rewrite_config(self.pool.node(address), *first)
             if refusal is None:

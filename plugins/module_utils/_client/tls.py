@@ -96,7 +96,7 @@ def unusable_file(ca_certs: str | None, client_cert_file: str | None, client_key
         if ca_certs:
             context.load_verify_locations(ca_certs)
     except ssl.SSLError:
-        return f"ca_certs={ca_certs} holds no certificate in PEM form"
+        return f"ca_certs={ca_certs} holds no certificate in PEM form that can be loaded"
     try:
         if client_cert_file:
             # Without a password argument OpenSSL would prompt for one. A key without a passphrase ignores the argument.

@@ -50,12 +50,15 @@ class Section(NamedTuple):
     rows: dict[str, Row]
 
 
-_LOOK = "Check that the server is running and reachable. See where the master is with `topology_info`, then run again."
+_LOOK = (
+    "Check each affected server's process, network and log. See where the master is with `topology_info`, then run "
+    "again."
+)
 _LOOK_AT_NODE = "Check this node and run again."
 _REPORT = "Report it with `msg`, and run again."
 _REPORT_IN_FULL = (
     "This is probably a bug in the module: please report it with this message. Check the deployment with "
-    "topology_info, and run again: the next run finishes or undoes what this one has begun."
+    "topology_info, and run again to finish or undo anything that this run has begun."
 )
 _SET_BY_HAND = "Fix the error on that node and run again, or make the change by hand."
 _EQUALISE = "Follow `remedy`, or add this code to `waivers`."
@@ -221,7 +224,7 @@ SECTIONS = (
                 "Split brain: a second node is also a master. If Sentinel demotes it, the writes that it accepted are "
                 "lost.",
                 "Follow `remedy` at once.",
-                "A failover could erase the writes that only this node has. Run recover at once: it compares the "
+                "A failover could erase any writes that only this node has. Run recover at once: it compares the "
                 "nodes' data before it chooses the master.",
             ),
             "other_names": Row(
@@ -246,7 +249,7 @@ SECTIONS = (
             "server_too_old": Row(
                 "A server is older than 6.0.",
                 "Upgrade the replicas first. Then stop every application that writes, or its writes are lost, and "
-                "move the master with `strategy: plain` and `accept_loss`. Upgrade the old master last.",
+                "move the master with `strategy: plain` and `accept_loss: true`. Upgrade the old master last.",
             ),
             "node_failover_in_progress": Row(
                 "The master is running `FAILOVER`.", "Wait for it to end, or send `FAILOVER ABORT`."
@@ -315,8 +318,8 @@ SECTIONS = (
             ),
             "target_is_master": Row(
                 "The node is listed as a replica, but says that it is a master.",
-                "Run `status_info` at once, and follow its remedy: if Sentinel demotes this node, the writes that it "
-                "accepted are lost.",
+                "Run `status_info` at once, and follow its remedy: if Sentinel demotes this node, any writes that "
+                "only this node has are lost.",
             ),
             "target_chained": Row(
                 "The replica replicates from another node, not from the master.",
@@ -330,7 +333,7 @@ SECTIONS = (
             ),
             "target_too_small": Row(
                 "The master's data does not fit into the replica's `maxmemory`.",
-                "Raise its `maxmemory` to at least the master's.",
+                "Give the replica the master's `maxmemory`, or a limit well above the master's `used_memory`.",
             ),
             "target_refuses_writes": Row(
                 "As master, the replica would refuse writes: it cannot save to disk, or is nearly full with "
@@ -384,7 +387,7 @@ SECTIONS = (
             "news_closed": Row(
                 "You asked for `promotion: program`, but the module cannot announce the new master to the Sentinels.",
                 "Fix what `msg` names, or use `promotion: auto`.",
-                "Fix the error, or leave promotion at auto: then Sentinel promotes, and the write pause is longer.",
+                "Fix that, or set promotion to auto: then Sentinel promotes, and the write pause is longer.",
             ),
             "no_lossless_way": Row(
                 "No strategy can switch over without losing writes. The message gives the reasons.",
@@ -403,8 +406,9 @@ SECTIONS = (
                 "Wait. If its host is gone, the lock ends after twice `tcp-keepalive`, unless that is 0; `remedy` "
                 "ends it at once.",
                 "If that run is alive, wait for it, and check with topology_info before you rerun. If the host of "
-                "that run is gone, the node closes the connection by itself after twice tcp-keepalive (600 s unless "
-                "it is set; never if it is 0). To close it at once, send CLIENT KILL ID {connection} to {node}.",
+                "that run is gone, the node closes that run's connection after twice tcp-keepalive (by default after "
+                "600 s; with 0, never). To release that dead run's lock now, send CLIENT KILL ID {connection} to "
+                "{node}.",
             ),
             "repair_failed": Row(
                 "A temporary setting could not be restored, or a replica could not be pointed at the master.",
@@ -429,7 +433,7 @@ SECTIONS = (
             "too_late": Row(
                 "The deadline in `not_after` has passed.",
                 "Run again with a later `not_after`.",
-                "Nothing was moved. Run again in the next window, or with a later not_after.",
+                "No switchover starts after that deadline. Run again in the next window, or with a later not_after.",
             ),
             "interrupted": Row(
                 "The run was cancelled.", "Run again.", "Nothing was moved. Run again when you are ready."
@@ -440,11 +444,12 @@ SECTIONS = (
             "master_silent": Row(
                 "The master has stopped answering, and may have just died.",
                 "Wait: Sentinel moves a dead master itself.",
-                "Nothing was started. If the master is dead and the Sentinels have a quorum, they normally fail over "
-                "a few seconds after down-after-milliseconds. If they do not, run status_info and follow its remedy.",
+                "This run did not move the master. If the master answers again, rerun. If it is dead and the "
+                "Sentinels have a quorum, they normally fail over a few seconds after down-after-milliseconds. If "
+                "they do not, run status_info and follow its remedy.",
             ),
             "failover_started": Row(
-                "A Sentinel started its own failover after the checks.", "Check with `topology_info` and run again."
+                "A Sentinel started another failover after the checks.", "Check with `topology_info` and run again."
             ),
         },
     ),
@@ -460,7 +465,7 @@ SECTIONS = (
             "fence_lost": Row(
                 "The write pause could not be extended.",
                 "Run again.",
-                "Nothing was moved, and a pause ends by itself. Check this node and run again.",
+                "Nothing was moved, and CLIENT PAUSE expires by itself. Check this node and run again.",
             ),
             "fence_lapsed": Row(
                 "The pause [expired before the demotion](../internals/protocol.md#if-the-pause-ends-too-early) in the "
@@ -473,21 +478,23 @@ SECTIONS = (
             "catch_up_timeout": Row(
                 "The replicas did not catch up in time.",
                 "Find what slows them, or raise `catch_up_timeout` up to half of `down-after-milliseconds`.",
-                "Nothing was moved; writes were paused for {stood_ms} ms. Find out what slows the replication, or "
+                "Nothing was moved; writes were paused for {stood_ms} ms. Check the replicas' network and load, or "
                 "raise catch_up_timeout. Values above half of down-after-milliseconds have no further effect.",
             ),
             "late_writes": Row(
                 "A replica that Sentinel could promote lacked some writes, for example because the write pause ended "
                 "early. The rollback kept them.",
                 "Check for stalls of this host, or run at a quieter time.",
-                "The switchover was rolled back. The write pause may have expired too early, for example because the host that "
-                "runs the module stalled. Run again at a quieter time. If down-after-milliseconds is below 8000, "
-                "raising it allows a longer pause.",
+                "The switchover was rolled back. The replica may have been slow or unreachable. Or the write pause "
+                "expired too early, for example because the host that runs the module stalled. Check the replica, and "
+                "run again at a quieter time. If down-after-milliseconds is below 8000, raising it allows a longer "
+                "pause.",
             ),
             "demotion_refused": Row(
                 "The master refused to become a replica.",
                 "Check the master.",
-                "The master refused to become a replica, so nothing was moved. Fix that error, then run again.",
+                "The master answered with an error and was not demoted, so nothing was moved. Fix that error, then "
+                "run again.",
             ),
             "demotion_not_sent": Row(
                 "The command to become a replica could not be sent to the master.",
@@ -504,7 +511,8 @@ SECTIONS = (
             "rival_failover": Row(
                 "A Sentinel began a concurrent failover.",
                 "Check with `topology_info`, and run again.",
-                "Nothing was moved by this run. Check the result of that failover with topology_info, and run again.",
+                "Nothing was moved by this run. Check the result of that failover with topology_info, and run again "
+                "if the master should be elsewhere.",
             ),
             "trigger_refused": Row(
                 "No Sentinel promoted the replica.",
@@ -536,8 +544,9 @@ SECTIONS = (
             "repair_left": Row("A temporary setting could not be restored.", _SET_BY_HAND, code="repair_failed"),
             "master_elsewhere": Row(
                 "The master moved, but it is not where you asked for, or the module could not confirm that it is.",
-                "Run again without `expected_master`.",
-                "Run again without expected_master: the run moves the master from where it is now.",
+                "Run again without `expected_master`, and with only one of `target` and `avoid`.",
+                "Run again without expected_master if the master should be elsewhere. If you had set both target and "
+                "avoid, now set only target, and name a replica outside the hosts to avoid.",
             ),
             "moved_on": Row(
                 "Sentinel failed over again. There may be two masters, or none.",
@@ -564,9 +573,9 @@ SECTIONS = (
                 "The new master [may have lost its "
                 "data](../internals/protocol.md#if-the-new-master-has-lost-its-data) in a restart.",
                 "At once, before another run: `SAVE` on the old master, and copy its dump file. Then follow `remedy`.",
-                "Act at once: after failover-timeout, three minutes by default, Sentinel makes {old_master} resync "
-                "from {master}. Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and "
-                "copy its dump file to another folder. Do not run again before that. Then check the data of "
+                "Act at once: expect {old_master} to resync from {master} within failover-timeout, three minutes by "
+                "default. Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy "
+                "its dump file to another folder. Do not run again before you have that copy. Then check the data of "
                 "{master}. If nothing is missing, make {old_master} follow it with REPLICAOF. Otherwise look for the "
                 "missing data in the dump file.",
             ),
@@ -574,7 +583,7 @@ SECTIONS = (
                 "The new master has restarted, and the old one may already have done a full resync from it.",
                 "Restore missing data from a backup.",
                 "Check the data of {master} before you continue. Its replicas copy what it has. If data are missing, "
-                "restore them from a backup. Find out in its log why it has restarted.",
+                "restore them from a backup. Look in the log of {master} for a restart and its cause.",
                 code="new_master_restarted",
             ),
         },
@@ -601,26 +610,27 @@ SECTIONS = (
                 "An unreachable node may still refuse writes ([repair by "
                 "hand](../runbooks/run-interrupted.md#repair-by-hand)).",
                 "Run again as soon as it answers.",
-                "Run again as soon as this node is reachable: the run restores min-replicas-to-write. By hand: CONFIG "
-                "SET {settings}",
+                "Run again as soon as this node is reachable and accepts CONFIG SET: the run restores "
+                "min-replicas-to-write. By hand: CONFIG SET {settings}",
             ),
             "writes_missing": Row(
                 "After an interrupted run, the replica lacks acknowledged writes, and an unreachable Sentinel may "
                 "promote it.",
                 "Bring that Sentinel back and run again at once, or these writes are lost.",
-                "Start this Sentinel, or make it reachable, and run again at once: unless a replica has been "
-                "promoted by then, the run makes {old_master} the master again, which keeps its writes. If the "
-                "process of this Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. If "
-                "nobody does either, {if_left_alone}. If Sentinel promotes a replica, the writes that only "
+                "Start each Sentinel named here, or make it reachable, and run again at once: unless a replica has "
+                "been promoted by then, the run makes {old_master} the master again, which keeps its writes. If the "
+                "process of each such Sentinel has certainly ended, REPLICAOF NO ONE on {old_master} does the same. "
+                "If nobody does either, {if_left_alone}. If Sentinel promotes a replica, the writes that only "
                 "{old_master} has are lost.",
             ),
             "demotion_in_doubt": Row(
                 "Contact was lost during the demotion. No write is lost unless one passed the fence or the master "
                 "crashed. [Sentinel usually steps in](../runbooks/run-interrupted.md#if-nobody-runs-it-again).",
                 "Run again: that finishes the move.",
-                "Check the old master with ROLE. If it is still a master, nothing was moved. If it is a replica, run "
-                "again to finish the switchover; if you do not, {if_left_alone}. Writes can be lost if the old "
-                "master has crashed, or if it was demoted after the write pause had ended.",
+                "Check the old master with ROLE. If it is still a master, check with topology_info that the Sentinels "
+                "have not promoted another node. If the old master is a replica, run again to finish the switchover; "
+                "if you do not, {if_left_alone}. Writes can be lost if the old master has crashed, or if it was "
+                "demoted after the write pause had ended.",
             ),
             "roll_back_failed": Row(
                 "The old master could not be made a master again. See `lossless`.",
@@ -644,15 +654,16 @@ SECTIONS = (
                 "Find the true master. Copy the other Sentinels' `sentinel.conf` for its settings, then follow "
                 "`remedy`.",
                 "Sentinels that disagree within one epoch never converge. Check with topology_info which of these "
-                "nodes is the master{hint}. On each Sentinel that reports another node: SENTINEL REMOVE {name}. Only "
-                "then, on each of them: SENTINEL MONITOR {name} with the address of the master, and SENTINEL SET for "
-                "its settings.",
+                "nodes is the master{hint}. On each Sentinel that reports another node, copy sentinel.conf to keep "
+                "its settings, then send SENTINEL REMOVE {name}. Only then, on each of them: SENTINEL MONITOR {name} "
+                "with the address of the master, and SENTINEL SET for the copied settings.",
             ),
             "joined_failover_unfinished": Row(
                 "The module waited for a failover that was already in progress. That failover is stuck or took longer "
                 "than `timeout`, or a Sentinel stopped answering.",
                 "Check with `topology_info` and run again.",
-                "Check with topology_info whether that failover has ended, then run again.",
+                "Check with topology_info whether that failover has ended. Run again if it is unfinished, or if the "
+                "master should be elsewhere.",
             ),
         },
     ),
@@ -717,7 +728,8 @@ SECTIONS = (
             ),
             "membership_unfinished": Row(
                 "A server failed after the first change, or keeps coming back.",
-                "Check that server, and run again. The Sentinels rediscover a server until it is stopped or detached.",
+                "Check each server named here, and run again. If a server is to be forgotten, first stop or detach "
+                "it, or the Sentinels rediscover it.",
             ),
         },
     ),

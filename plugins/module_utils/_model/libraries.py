@@ -69,7 +69,7 @@ class Library:
     remembers_role: bool = False
 
 
-PROXY_DELAY = "if clients connect through a proxy, errors go on until it finds the new master"
+PROXY_DELAY = "if clients connect through a proxy, errors go on until the proxy finds the new master"
 _ERRORS_UNTIL_DISCONNECT_MESSAGE = "errors until its connections are closed"
 _ONE_ERROR_PER_CONNECTION_MESSAGE = "about one error for each connection in use"
 _FEW_ERRORS_PER_CONNECTION_MESSAGE = "a few errors for each connection in use"
@@ -81,7 +81,7 @@ LIBRARIES = {
         _ERRORS_UNTIL_DISCONNECT_MESSAGE,
         Closed.IF_WAITING,
         may_wait=True,
-        stays_if="with MasterReplica or read-from, 5 s of errors",
+        stays_if="if it uses MasterReplica or Spring's read-from, about 5 s of errors",
     ),
     "redis-py": Library(_ONE_ERROR_PER_CONNECTION_MESSAGE, may_wait=True, reconnects_if_refused=True),
     "valkey-py": Library(_ONE_ERROR_PER_CONNECTION_MESSAGE, may_wait=True, reconnects_if_refused=True),
@@ -91,10 +91,11 @@ LIBRARIES = {
     "redisson": Library("usually no error for single commands: the library retries after 1 to 2 s"),
     "rueidis": Library("errors until the Sentinels report the new master"),
     "se.redis": Library(
-        f"{_ERRORS_UNTIL_DISCONNECT_MESSAGE}; with serviceName and a small thread pool, no write for seconds",
+        f"{_ERRORS_UNTIL_DISCONNECT_MESSAGE}; if it uses serviceName and a small thread pool, writes can stall for "
+        "seconds",
         remembers_role=True,
     ),
-    "vertx-redis-client": Library("errors for up to a second, for which it caches the master"),
+    "vertx-redis-client": Library("errors for up to a second, because the library caches the master's address"),
 }
 """The known client libraries, by their ``lib-name`` in ``CLIENT LIST``, in lower case."""
 

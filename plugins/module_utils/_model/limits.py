@@ -58,8 +58,8 @@ def require_few_servers(master_name: str, replicas: int = 0, sentinels: int = 0)
             raise RefusedError(
                 "too_many_servers",
                 f"{count} {kind} are listed for {master_name}, and the limit is {most}",
-                f"Sentinel never forgets a server by itself, and redis_ha.sentinel.forget has the same limit."
-                f" If some are gone for good: SENTINEL RESET {master_name}"
+                "Sentinel keeps listing dead servers, and redis_ha.sentinel.forget cannot run above this limit."
+                f" If some servers are gone for good, send SENTINEL RESET {master_name}"
                 " on one Sentinel after the other, at least 30 s apart, never during a failover.",
                 "check",
             )

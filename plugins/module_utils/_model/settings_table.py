@@ -57,9 +57,9 @@ class Setting(NamedTuple):
 
 
 MATTERS: Mapping[str, Setting] = {
-    "appendonly": Setting(_switched_off, "a restart would lose what was written since the last snapshot, or all data"),
-    "appendfsync": Setting(_syncs_less, "a power failure would lose more writes"),
-    "save": Setting(_switched_off, "no snapshots would be saved"),
+    "appendonly": Setting(_switched_off, "a crash would lose what was written since the last snapshot, or all data"),
+    "appendfsync": Setting(_syncs_less, "a power failure could lose more writes"),
+    "save": Setting(_switched_off, "no periodic snapshots would be saved"),
     "stop-writes-on-bgsave-error": Setting(_switched_on, "a failed snapshot would stop writes"),
     "databases": Setting(_lower, "the higher databases would be missing"),
     "maxclients": Setting(_lower, "fewer clients could connect"),
@@ -72,17 +72,21 @@ MATTERS: Mapping[str, Setting] = {
     ),
     "proto-max-bulk-len": Setting(_lower, "large values would be refused"),
     "timeout": Setting(_lower, "idle clients would be disconnected sooner"),
-    "notify-keyspace-events": Setting(_fewer_events, "subscribers would miss keyspace events"),
+    "notify-keyspace-events": Setting(_fewer_events, "subscribers could miss keyspace events"),
     "busy-reply-threshold": Setting(_never, "a long script would cause BUSY errors after a different timeout"),
     "min-replicas-to-write": Setting(_always, "writes would need a different number of replicas"),
     "min-replicas-max-lag": Setting(_never, "min-replicas-to-write would tolerate a different lag"),
     "replica-read-only": Setting(
         _switched_off,
-        "as a replica it takes writes that no other node gets, and as a master it cannot be switched over safely",
+        "a writable replica can take writes that no other node gets, and as a master cannot be switched over safely",
     ),
-    "replica-ignore-maxmemory": Setting(_switched_off, "as a replica it evicts keys that the master keeps"),
+    "replica-ignore-maxmemory": Setting(
+        _switched_off, "a replica that enforces maxmemory can evict keys that the master keeps"
+    ),
     "replica-serve-stale-data": Setting(_never, "only one of them answers reads while its link is down"),
-    "repl-backlog-size": Setting(_never, "a disconnected replica would need a full sync sooner or later than now"),
+    "repl-backlog-size": Setting(
+        _never, "a disconnected replica could miss a different amount of data before it needs a full resync"
+    ),
     "repl-timeout": Setting(_never, "replication links would have a different timeout"),
     "masteruser": Setting(_never, "they log in to a master as different users"),
     "masterauth": Setting(_never, "they log in to a master with different passwords"),
@@ -97,7 +101,7 @@ MATTERS: Mapping[str, Setting] = {
     "tls-ciphersuites": Setting(_always, "clients might find no common cipher"),
     "extended-redis-compatibility": Setting(_switched_off, "clients that look for the name Redis would not find it"),
     "import-mode": Setting(_always, "keys would expire and be evicted on only one of them"),
-    "locale-collate": Setting(_always, "SORT ALPHA and scripts would order text differently"),
+    "locale-collate": Setting(_always, "SORT ALPHA and scripts could order text differently"),
     "hash-seed": Setting(_never, "SCAN cursors would become invalid"),
 }
 """Settings that applications may notice.
@@ -132,10 +136,10 @@ _REPLICATION = re.compile(
 _ACCESS = re.compile(r"enable-.*|acl-pubsub-default|gopher-enabled")
 
 WITHIN_A_VERSION = (
-    (_TUNING, "speed or use of memory would change"),
-    (_STORAGE, "data would be saved or loaded differently"),
-    (_REPLICATION, "replication would behave differently"),
-    (_ACCESS, "other commands or channels would be permitted"),
+    (_TUNING, "speed or use of memory could change"),
+    (_STORAGE, "data could be saved or loaded differently"),
+    (_REPLICATION, "replication could behave differently"),
+    (_ACCESS, "other commands or channels could be permitted"),
     (re.compile(r"tls-.*-pass"), "their TLS keys have different passphrases"),
 )
 """Settings whose defaults change from version to version, each kind with its consequence.

@@ -48,19 +48,19 @@ REPAIR = Step(
 )
 PROBE = Step(
     "probe",
-    "Verify that every candidate reaches the master's current offset.",
+    "Verify that the replicas that may be promoted reach the master's current offset.",
     _NONE,
     _NOTHING_CHANGED,
 )
 STEER = Step(
     "steer",
-    "Raise replica-priority on the other replicas so that Sentinel skips them, and wait until it shows that.",
+    "Raise replica-priority on the other replicas to rank them last, and wait until Sentinel sees the change.",
     _NONE,
     "the next run restores it",
 )
 RECHECK = Step(
     "recheck",
-    "Verify once more: the master is a master, the candidates and the Sentinels answer, no TILT, no failover, no "
+    "Verify once more: the master is a master, promotable replicas and Sentinels answer, no TILT, no failover, no "
     "other run.",
     _NONE,
     "the next run restores priorities",
@@ -79,14 +79,14 @@ FENCE = Step(
 )
 CATCH_UP = Step(
     "catch_up",
-    "Wait until every candidate has every acknowledged write, and poll the Sentinels.",
-    "as in fence",
+    "Wait until the replicas that may be promoted have every acknowledged write, and poll the Sentinels.",
+    FENCE.effect,
     "as in fence",
 )
 DEMOTE = Step(
     "demote",
-    "Make the old master a replica of the new one, save that role, and read the last offset that it acknowledged.",
-    "blocking reads are closed; writes are refused with READONLY, or wait on",
+    "Make the old master a replica of the new one, and read the last offset that it acknowledged.",
+    "blocking reads are closed; writes are refused with READONLY, or keep waiting",
     "no write is lost; the next run promotes at once; otherwise writes are refused until Sentinel fails over",
 )
 TRIGGER = Step(
@@ -97,13 +97,13 @@ TRIGGER = Step(
 )
 ANNOUNCE = Step(
     "announce",
-    "Announce the new master to the leading Sentinel, which ends its failover.",
+    "Announce the new master to the leading Sentinel, so that this Sentinel ends its failover.",
     "writes are refused",
     "as in demote",
 )
 PROMOTE = Step(
     "promote",
-    "Promote the replica, close the connections that it had as a replica, and announce it to all other Sentinels.",
+    "Promote the replica, close the connections that it had as a replica, and tell the other Sentinels.",
     "writes go to the new master; its readers reconnect",
     "a Sentinel that has heard tells the others, within about 2 s",
 )
@@ -115,7 +115,7 @@ AGREE = Step(
 )
 FOLLOW = Step(
     "follow",
-    "Let the other replicas follow the new master, and write every new role to its configuration file.",
+    "Let the other replicas follow the new master, and save the new roles unless rewrite_config is false.",
     "blocking reads on those replicas are closed",
     "Sentinel only repoints the replicas, failover-timeout later (default 180 s)",
 )
@@ -135,7 +135,7 @@ SETTLE = Step(
 JOIN = Step(
     "join",
     "Wait for a failover that is already in progress.",
-    "those of that failover",
+    "depends on that failover",
     "that failover goes on",
 )
 FINISH = Step(

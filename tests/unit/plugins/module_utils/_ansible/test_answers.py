@@ -71,7 +71,7 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         (
             answers.OF_TOPOLOGY,
             {"masters": {"a": {"master": None}, **{it: {"master": "h:1"} for it in "bcd"}}},
-            "4 masters: a (the Sentinels agree on no address), b on h:1, c on h:1 and 1 more.",
+            "4 masters: a (the Sentinels gave no address, or different ones), b on h:1, c on h:1 and 1 more.",
         ),
         (answers.OF_MARKER, {"master": TWO, "arrived": False}, "A key would be written on b:2."),
         (

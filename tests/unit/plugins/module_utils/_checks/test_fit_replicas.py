@@ -147,7 +147,7 @@ CASES = [
         "too small",
         "its maxmemory is 1000 bytes, and the master uses 2000: it would evict keys or refuse writes; its maxmemory is 1000 bytes, the master's is not "
         "limited",
-        "Raise its maxmemory to at least the master's. Set the replica's maxmemory to the master's.",
+        "Give the replica the master's maxmemory, or a limit well above the master's used_memory. Set the replica's maxmemory to the master's.",
         nodes=nodes(
             master_node(info={"used_memory": "2000"}, config=settings()),
             replica_node(R, config=settings(maxmemory="1000")),

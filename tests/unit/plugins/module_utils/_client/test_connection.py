@@ -584,7 +584,7 @@ def test_immediate_close_of_plaintext_connection_suggests_enabling_tls() -> None
         ({}, ""),
         ({"ca_certs": "/nowhere"}, "ca_certs=/nowhere cannot be read: No such file or directory"),
         ({"client_key_file": "/nowhere"}, "client_key_file=/nowhere cannot be read: No such file or directory"),
-        ({"ca_certs": "server.key"}, "ca_certs=server.key holds no certificate in PEM form"),
+        ({"ca_certs": "server.key"}, "ca_certs=server.key holds no certificate in PEM form that can be loaded"),
         ({"client_key_file": "server.key"}, "client_key_file=server.key is not the key of client_cert_file=client.crt"),
         (
             {"client_cert_file": "client.key"},

@@ -72,7 +72,7 @@ def test_waiting_line_shows_reason_for_wait() -> None:
 
 def test_entry_without_detail_is_printed_with_default_text() -> None:
     line = MoveFormatter().line(said(4000, EntryKind.SETTLED, "settle", str(R)))
-    assert line == f"    4.000 s  settle      every replica follows {R}"
+    assert line == f"    4.000 s  settle      every required replica follows {R}"
 
 
 def test_sentinel_events_and_per_sentinel_announcements_are_not_printed() -> None:

@@ -28,7 +28,7 @@ def group(host: str = "10.7.0.1", **fields: Any) -> dict[str, Any]:
 LINES = [
     "HOST      USER  LIBRARY  CONNECTIONS  BLOCKED  SUBSCRIBED  EXPECTED EFFECT",
     "10.7.0.1  app   jedis 7  2            1        0           one error",
-    "If clients connect through a proxy, errors go on until it finds the new master.",
+    "If clients connect through a proxy, errors go on until the proxy finds the new master.",
 ]
 
 
