@@ -167,7 +167,8 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
             "sentinels_disagree",
             f"{with_verb(not_monitoring, 'knows', 'know', 'Sentinel')}"
             f" no master named {snapshot.master_name!r}, the others do",
-            "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. If separate"
+            "Configure it there (SENTINEL MONITOR). Or leave that Sentinel out of the option sentinels, and run"
+            " redis_ha.sentinel.forget for it if the others still list it. If separate"
             " sets of Sentinels monitor the masters of one host, drain that host once with each set"
             " (docs/guides/deployments.md#several-masters).",
         )

@@ -323,7 +323,8 @@ SECTIONS = (
             ),
             "target_chained": Row(
                 "The replica replicates from another node, not from the master.",
-                "Point it at the master with `REPLICAOF`, or choose another replica.",
+                "Choose another replica, or point this one at the master with `REPLICAOF`. That discards any writes "
+                "that only it has.",
             ),
             "target_loading": Row(
                 "The replica is loading its data.", "Wait until the replica is in sync, then run again."
@@ -499,13 +500,13 @@ SECTIONS = (
             "demotion_not_sent": Row(
                 "The command to become a replica could not be sent to the master.",
                 "Run again.",
-                "Nothing was moved: REPLICAOF could not be sent to the master. Check that the master is reachable "
+                "Nothing was moved: the demotion could not be sent to the master. Check that the master is reachable "
                 "and accepts writes, then run again.",
             ),
             "demotion_lost": Row(
                 "The command to become a replica was sent, but the node is still a master.",
                 "Run again.",
-                "Nothing was moved: REPLICAOF was sent, but the node is still a master. If it has restarted, check "
+                "Nothing was moved: the demotion was sent, but the node is still a master. If it has restarted, check "
                 "its data first. Then run again.",
             ),
             "rival_failover": Row(

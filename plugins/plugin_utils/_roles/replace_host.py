@@ -123,7 +123,7 @@ def _summary(plan: Replacement, options: Result, keeps_sentinel: bool, state: st
         return f"{old} is not replaced{' yet; a second run goes on from here' if state == 'stopped' else ''}."
     if not keeps_sentinel:
         verb = {"planned": "would be replaced", "done": "is replaced"}.get(state)
-        return f"{old} {verb} by {new}." if verb else f"No Sentinel lists a server on {old}."
+        return f"{old} {verb} by {new}." if verb else f"No reachable Sentinel lists a server on {old}."
     nodes = "would be left" if state == "planned" else "is left"
     return (
         f"No node {nodes} on {old}, but its Sentinel {', '.join(plan.sentinels)} still runs and counts towards the "

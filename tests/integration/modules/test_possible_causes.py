@@ -64,6 +64,16 @@ def test_refused_masterauth_of_a_replica_is_not_advised_for_the_master() -> None
         assert not {"takeover_settings", "replication_login"} & {it["name"] for it in findings(deployment)}
 
 
+def test_remedy_for_a_sentinel_that_has_dropped_the_master_works_if_the_others_list_it() -> None:
+    with Deployment("redis-7.0") as deployment:
+        first, _second, third = deployment.sentinels
+        third.command("SENTINEL", "REMOVE", "mymaster")
+        assert "redis_ha.sentinel.forget" in ask(deployment, "failover", sentinels=[first.address])["remedy"]
+        forgotten = ask(deployment, "forget", sentinels=[first.address], servers=[third.address])
+        assert not forgotten.get("failed"), forgotten
+        assert ask(deployment, "failover", sentinels=[first.address])["outcome"] == "switched"
+
+
 def test_status_with_a_short_down_after_has_one_limit_for_the_pause() -> None:
     with Deployment("redis-7.0", sentinels=1, replicas=1, down_after_ms=1500) as deployment:
         (detail,) = (it["detail"] for it in findings(deployment) if it["name"] == "pause_budget")

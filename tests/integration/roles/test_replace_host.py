@@ -133,7 +133,7 @@ def test_host_is_replaced_under_load_without_losing_writes(kills, deployment, sp
 
     again = workspace.run("replace_host.yml", answers)
     assert again.artifacts["redis_ha_replace_host"]["changed"] is False, again.stdout
-    assert f"No Sentinel lists a server on {OLD}." in again.stdout
+    assert f"No reachable Sentinel lists a server on {OLD}." in again.stdout
 
 
 @pytest.mark.exhaustive

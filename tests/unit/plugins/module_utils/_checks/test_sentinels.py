@@ -152,7 +152,8 @@ CASES = [
         before(with_view(1, master=None, current=None)),
         "critical",
         ("Sentinel 10.0.0.2:26379 knows no master named 'mymaster', the others do",),
-        "Configure it there (SENTINEL MONITOR), or name only Sentinels that monitor this master. If separate sets of"
+        "Configure it there (SENTINEL MONITOR). Or leave that Sentinel out of the option sentinels, and run"
+        " redis_ha.sentinel.forget for it if the others still list it. If separate sets of"
         " Sentinels monitor the masters of one host, drain that host once with each set"
         " (docs/guides/deployments.md#several-masters).",
     ),
