@@ -56,7 +56,7 @@
       or the one that address_map leads to (docs/guides/connecting.md).
     use_tls: >-
       For TLS, set tls=true and ca_certs. Servers also require a client certificate by default, so set client_cert_file
-      and client_key_file too (docs/guides/connecting.md). If it does not use TLS, look for a proxy or a forwarded port
+      and client_key_file too (docs/guides/connecting.md). If the server does not use TLS, look for a proxy or a forwarded port
       with no server behind it.
     check_option: Correct this option; ansible-doc shows its format and range.
     failed: "the TLS handshake failed:"
@@ -68,13 +68,13 @@
       wrong-name: its certificate is for another host (IP address mismatch, certificate is not valid for '{{ hostvars[shown.host].address }}')
     remedies:
       expired: >-
-        Renew the server's certificate, or that of its CA. A server does not notice a renewed file, so load it: send each node
+        Renew the server's certificate, or that of its CA. To load the renewed file, send each node
         CONFIG SET tls-cert-file PATH, even if the path is the same, and restart the Sentinels one at a time.
         If no certificate has expired, correct the clock of the host that runs the module.
       future: Correct the clock of the host that runs the module, or wait until the certificate is valid.
       wrong-name: >-
         If the servers share a certificate that does not name them, set tls_check_hostname=false: the CA is still
-        checked. Otherwise add this host to the certificate, or use address_map to connect by a name that it has.
+        checked. Otherwise add this host to the certificate, or use address_map to connect by a name that the certificate has.
     closed: it closes the connection without an answer (Connection reset by peer); if it accepts only TLS, set tls=true
   tasks:
     - name: Start Sentinels that do not speak TLS, one that waits for a first word and one that turns strangers away at once

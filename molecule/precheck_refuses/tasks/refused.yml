@@ -53,7 +53,7 @@
           {{ ansible_failed_result.msg | regex_replace('\s+', ' ') | trim
              | regex_replace('[0-9]+ (bytes|ms|checks)', 'N \1') | regex_replace('disconnected, ?', '')
              | regex_replace('(has no link to [^ ,)]+)( for [0-9]+ s|, and is connecting [(][a-z]+[)])', '\1')
-             | regex_replace(', and no Sentinel has reached it for [0-9]+ s', '')
+             | regex_replace(', and no Sentinel that answers has reached it for [0-9]+ s', '')
              | regex_replace('but (Sentinel|node|replica) [^ ]+ reache(s it|d it just before)', 'but another server reaches it')
              | regex_replace('Temporary failure in name resolution', 'Name or service not known') }}
 

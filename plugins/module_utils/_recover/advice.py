@@ -141,7 +141,7 @@ class Advice:
                 if is_held_as_diverged(choice.master)
                 else "has replica-priority 0"
             )
-            yield FailoverError("target_needed", f"{master} has the newest data that can be read, but {why}", "")
+            yield FailoverError("target_needed", f"{master} is otherwise the best reachable node, but {why}", "")
         elif contested and not (request.accept_loss or request.keep_diverged):
             text = risk if contested[1:] else f"{contested[0]} would be overwritten, and {choice.lacking[contested[0]]}"
             yield FailoverError("loss_not_accepted", text, "")
@@ -160,7 +160,9 @@ class Advice:
 
     def _missing_sentinel_errors(self) -> Iterator[FailoverError]:
         snapshot, wanted = self.evidence.snapshot, self.request.min_sentinels
-        count = f"{len(snapshot.monitoring_sentinels)} of {len(snapshot.present_sentinels)} Sentinels answer"
+        all_know_name = all(view.master for view in snapshot.reachable_sentinels)
+        verb = "answer" if all_know_name else f"report {snapshot.master_name}"
+        count = f"{len(snapshot.monitoring_sentinels)} of {len(snapshot.present_sentinels)} Sentinels {verb}"
         if wanted is not None and len(snapshot.monitoring_sentinels) < wanted:
             yield failure(
                 "sentinels_missing",
@@ -181,7 +183,7 @@ class Advice:
             return
         # Without a majority, another error already asks the operator to confirm that the other hosts are down.
         if outage.why_not_gone and not (self.request.min_sentinels or self._lacks_sentinel_majority):
-            alone = "" if outage.can_elect else ", and the Sentinels cannot elect a leader"
+            alone = "" if outage.can_elect else ", and reachable Sentinels cannot elect a leader"
             text = f"the master {outage.master.address} may still take writes: {outage.why_not_gone}{alone}"
             yield FailoverError("master_heard", text, "" if outage.why_stale else REPAIR_NETWORK)
         if outage.why_stale and not any(self._unreachable_node_errors(choice)):
@@ -226,7 +228,7 @@ class Advice:
         unheld = f"{chosen.address} is not protected from a resync" if held else "No node is protected from a resync"
         stay = (
             f", so keep {self.outage.master.address} stopped until the recovery has run: if it returns with older data"
-            " or none, the replicas resync from it and lose theirs"
+            " or none, the replicas can resync from it and lose theirs"
         )
         return f"{unheld}{'' if self.outage.has_aof else stay}. {firewall_caution(self.outage)}".strip()
 
@@ -351,7 +353,7 @@ class Advice:
             # With consent the refusal does not mention the gap, and the command must not hide it.
             gap = _known_gap(self.outage) if self.outage and self.request.has_consent else ""
             return f"writes that only {with_verb([node.address for node in self.members.silent], 'has', 'have')}{gap}"
-        return "any master that unreachable Sentinels report" * self._lacks_sentinel_majority
+        return "any master that missing Sentinels report" * self._lacks_sentinel_majority
 
     def _options_required_to_promote(self, master: NodeView) -> dict[str, object]:
         """Return the ``accept_loss`` and ``min_sentinels`` options that a rerun needs to promote ``master``."""

@@ -77,7 +77,7 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
     left: dict[Address, str] = {}
     for address, answer in pool.gather(views, tell).items():
         if isinstance(answer, ServerError):
-            left[address] = f"Sentinel {address} could not be told of the new master ({answer.message})"
+            left[address] = f"Sentinel {address} did not confirm the new master ({answer.message})"
         elif not snapshot.same(answer, master) and pool.endpoint(answer) != pool.endpoint(master):
             left[address] = IgnoredHello(f"Sentinel {address} received the announcement but still reports {answer}")
         else:
@@ -121,8 +121,8 @@ def _prepare_temporary_master_switch(
     if not doubting or detour is None:
         return {}
     text = (
-        f"{with_verb(doubting, 'was', 'were', 'Sentinel')} likely to fail over {master}. To prevent that, {detour} was"
-        " briefly announced as the master"
+        f"{with_verb(doubting, 'was', 'were', 'Sentinel')} likely to fail over {master}. To prevent that, the run"
+        f" briefly announces {detour} as the master"
     )
     job.note(warning(f"{text}: scripts and subscribers of +switch-master may see both addresses"))
     away = {view.address: hello_commands(snapshot, view, detour, epoch) for view in snapshot.monitoring_sentinels}
@@ -143,8 +143,8 @@ def _wait_for_reconfig_scripts(job: Job, sentinels: list[Address]) -> None:
             return
     job.note(
         warning(
-            f"a script of Sentinel {joined(sentinels)} still ran after {SCRIPTS_WAIT_S:.0f} s, so its calls may end in"
-            " the wrong order. Check that what client-reconfig-script moves, such as a virtual address, leads to the"
-            " new master"
+            f"a script of Sentinel {joined(sentinels)} was still running or queued after {SCRIPTS_WAIT_S:.0f} s, so"
+            " the script's calls may end in the wrong order. Check that what client-reconfig-script moves, such as a"
+            " virtual address, leads to the new master"
         )
     )

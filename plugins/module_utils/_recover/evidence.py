@@ -238,8 +238,8 @@ class Evidence:
         if may_have_deleted or found.only_here < max(1, LIKELY_KEY_RATIO * against):
             return ""
         return (
-            f"it has {counted(found.only_here, 'key')} that {other.address} lacks or has deleted, while that node has"
-            f" {against} that are extra, different or unreadable"
+            f"it has {counted(found.only_here, 'key')} that {other.address} lacks or has deleted, while {against}"
+            " of that node's compared keys are extra, different or unreadable"
         )
 
     def _has_client_writes(self, node: NodeView) -> bool:

@@ -124,7 +124,8 @@ def steps_without_hellos(snapshot: Snapshot, ignoring: Collection[Address], mast
     )
     yield f"Act now: applications may not find {master}, and Sentinel may undo its promotion."
     if len(entries) < len(views):
-        yield f"Check that {joined(entries)} can reach {master}, and rerun. Go on only if that does not help."
+        yield f"Check that {joined(entries)} can reach {master}, and rerun."
+        yield "Take the following steps only if that does not help."
     # By default SENTINEL SET refuses scripts. Before Redis 7.0 it takes a password, but does not log in with it.
     has_scripts = any(entry.client_reconfig_script or entry.notification_script for entry in entries.values())
     if has_scripts or any(view.version < (7, 0, 0) for view in views if view.address in entries):
@@ -132,7 +133,7 @@ def steps_without_hellos(snapshot: Snapshot, ignoring: Collection[Address], mast
     else:
         yield from _steps_to_monitor_anew(shlex.quote(snapshot.master_name), entries, master)
     if absent := [view.address for view in snapshot.sentinels if not view.reachable]:
-        yield f"Before Sentinel {joined(absent)} returns, {edit}."
+        yield f"Before Sentinel {joined(absent)} returns, edit its sentinel.conf: {edit}."
     yield (
         f"The Sentinels then forget every node that is down. Add `replicaof {master.host} {master.port}` to the"
         " configuration of such a node before it starts."

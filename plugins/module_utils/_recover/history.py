@@ -114,7 +114,7 @@ def _why_offset_misses_writes(node: NodeView) -> str:
     if is_unwritten(node):
         return ""
     if theirs.second_offset > 0 and not theirs.backlog_active:
-        return "was promoted without a replication backlog, so its offset does not count its writes"
+        return "has no replication backlog, so its offset may not count all its writes"
     if node.config.get("replica-read-only", "yes") != "yes":
         return "has replica-read-only no, so its offset may not count all its writes"
     return ""

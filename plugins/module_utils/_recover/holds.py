@@ -103,7 +103,7 @@ class Holds:
             self.failed.pop(address, None)
             if isinstance(answer, ServerError):
                 self.failed[address] = answer.message
-                self._job.note(warning(f"{address} could not be protected from a resync: {answer.message}"))
+                self._job.note(warning(f"{address} may be unprotected from a resync: {answer.message}"))
             elif address in sources:
                 self._job.say(
                     "hold", f"{address} postpones full resyncs, to protect a replica that is loading its data"
@@ -135,7 +135,7 @@ class Holds:
     def _hold_node(self, node: NodeView, postpone_full_syncs: bool, is_promotable: bool, is_saved: bool) -> None:
         address, client = node.address, self._job.pool.node(node.address)
         if "masteruser" not in node.config or node.master_auth_set is None:
-            raise ReplyError(str(address), "ERR", "it does not answer CONFIG GET")
+            raise ReplyError(str(address), "ERR", "CONFIG GET gave no usable reply")
         commands = [*hold_commands(node, is_promotable), *(postpone_sync_commands(node) if postpone_full_syncs else [])]
         role = parse_role(client.query_many([*commands, ("ROLE",)])[-1])
         self.held.add(address)

@@ -202,7 +202,7 @@ class _RecoverRun:
         if left := sorted(triage.holds.made):
             raise failure(
                 "contact_lost",
-                f"this run blocked replication on {joined(left)}, and could not unblock it",
+                f"this run blocked replication on {joined(left)}, and the block may still be in place",
                 remedy="Rerun.",
             )
         kept = {node: why for node, why in choice.lacking.items() if node not in heals}
@@ -404,7 +404,7 @@ class _RecoverRun:
         )
         if growing := triage.still_written_to([node for node in choice.others if node.address in overwritten]):
             self._result["growing"] = _address_strings(growing)
-            loss += f"; {with_verb(growing, 'still takes', 'still take')} writes, so the loss grows"
+            loss += f"; {with_verb(growing, 'still takes', 'still take')} writes, so the loss may grow"
         self._result["lossless_reason"] = loss or None
         held = self._hold_nodes_and_unfence_before_exit()
         text = planned_recovery_message(self._name, master, loss, held, why_wait)

@@ -26,7 +26,7 @@ from .._state.node_state import is_loading
 from .history import Histories
 from .settings import is_marked_for_overwrite
 
-UNKNOWN_SENTINELS = "is monitored by Sentinels that are neither in the option sentinels nor known to those"
+UNKNOWN_SENTINELS = "is monitored by Sentinels that neither the option sentinels nor any reachable Sentinel lists"
 
 
 @dataclass(frozen=True)
@@ -183,12 +183,12 @@ def _why_foreign(
         return why
     watched = [node.address for node in group if node.watchers and node.info.get("replica_announced") != "0"]
     if watched and not any(node.address in listed for node in group):
-        return f"Sentinels monitor {watched[0]}, but not under this name"
+        return f"Sentinels monitor {watched[0]}, but apparently under another name"
     if len(group) == 1 or any(is_reported(snapshot, node) for node in group):
         return ""
     heads = [node.address for node in group if not node.reachable or replication_of(node).is_master]
     if heads and not any(address in known for address in heads):
-        return f"its master is {heads[0]}, which neither the Sentinels nor the option nodes name"
+        return f"neither the Sentinels nor the option nodes name the master {heads[0]}"
     return ""
 
 

@@ -69,7 +69,7 @@ def no_sentinel(snapshot: Snapshot) -> FailoverError:
     if error.code != "sentinel_unreachable":
         return error
     first = (
-        "This run has protected no node from a resync. If the Sentinels are down, rerun with nodes=HOST:PORT,... of"
+        "The nodes may be unprotected from a resync. If the Sentinels are down, rerun with nodes=HOST:PORT,... of"
         " every data node before you start any server."
     )
     return FailoverError(error.code, error.message, Remedy(first, "Then, for each Sentinel:", error.remedy))
@@ -123,7 +123,10 @@ def why_stalled(snapshot: Snapshot, members: Members, request: RecoverRequest) -
     for node in members.silent:
         is_rejected = node.error_kind == ErrorKind.NO_ROUTE and heard_by(snapshot, node.address)
         if is_reported(snapshot, node) and may_still_take_writes(snapshot, node.address) and not is_rejected:
-            return f"the master {node.address} does not answer, but may still take writes: no Sentinel sees it down"
+            return (
+                f"the master {node.address} is unreachable, but may still take writes:"
+                " no reachable Sentinel sees it down"
+            )
     return ""
 
 
@@ -254,7 +257,7 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice, outag
         lag = _how_current(master, outage) if outage else ""
         return f"{with_verb(silent, 'does', 'do')} not answer, and any writes that only {owner} are lost{lag}"
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:
-        return "most Sentinels do not answer, and may have another master"
+        return "at least half of the Sentinels did not report on this master, and may know a different one"
     if _was_clean_switchover(snapshot, choice):
         return ""
     return (

@@ -90,9 +90,9 @@ def _check_master_has_writes_of(evidence: Evidence, choice: Choice, node: NodeVi
             f"was chosen for overwriting by an interrupted run, and may have writes that {choice.master.address} lacks",
         )
     if node.address in choice.given_up and is_loading(node):
-        return False, "will be compared once it has loaded its data"
+        return False, "can be compared only once it has loaded its data"
     if evidence.is_resyncing(node):
-        return True, "has dropped its data for those of its master" if is_loading_full_sync(
+        return True, "is replacing its data with those of its master" if is_loading_full_sync(
             node
         ) else "is resynchronizing"
     return True, f"{choice.master.address} has all its writes" if has_data(node) else "has neither keys nor functions"

@@ -88,13 +88,13 @@ def _why_it_heals(evidence: Evidence, master: NodeView, node: NodeView) -> str:
     if master is not evidence.agreed_master or is_emptied(master, node) or has_taken_writes(node):
         return ""
     if follows and _has_restarted_from_its_append_only_file(evidence, master, node):
-        return "will resync from the master, which has an append-only file"
+        return "should resync from the master, which has an append-only file"
     was_demoted = follows and has_run(node, ROLE_COMMANDS) and has_had_no_link(node)
     has_returned = was_demoted or (node.is_master and not was_promoted(node))
     # A node that was promoted straight after its own restart may have data of any age.
     was_in_step = was_promoted(master) and not has_had_no_link(master)
     if has_returned and was_in_step and _has_failed_over_from(evidence, node):
-        return "seems to have returned after a failover, and Sentinel will make it resync from the master"
+        return "seems to have returned after a failover, and should resync from the master as its replica"
     return ""
 
 
@@ -125,12 +125,12 @@ def _why_it_is_harmless(evidence: Evidence, master: NodeView, node: NodeView, ke
     if not (is_led and is_unproved):
         return ""
     if not has_evidence(evidence, master, node):
-        return "will resync from the master; nothing shows that it has writes which the master lacks"
+        return "should resync from the master; nothing shows that it has writes which the master lacks"
     if keeps_all or _may_stay_held(evidence, master, node, ()):
         return ""
     return (
-        "will resync from the master, which needs it as a replica; their data may differ, but nothing shows that the"
-        " replica's are newer"
+        "is left to resync from the master, which needs it as a replica; their data may differ, but there is no strong"
+        " sign that the replica's are newer"
     )
 
 

@@ -200,7 +200,7 @@ class Recovery:
         self.holds.hold(self._evidence, nodes)
         if failed := [node.address for node in nodes if node.address in self.holds.failed]:
             text = "; ".join(
-                f"{address} could not be protected from a resync ({self.holds.failed[address]})" for address in failed
+                f"{address} may be unprotected from a resync ({self.holds.failed[address]})" for address in failed
             )
             raise failure("recovery_unfinished" if self.is_committed else "contact_lost", text)
 
@@ -226,9 +226,11 @@ class Recovery:
         for node in masters:
             if accepts_config_set(node):
                 self._undo[node.address] = unfence_commands(node)
-                self.job.say("fence", f"{node.address} refuses writes")
+                self.job.say("fence", f"{node.address} is told to refuse writes")
             else:
-                self.job.note(f"{node.address} could not be made to refuse writes while it loads")
+                self.job.note(
+                    f"{node.address} rejects CONFIG SET while it loads, so it may accept writes once it has loaded"
+                )
         self._send({node.address: fence_commands(node) for node in masters if accepts_config_set(node)})
 
     def _choose_again_and_detach_others(self) -> None:
@@ -263,7 +265,7 @@ class Recovery:
         if silent := self._refresh_and_list_unreachable_nodes():
             raise failure("contact_lost", "; ".join(f"{node.address}: {node.error}" for node in silent))
         if not self._snapshot.monitoring_sentinels:
-            raise failure("contact_lost", "no Sentinel answers any more")
+            raise failure("contact_lost", "no Sentinel answers for this master any more")
         if why := why_failing_over(self._snapshot):
             raise failure("failover_started", why, remedy="Wait until it has finished, and rerun.")
         choice = choose(self._evidence, self._request, self._given_up)
@@ -362,7 +364,7 @@ class Recovery:
         replies = self._send_and_rewrite_config({master.address: commands})
         if order is not None:
             order.confirm(replies[master.address])
-        self.job.say("promote", f"{master.address} is the only master")
+        self.job.say("promote", f"{master.address} is the master")
 
     def _repoint_and_wait(self) -> None:
         """Point all other nodes at the new master, and wait until they are in sync.
@@ -483,7 +485,11 @@ class Recovery:
                 *self._restore_settings_commands(node),
             ]
         self.job.record(str(node.address), _describe_role(node), f"replica of {master.address}")
-        fate = "keeps its own data, and is blocked from replicating from" if node.address in self.kept else "follows"
+        fate = (
+            "keeps its own data, and is blocked from replicating from"
+            if node.address in self.kept
+            else "is told to follow"
+        )
         self.job.say("follow", f"{node.address} {fate} {master.address}")
         return [_replicaof(master.address), *KILL_CLIENTS, *self._restore_settings_commands(node)]
 

@@ -52,11 +52,11 @@ def notes_on_info_cache(snapshot: Snapshot) -> Iterator[str]:
     """Yield what kept the run from reading a Sentinel's last ``INFO`` of the master, unless a refusal says that."""
     cache = snapshot.info_cache
     if cache.malformed and cache.infos:
-        yield f"{cache.malformed}, so only the other Sentinels' caches count"
+        yield f"{cache.malformed}, so the run takes the master's last known offset from the other Sentinels"
     if cache.is_denied and not cache.infos:
         yield (
-            "the Sentinels deny SENTINEL INFO-CACHE, so a lagging replica may count as current. Give the collection's"
-            " user +sentinel|info-cache"
+            "a Sentinel denies SENTINEL INFO-CACHE, so the run may mistake a lagging replica for an up-to-date one."
+            " Give the collection's user +sentinel|info-cache"
         )
 
 
@@ -89,7 +89,7 @@ def no_recovery_sentences(
     """
     snapshot, members = advice.evidence.snapshot, advice.members
     parts = (
-        "the other nodes should catch up by themselves" if outlook else "no other master was found",
+        "some nodes should catch up by themselves" if outlook else "no other master was found",
         f"the notes say why the run ignores {joined(members.strangers)}" if members.strangers else "",
         late_hold_message(overwritten),
         f"there is no answer from {joined(node.address for node in members.silent)}" if members.silent else "",
@@ -107,7 +107,7 @@ def planned_recovery_message(master_name: str, master: NodeView, loss: str, hold
     ``loss`` describes the loss, ``holds`` lists the nodes kept from resyncing, and ``why_wait`` says why a real run
     would wait first. Each may be empty.
     """
-    text = f"{master.address} would be the only master of {master_name}; {loss or 'no write would be lost'}{holds}."
+    text = f"{master.address} would be the master of {master_name}; {loss or 'no write would be lost'}{holds}."
     return f"{text} The run would wait first: {why_wait}." if why_wait else text
 
 
@@ -122,7 +122,8 @@ def recovered_message(
     cost, name = advice.cost_of_holds(kept, master), advice.request.master_name
     return Remedy(
         cost.message + "." if cost else "",
-        f"{master.address} is the only master of {name}, and the Sentinels report it; {loss or 'no write was lost'}.",
+        f"{master.address} is the master of {name}, and the Sentinels that answer report it;"
+        f" {loss or 'no write was lost'}.",
         *(f"{row['address']}: {row['advice']}" for row in silent),
     )
 
@@ -209,7 +210,9 @@ def unfit_target(advice: Advice, why: str) -> FailoverError:
         return error
     rerun = advice.rerun_command(keep_diverged=request.keep_diverged or "")
     remedy = Remedy(
-        error.remedy, "Some nodes still have the temporary settings of a run. To go on without this target:", rerun
+        error.remedy,
+        "A switchover or recovery has left temporary settings behind. To go on without this target:",
+        rerun,
     )
     return FailoverError(error.code, error.message, remedy)
 

@@ -50,7 +50,6 @@ from .members import (
     has_fully_resynced,
     is_linked,
     is_reported,
-    master_address_of,
     members_of,
     replication_groups,
 )
@@ -158,7 +157,7 @@ class Triage:
             if before is not None and has_fully_resynced(before, node) and node.address not in self.overwritten:
                 self.overwritten.append(node.address)
                 text = (
-                    f"{node.address} did a full resync from {master_address_of(before)} before the run could prevent"
+                    f"{node.address} did a full resync before the run could prevent"
                     " it: any writes that only it had are lost"
                 )
                 self.job.note(warning(text))
@@ -556,7 +555,7 @@ class Triage:
                 with suppress(ServerError):
                     self.job.pool.node(node.address).query_many(fence_commands(node))
                     self._fenced.add(node.address)
-                    self.job.say("fence", f"{node.address} refuses writes until the nodes have loaded")
+                    self.job.say("fence", f"{node.address} refuses writes while the run waits for nodes to load")
 
     def lift_fences(self) -> None:
         """Allow writes again on the masters where this run blocked them by raising ``min-replicas-to-write``.
@@ -595,7 +594,7 @@ class Triage:
         """Block resyncs that could lose writes, then compare the keys of all nodes that have finished loading."""
         self.update_holds(self.endangered())
         before = {node.address: node for node in self.evidence.loaded}
-        self.job.say("compare", f"the offsets are inconclusive, so the data of {joined(before)} are compared")
+        self.job.say("compare", f"the offsets do not rule out a loss, so the data of {joined(before)} are compared")
         pool = self.job.pool
         # Reading must not make every key look used. Servers before Redis 7.2 refuse this.
         for address, reply in pool.gather(
@@ -605,7 +604,7 @@ class Triage:
                 ("lru", "lfu")
             ):
                 self.job.note(
-                    f"the comparison reads the keys of {address}, so its LRU or LFU eviction will count them as"
+                    f"the comparison reads the keys of {address}, so its LRU or LFU eviction may count them as"
                     " recently used"
                 )
         comparison = compare(pool, self.job.clock, list(before))

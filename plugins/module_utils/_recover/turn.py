@@ -53,7 +53,7 @@ def wait_for(snapshot: Snapshot, outage: Outage, refused_s: float, time_left_s: 
     restart_left_s = MAX_RESTART_S - refused_s
     if not outage.why_not_replaced:
         stale = outage.why_stale_successor and f". Sentinel may promote a stale replica: {outage.why_stale_successor}"
-        why = f"{absent}, so the run waits for it to return, or for Sentinel's own failover{stale}"
+        why = f"{absent}, and Sentinel's own failover is still expected{stale}"
         entries = (view.master for view in snapshot.monitoring_sentinels if view.master)
         if outage.why_stale or any(_will_act_in_time(entry, time_left_s) for entry in entries):
             return Wait(why, time_left_s)

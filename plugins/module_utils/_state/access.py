@@ -19,7 +19,7 @@ from .._model.wording import joined
 from .node_state import heard_by, is_unlinked_since_start
 
 LOAD_CERTIFICATE = (
-    "A server does not notice a renewed file, so load it: send each node CONFIG SET tls-cert-file PATH, even if the "
+    "To load the renewed file, send each node CONFIG SET tls-cert-file PATH, even if the "
     "path is the same, and restart the Sentinels one at a time."
 )
 
@@ -38,12 +38,12 @@ _REMEDIES_BY_KIND = {
     ),
     ErrorKind.OTHER_SERVICE: "Another service seems to answer there: check the host, the port and address_map.",
     ErrorKind.PROTECTED_MODE: (
-        "Without a password it serves only its own host. Give it one (requirepass), and set "
+        "Without a password the server serves only its own host. Give it one (requirepass), and set "
         "{password}. Or, if its network is trusted, set protected-mode no on it. Or run the module on that host."
     ),
     ErrorKind.CERTIFICATE_NONCONFORMING: (
         "Reissue the certificate with the named extension. A CA needs basicConstraints=critical,CA:TRUE and "
-        "keyUsage=critical,keyCertSign (openssl req -x509 -addext ...). If it keeps its key and subject, only the "
+        "keyUsage=critical,keyCertSign (openssl req -x509 -addext ...). If the CA keeps its key and subject, only the "
         "file in ca_certs has to change. Or run the module with Python 3.12 or older."
     ),
     ErrorKind.CERTIFICATE_EXPIRED: (
@@ -52,7 +52,7 @@ _REMEDIES_BY_KIND = {
     ),
     ErrorKind.CERTIFICATE_WRONG_HOST: "If the servers share a certificate that does not name them, set "
     "tls_check_hostname=false: the CA is still checked. Otherwise add this host to the certificate, or use address_map "
-    "to connect by a name that it has.",
+    "to connect by a name that the certificate has.",
     ErrorKind.CERTIFICATE_NOT_YET_VALID: (
         "Correct the clock of the host that runs the module, or wait until the certificate is valid."
     ),
@@ -78,8 +78,8 @@ MAY_NEED_TLS = "if it accepts only TLS"
 """Part of the error of a server that closes a plain-text connection without an answer."""
 _USE_TLS = (
     "For TLS, set tls=true and ca_certs. Servers also require a client certificate by default, so set client_cert_file "
-    "and client_key_file too (docs/guides/connecting.md). If it does not use TLS, look for a proxy or a forwarded port "
-    "with no server behind it."
+    "and client_key_file too (docs/guides/connecting.md). If the server does not use TLS, look for a proxy or a"
+    " forwarded port with no server behind it."
 )
 
 STALLED_SENTINEL = (
@@ -94,8 +94,8 @@ _STALLED_NODE = (
 )
 
 DEAD_MASTER = (
-    "If it is dead, do not start it yet: the replicas would resync from it, and lose any write that it had not saved."
-    " Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If it does not,"
+    "If it is dead, do not start it yet: the replicas could resync from it, and lose any write that it had not saved."
+    " Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If no failover follows,"
     " docs/runbooks/master-down.md says what to do."
 )
 """The remedy for an unreachable master. If it were started, it would return as a master with old data or none."""
@@ -120,12 +120,13 @@ ANNOUNCE_SENTINEL = (
 )
 _OR_FORGET_IT = f"If it is gone for good, let the Sentinels forget it: {FORGET}."
 _MAY_BE_NEWER = (
-    "Do not start it yet: it may have newer data than the master, which has restarted. A resync would erase that"
-    " data, so first block its replication, as docs/runbooks/master-down.md shows."
+    "Do not start it yet: it may have newer data than the master, which shows no replication link since its own start."
+    " A resync would erase that data, so first block the stopped node's replication, as docs/runbooks/master-down.md"
+    " shows."
 )
 
 FORGET_REPLACED = (
-    "Let the Sentinels forget the old run ids of those that came back: run redis_ha.sentinel.forget, without servers."
+    "Let the Sentinels forget the old run ids of replaced Sentinels: run redis_ha.sentinel.forget, without servers."
 )
 """The remedy for a Sentinel's old run id, which has no address that the user could pass to ``forget``."""
 

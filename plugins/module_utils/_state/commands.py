@@ -18,7 +18,7 @@ from .._model.snapshot import NodeView, Snapshot
 RENAMED_REMEDY = (
     "These commands are probably renamed or disabled on it (rename-command). If they are renamed, set their new names"
     " in renamed_commands, and check that each Sentinel knows them, too (sentinel rename-command). If they are"
-    " disabled, enable them again: without them nobody can change the role of this node."
+    " disabled, enable them again: the run needs them."
 )
 """What to do if a server does not know commands that a switchover needs."""
 
@@ -95,9 +95,9 @@ def unclosed_warning(address: Address, why: str) -> str:
     ``why`` is the reason that the connections could not be closed.
     """
     return warning(
-        f"the connections that {address} had as a replica stay open ({why}). StackExchange.Redis may then be unable to"
-        " write for up to a minute, and clients that want a replica keep reading from the new master. To end that,"
-        " send CLIENT KILL TYPE normal to the node once it is the master"
+        f"the connections that {address} had as a replica may stay open ({why}). StackExchange.Redis may then be"
+        " unable to write for up to a minute, and clients that want a replica may keep reading from the new master. To"
+        " end that, send CLIENT KILL TYPE normal to the node once it is the master"
     )
 
 
@@ -118,9 +118,10 @@ def out_of_memory(node: NodeView, part: str) -> Check:
     enough = f"{int(used) * 5 // 4}" if used.isdecimal() else "<more than it uses>"
     return refusal(
         "node_out_of_memory",
-        f"{node.address} ({part}) is above its maxmemory and evicts nothing, so it refuses the transactions (MULTI)"
+        f"{node.address} ({part}) is above its maxmemory, so it refuses the transactions (MULTI)"
         " that a switchover needs",
-        f"Delete keys, or raise the limit: CONFIG SET maxmemory {enough}. The replica to promote needs as much.",
+        f"Delete keys, or raise the limit: CONFIG SET maxmemory {enough}. The master and the replica to promote both"
+        " need that much.",
     )
 
 

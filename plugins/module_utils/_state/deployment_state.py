@@ -121,7 +121,7 @@ def _situation(
         why = why_writes_fail(snapshot.node(masters[0]))
         if why:
             return Situation.REFUSING_WRITES, f"The master {masters[0]} refuses writes: {why}"
-        return Situation.WORKING, f"{masters[0]} takes writes"
+        return Situation.WORKING, f"{masters[0]} is the master"
     if unseen:
         cause = next(it.cause for it in states if it.address == unseen[0])
         also = f". {masters[0]} is a master, too" if masters else ""
@@ -129,7 +129,7 @@ def _situation(
     if masters:
         others = joined(it for it in reported if not snapshot.same(it, masters[0]))
         who = "the" if len(reported) == 1 else "some"
-        return Situation.SENTINELS_WRONG, f"{masters[0]} takes writes, but {who} Sentinels report {others}"
+        return Situation.SENTINELS_WRONG, f"{masters[0]} is a master, but {who} Sentinels report {others}"
     return _without_master(snapshot, states[0].address)
 
 
@@ -139,7 +139,7 @@ def _without_master(snapshot: Snapshot, named: Address) -> tuple[Situation, str]
         # Unless its port is closed, the master may still take writes from the clients that can reach it.
         if node is not None and is_stopped(snapshot, node):
             return Situation.MASTER_DEAD, f"No node takes writes: the master {named} {state.cause}"
-        return Situation.MASTER_DEAD, f"No server reaches the master {named}: it {state.cause}"
+        return Situation.MASTER_DEAD, f"No server was seen to reach the master {named}: it {state.cause}"
     if node is not None and node.is_master:
         return Situation.MASTER_LOADING, f"No node takes writes: the master {named} has restarted and {state.cause}"
     followed = node.replication.master if node is not None and node.replication is not None else None
@@ -151,14 +151,14 @@ def _without_master(snapshot: Snapshot, named: Address) -> tuple[Situation, str]
             Situation.MASTER_UNREACHABLE,
             f"The Sentinels report {named}, a replica of {followed}, which cannot be queried from here",
         )
-    return Situation.NO_MASTER, f"No node takes writes: the Sentinels report {named}, which is a replica of {followed}"
+    return Situation.NO_MASTER, f"No master was found: the Sentinels report {named}, which is a replica of {followed}"
 
 
 def who_takes_writes(masters: tuple[Address, ...]) -> str:
-    """Return a sentence that names these masters, such as "HOST:PORT takes writes" or "No node takes writes"."""
+    """Return a sentence that names these masters, without claiming that they accept writes."""
     if len(masters) < 2:
-        return f"{masters[0]} takes writes" if masters else "No node takes writes"
-    return f"{'Two' if len(masters) == 2 else len(masters)} nodes take writes: {joined(masters)}"
+        return f"{masters[0]} is a master" if masters else "No working master was found"
+    return f"{'Two' if len(masters) == 2 else len(masters)} nodes are masters: {joined(masters)}"
 
 
 def why_writes_fail(master: NodeView | None) -> str:
@@ -172,7 +172,7 @@ def why_writes_fail(master: NodeView | None) -> str:
     if good is not None and good < wanted:
         too_few = f"{good} of the {wanted} replicas that min-replicas-to-write demands are in sync"
         return (
-            "a switchover or recovery is in progress, or was interrupted and left min-replicas-to-write raised"
+            "a switchover or recovery has raised min-replicas-to-write, and is still running or did not restore it"
             if wanted >= FENCE_MIN_REPLICAS
             else too_few
         )

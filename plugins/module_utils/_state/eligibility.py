@@ -169,8 +169,8 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
         by_sentinel.setdefault(code, text)
     if all(_is_stale_while_down(view.master, entry) for view, entry in entries):
         text = (
-            "while the master is down, the Sentinels need an INFO reply from the last "
-            f"{SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms, and get one every 10 s"
+            f"the Sentinels last read its INFO over {SENTINEL_INFO_MAX_AGE_WHILE_DOWN_MS} ms ago, which is too old for"
+            " a promotion while they see the master down"
         )
         by_sentinel.setdefault("target_stale", text)
     own, lag_bytes = _own_reasons(snapshot, node, max_lag_bytes)
@@ -212,7 +212,9 @@ def sentinel_reasons(sentinel: Address, entry: ReplicaEntry, link_down_limit_ms:
     if entry.down:
         reasons.append(("target_down", f"Sentinel {sentinel} sees it down ({','.join(sorted(entry.flags))})"))
     elif entry.last_ok_ping_ms > SENTINEL_PING_MAX_AGE_MS:
-        reasons.append(("target_down", f"it has not answered Sentinel {sentinel} for {entry.last_ok_ping_ms} ms"))
+        reasons.append(
+            ("target_down", f"it has given Sentinel {sentinel} no valid reply for {entry.last_ok_ping_ms} ms")
+        )
     if entry.priority == 0:
         reasons.append(("target_never_promoted", "its replica-priority is 0: it is never promoted"))
     if not entry.down and entry.info_age_ms > SENTINEL_INFO_MAX_AGE_MS:
@@ -257,7 +259,8 @@ def _size_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str, st
     return [
         (
             "target_too_small",
-            f"its maxmemory is {limit} bytes, and the master uses {used}: it would evict keys or refuse writes",
+            f"its maxmemory is {limit} bytes, and the master uses {used}: once promoted, it could evict keys or refuse"
+            " writes",
         )
     ]
 
@@ -269,8 +272,8 @@ def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str,
     found = [why] if (why := why_cannot_save(node)) else []
     limit, used = node.number("maxmemory"), master.info.get("used_memory", "")
     if limit and used.isdigit() and int(used) > NEARLY_FULL * limit and evicts_less(node, master):
-        found.append("its memory is nearly full, and its maxmemory-policy is noeviction")
-    return [(REFUSES_WRITES, f"as a master it would refuse writes: {text}") for text in found]
+        found.append("the master's data nearly fill its maxmemory, and its maxmemory-policy is noeviction")
+    return [(REFUSES_WRITES, f"as a master it could refuse writes: {text}") for text in found]
 
 
 def evicts_less(node: NodeView, master: NodeView) -> bool:

@@ -155,7 +155,7 @@ def why_replicas_may_be_older(snapshot: Snapshot, request: Request) -> str:
     if master is None or (master.reachable and not is_loading(master)):
         return ""
     if master.config.get("appendonly") == "yes":
-        return f"{master.address} loads an append-only file, which may have writes that no replica has"
+        return f"{master.address} is loading with appendonly yes, and may have writes that no replica has"
     candidates = _promotion_candidates(snapshot, request)
     if not candidates:
         return ""

@@ -46,7 +46,8 @@ def recover_command(snapshot: Snapshot, answering: Sequence[Address] = (), **opt
         words.append("The Sentinels list no replica, so add nodes=HOST:PORT,... with every data node.")
     if 2 * len(sentinels) <= len(snapshot.sentinels):
         words.append(
-            "Most Sentinels do not answer, so it promotes no node, and prints the command that goes on without them."
+            "No majority of the Sentinels answers for this master, so recover may refuse to promote a node. It then"
+            " prints the command that goes on without the missing Sentinels."
         )
     return Remedy(*words)
 

@@ -24,7 +24,7 @@ from .next_commands import recover_command
 from .node_state import SILENT, NodeState
 from .saving import how_to_save
 
-FIX_THE_DISK = "Fix its disk (its log has the error), and send it BGSAVE."
+FIX_THE_DISK = "Fix the error that its log shows, such as a full disk or too little memory, and send it BGSAVE."
 _NO_LINK = (
     "Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is "
     "blocked."
@@ -47,16 +47,16 @@ _REMEDIES = {
     Condition.CANNOT_LOG_IN: "Send it CONFIG SET masterauth (and masteruser) with the master's login, and {save}.",
     Condition.CANNOT_READ_FORMAT: "Upgrade it to the master's version.",
     Condition.FOLLOWS_ANOTHER: (
-        "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: send "
-        "it REPLICAOF {master} and {save}."
+        "Sentinel normally repoints it after failover-timeout. To do it sooner, if no write that only it has is "
+        "needed: send it REPLICAOF {master} and {save}."
     ),
     Condition.DEMOTED: (
         "If a switchover was interrupted, run redis_ha.sentinel.failover again to finish it. Otherwise run the"
         " playbook status, which prints the next step."
     ),
     Condition.FOREIGN: (
-        "If its data matter, stop it now and save them: Sentinel makes it a replica, which empties it. Then run the "
-        "playbook status."
+        "If its data matter, back them up now and stop it: Sentinel may make it resync from the master, which erases"
+        " them. Then run the playbook status."
     ),
 }
 
@@ -77,8 +77,8 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
         if has_own_writes(snapshot, node):
             return hold_before_demotion(snapshot, [node.address])
         return (
-            f"Wait: Sentinel demotes {node.address} within about 20 s. It shows no writes of its own so far; any that"
-            " it takes until then are lost."
+            f"Wait: Sentinel normally demotes {node.address} within about 20 s. It shows no writes of its own so far;"
+            " any that it takes until then are lost."
         )
     return _remedy_by_condition(snapshot, node, state.condition)
 
@@ -93,7 +93,7 @@ def _remedy_by_condition(snapshot: Snapshot, node: NodeView, condition: Conditio
         return remedy
     identify = f"Say which server {followed.host} is, with address_map={followed.host}=IP_ADDRESS, and run again."
     if condition == Condition.FOLLOWS_ANOTHER:
-        return f"{identify} If it is not the master: {remedy}"
+        return f"{identify} If that server is not the master, the replica follows the wrong node. {remedy}"
     return identify if condition == Condition.FOREIGN and may_follow_our_node(snapshot, node) else remedy
 
 
@@ -146,8 +146,8 @@ def hold_before_demotion(snapshot: Snapshot, masters: Sequence[Address], may_be_
         else "To protect those writes, and to see what each node has"
     )
     return Remedy(
-        f"Sentinel makes {which} a replica within about 20 s, and then the writes that only it has are lost. {when}, "
-        "run at once:",
+        f"Sentinel normally makes {which} a replica within about 20 s, and then the writes that only it has are lost."
+        f" {when}, run at once:",
         recover_command(snapshot),
     )
 

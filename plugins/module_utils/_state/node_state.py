@@ -119,8 +119,9 @@ def _why_foreign(snapshot: Snapshot, node: NodeView) -> str:
             f"cannot be identified: its replication id is not the master's, and it follows {node.replication.master},"
             " which this host cannot resolve"
         )
-    restarted = "has restarted from its own files, or " if node.is_master and node.was_never_followed else ""
-    return f"{restarted}belongs to another deployment"
+    if node.is_master and node.was_never_followed:
+        return "has restarted from its own files, or belongs to another deployment"
+    return "seems to belong to another deployment"
 
 
 def is_loading(node: NodeView) -> bool:
@@ -281,7 +282,7 @@ def _unreachable_state(snapshot: Snapshot, node: NodeView, max_lag_bytes: int) -
     loading = "; it was last seen loading its data" * was_last_seen_loading(snapshot, node.address)
     if not witness:
         since_ms = silence_ms(snapshot, node.address) or 0
-        since = f", and no Sentinel has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""
+        since = f", and no Sentinel that answers has reached it for {since_ms // 1000} s" if since_ms >= 1000 else ""
         return NodeState(node.address, Condition.DEAD, f"does not answer ({node.error}){since}{loading}")
     cause = f"cannot be reached from here ({node.error}), {_describe_last_contact(snapshot, node, witness)}{loading}"
     state = NodeState(node.address, Condition.UNREACHABLE, cause)
@@ -353,7 +354,7 @@ def _second_master(snapshot: Snapshot, node: NodeView, replication: Replication)
     if master is None or not master.is_master:
         return NodeState(node.address, Condition.SECOND_MASTER, "is a master that not every Sentinel reports")
     apart = written_apart(master.replication, replication)
-    since = f", and has written {apart:,} bytes since {master.address} took over" if apart else ""
+    since = f", with {apart:,} bytes of replication history that {master.address} lacks" if apart else ""
     return NodeState(node.address, Condition.SECOND_MASTER, f"is a second master{since}")
 
 
@@ -436,7 +437,11 @@ def _unlinked(snapshot: Snapshot, node: NodeView, replication: Replication, mast
         return _syncing(snapshot, node, replication, master)
     needs_password = master is not None and master.is_master and master.password_set
     if needs_password and node.master_auth_set is False and node.setting("tls-replication") != "yes":
-        return NodeState(address, Condition.CANNOT_LOG_IN, f"{no_link}: it needs a password, and has no masterauth")
+        return NodeState(
+            address,
+            Condition.CANNOT_LOG_IN,
+            f"{no_link}: the master needs a password, and the replica has no masterauth",
+        )
     if node.role is not None and node.role.link in ("connecting", "handshake", "sync"):
         return NodeState(address, Condition.CONNECTING, f"{no_link}, and is connecting ({node.role.link})")
     since = f" for {replication.link_down_s} s" if replication.link_down_s >= 0 else ""

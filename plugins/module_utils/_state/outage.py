@@ -185,10 +185,12 @@ def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView
         return f"{who} had no link to the master{since}, so newer data may be on {master.address}"
     if any(presumed_gap_s(snapshot, master.address, node) == seconds for node in nodes):
         return (
-            f"{who} lost the link after the master's last answer; if it timed out, {seconds} s of writes may be missing"
+            f"{who} lost the link after the master's last answer; if that was repl-timeout, {seconds} s of writes may"
+            " be missing"
         )
     if was_last_seen_loading(snapshot, master.address):
-        return f"the master was last seen loading, and nothing shows whether {who} all its writes"
+        lacking = with_verb([node.address for node in nodes], "lacks", "lack")
+        return f"the master was last seen loading, and may have writes that {lacking}"
     return f"{who} lost contact with the master earlier, and may lack its last {seconds} s of writes"
 
 
@@ -223,11 +225,15 @@ def _successors(snapshot: Snapshot) -> tuple[Address, ...]:
 
 def _why_not_replaced(snapshot: Snapshot, successors: Sequence[Address]) -> str:
     if lacks_votes(snapshot):
-        return f"Sentinel cannot replace it: {refused_votes(snapshot)}"
+        return f"Sentinel cannot replace the master: {refused_votes(snapshot)}"
     if not successors:
         can_elect = can_elect_leader(snapshot) and not stuck_leader_in(snapshot)
-        why = "it has no replica that it would promote" if can_elect else "the Sentinels cannot elect a leader"
-        return f"Sentinel cannot replace it: {why}"
+        why = (
+            "it lists no replica that it would promote"
+            if can_elect
+            else "the Sentinels that answer cannot elect a leader"
+        )
+        return f"Sentinel is not expected to replace the master: {why}"
     down_ms = min(view.master.down_for_ms for view in snapshot.monitoring_sentinels if view.master)
     if down_ms < OVERDUE_MS:
         return ""

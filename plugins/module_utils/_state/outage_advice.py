@@ -23,7 +23,7 @@ from .node_state import DEFAULT_MAX_LAG_BYTES, was_last_seen_loading
 from .outage import Outage, Step
 
 DO_NOT_START = (
-    "Do not start it yet, nor its host: the replicas would resync from it, and lose any write that it had not saved."
+    "Do not start it yet, nor its host: the replicas could resync from it, and lose any write that it had not saved."
 )
 REPAIR_NETWORK = "Repair the network, if it is broken. Replace the master only after making sure that it is down."
 
@@ -34,24 +34,26 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     if outage.step == Step.START_MASTER:
         hurry = "Hurry, because Sentinel may promote one." * (not outage.why_not_replaced)
         start = how_to_start_master(snapshot, outage)
-        then = "Then run this at once, before Sentinel promotes older data:" if outage.can_elect else "Then run:"
+        then = (
+            "Then run this at once, before Sentinel can promote a stale replica:" if outage.can_elect else "Then run:"
+        )
         return Remedy(f"Promote no replica yet: {outage.why_stale}.", hurry, f"{start}.", then, recover)
     if outage.step == Step.REPAIR_NETWORK:
         return Remedy(
             f"Promote no replica yet: the master may still take writes, because {outage.why_not_gone}.",
-            f"{outage.why_not_replaced}. {REPAIR_NETWORK} This shows what each node has, and prints the command that"
-            " replaces the master:",
+            f"{outage.why_not_replaced}. {REPAIR_NETWORK} To see what each node has, and get the command that replaces"
+            " the master, run:",
             recover,
         )
     if outage.step == Step.PROMOTE:
         return Remedy(_before_promotion(snapshot, outage), recover)
     after = f"{snapshot.down_after_ms // 1000} s without an answer"
-    wait = f"Wait: it may still take writes, because {outage.why_not_gone}." if outage.why_not_gone else ""
+    wait = f"Wait: the master may still take writes, because {outage.why_not_gone}." if outage.why_not_gone else ""
     return Remedy(
         wait or _before_failover(snapshot, outage),
         f"Sentinel should replace the master after {after}.",
-        outage.why_stale_successor and f"It may promote a stale replica: {outage.why_stale_successor}.",
-        "This command waits for the failover, and promotes a replica if Sentinel does not:",
+        outage.why_stale_successor and f"Sentinel may promote a stale replica: {outage.why_stale_successor}.",
+        "This command waits for the failover, and if none comes, promotes a replica or says why it cannot:",
         recover,
     )
 
@@ -71,7 +73,7 @@ def _before_failover(snapshot: Snapshot, outage: Outage) -> str:
     if not outage.has_aof:
         return _without_usable_aof(snapshot, outage)
     return (
-        "Only while Sentinel has promoted no replica, you can save the master's unreplicated writes as follows."
+        "You can try to save the master's unreplicated writes, but only while Sentinel has promoted no replica."
         f" {_start_as_it_is(outage)}."
     )
 
@@ -84,14 +86,14 @@ def _before_promotion(snapshot: Snapshot, outage: Outage) -> str:
             "Before you promote a replica, try to save the master's unreplicated writes."
             f" {how_to_start_master(snapshot, outage)}."
         )
-    last = "To promote the node with the newest data, and give up any writes that the master had not replicated, run:"
+    last = "To promote the most up-to-date node that answers, and give up the master's unreplicated writes, run:"
     return " ".join(filter(None, (first, f"{outage.why_not_replaced}.", firewall_caution(outage), last)))
 
 
 def firewall_caution(outage: Outage) -> str:
     """Return a sentence of caution if only its closed port shows that a master which is to be replaced is gone."""
     is_needed = outage.step == Step.PROMOTE and not outage.successors
-    return "Rule out a firewall: behind one, a running master looks stopped." if is_needed else ""
+    return "Rule out a firewall: one that rejects connections makes a running master look stopped." if is_needed else ""
 
 
 def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
@@ -108,8 +110,8 @@ def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     elif _may_have_aof(snapshot, outage) and not any(node.is_master for node in answering):
         start += " (only if redis.conf has appendonly yes and the append-only file exists, omit replicaof)"
     if was_last_seen_loading(snapshot, outage.master.address):
-        start = f"If you can fix what stopped it: {start}"
-    return f"If it still runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start
+        start = f"If you can fix the cause: {start}"
+    return f"If the master runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start
 
 
 def _start_as_it_is(outage: Outage) -> str:

@@ -50,8 +50,8 @@ def with_loadmodule_step(remedy: str, *nodes: NodeView | None) -> str:
     if not paths:
         return remedy
     return (
-        f"{remedy} A node with --loadmodule on its command line cannot start once its file has been rewritten."
-        f" So before its next start, {how_to_load_from_file(paths)}"
+        f"{remedy} A node with --loadmodule on its command line may fail to start once its configuration file has been"
+        f" rewritten. So before its next start, {how_to_load_from_file(paths)}"
     )
 
 

@@ -38,12 +38,12 @@ def stuck_leader(snapshot: Snapshot, replies: Mapping[Address, tuple[MasterEntry
         if _are_too_few(list(others.values())):
             return refusal(
                 "no_failover",
-                f"No node takes writes: the new master {master} is down, and Sentinel {leader} stays in the state"
-                " reconf_slaves until that node is back. Without this Sentinel the others are too few to replace it",
+                f"The new master {master} is seen down, and Sentinel {leader} stays in the state reconf_slaves until"
+                " that node is back. The other Sentinels that report that master are too few to replace it",
                 Remedy(
-                    "Waiting does not help. If the new master is stopped, do not start it yet: the replicas would"
-                    " resync from it, and lose any write that it had not saved. To promote the node with the newest"
-                    " data, run:",
+                    "Do not wait for Sentinel. If the new master is stopped, do not start it yet: the replicas could"
+                    " resync from it, and lose any write that it had not saved. To promote the most up-to-date node"
+                    " that answers, run:",
                     recover_command(snapshot, list(replies)),
                 ),
             )

@@ -255,9 +255,9 @@ def test_failover_stuck_on_dead_new_master_is_reported_with_working_recover_comm
         joined = disturbed(deployment, {"join": host_dies})
         later = ask(deployment)
         for result in (joined, later):
-            assert result["msg"].startswith(f"No node takes writes: the new master {new.address} is down"), result
+            assert result["msg"].startswith(f"The new master {new.address} is seen down"), result
             assert result["remedy"].startswith(
-                "Waiting does not help. If the new master is stopped, do not start it yet"
+                "Do not wait for Sentinel. If the new master is stopped, do not start it yet"
             )
         module, options = first_printed_command(later["remedy"])
         assert (module, first_printed_command(joined["remedy"])[0]) == ("recover", "recover")

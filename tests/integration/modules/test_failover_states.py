@@ -387,4 +387,4 @@ def test_error_names_leader_sentinel_stuck_waiting_for_dead_new_master() -> None
         running.wait_for(lambda: all("s_down" in it["flags"] for it in entries()), 30, "the new master to be down")
         result = fail_over(running, timeout=20)
         assert result["failed"], str(result)
-        assert f"the new master {promoted.address} is down, and Sentinel {leader.address} stays" in result["msg"]
+        assert f"The new master {promoted.address} is seen down, and Sentinel {leader.address} stays" in result["msg"]

@@ -723,7 +723,7 @@ def test_plain_sentinel_failover_is_reported_as_in_progress_then_as_split_brain(
         )
         result = look(deployment, "after", baseline=before["snapshot"])
         assert {"one_master": "critical", "old_master": "critical"}.items() <= wrong(result).items()
-        assert "Two nodes take writes" in told(result, "one_master")
+        assert "Two nodes are masters" in told(result, "one_master")
         assert f"the old master {old.address} still reports the role master" in told(result, "old_master")
 
 

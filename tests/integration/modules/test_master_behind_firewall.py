@@ -82,7 +82,7 @@ def look(answer, drops_links):
 @pytest.mark.ci
 def test_recover_refuses_to_replace_partitioned_master_without_quorum(answer, cause):
     row, refused = look(answer, drops_links=True)
-    assert row["state"]["detail"].startswith("No server reaches the master")
+    assert row["state"]["detail"].startswith("No server was seen to reach the master")
     for text in (row["state"]["remedy"], refused["msg"]):
         assert (cause in text, "Repair the network" in text) == (True, True), text
     assert (

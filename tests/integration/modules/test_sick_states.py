@@ -113,14 +113,14 @@ def second_master(deployment: Deployment) -> Iterator[Sickness]:
     stays = run_module(
         "failover", sentinels=deployment.sentinel_addresses, master_name="mymaster", target=master.address
     )
-    assert (stays["outcome"], stays["msg"].partition(":")[0]) == ("unchanged", "Two nodes take writes")
+    assert (stays["outcome"], stays["msg"].partition(":")[0]) == ("unchanged", "Two nodes are masters")
 
     def cure(remedy: str) -> None:
         assert first_printed_command(remedy)[0] == "recover"
         assert "forget" not in remedy
         run_printed(remedy, target=master.address, accept_loss=True)
 
-    yield Sickness("two_masters", "Two nodes take writes", cure)
+    yield Sickness("two_masters", "Two nodes are masters", cure)
 
 
 def sentinels_are_split(deployment: Deployment) -> Iterator[Sickness]:
@@ -130,7 +130,7 @@ def sentinels_are_split(deployment: Deployment) -> Iterator[Sickness]:
     sentinel.command("SENTINEL", "REMOVE", "mymaster")
     sentinel.command("SENTINEL", "MONITOR", "mymaster", second.host, second.port, 2)
     yield Sickness(
-        "two_masters", "Two nodes take writes", lambda it: run_printed(it, target=master.address, accept_loss=True)
+        "two_masters", "Two nodes are masters", lambda it: run_printed(it, target=master.address, accept_loss=True)
     )
 
 
@@ -191,7 +191,7 @@ def for_recover(name: str, state: str, cause: str) -> Build:
 
 LOADING = "No node takes writes: the master .* has restarted and is loading"
 DEAD = "No node takes writes: the master .* does not answer"
-UNREACHED = "No server reaches the master .*: it does not answer"
+UNREACHED = "No server was seen to reach the master .*: it does not answer"
 
 
 def master_is_loading_and_plain_is_used(deployment: Deployment) -> Iterator[Sickness]:
@@ -303,7 +303,7 @@ def replica_cannot_save(deployment: Deployment) -> Iterator[Sickness]:
     node_faults.make_bgsave_fail(deployment, node)
 
     def cure(remedy: str) -> None:
-        assert remedy.startswith("Fix its disk")
+        assert remedy.startswith("Fix the error that its log shows")
         assert "start it" not in remedy.lower()
         node_faults.repair_disk(node)
         node.client().bgsave()
@@ -408,13 +408,13 @@ TABLE = [
     row(master_is_loading_and_plain_is_used, always=True),
     row(master_is_loading_and_plain_is_used, "valkey-9.1"),
     row(for_recover("master_loads_an_older_snapshot", "master_loading", LOADING)),
-    row(for_recover("sentinels_were_reset", "sentinels_wrong", r"\S+ takes writes, but the Sentinels report")),
+    row(for_recover("sentinels_were_reset", "sentinels_wrong", r"\S+ is a master, but the Sentinels report")),
     row(for_recover("all_follow_a_dead_address", "master_dead", DEAD)),
     row(for_recover("master_and_two_sentinels_are_dead", "master_dead", DEAD)),
-    row(for_recover("power_cut_with_snapshots", "two_masters", "3 nodes take writes")),
-    row(for_recover("power_cut_with_snapshots", "two_masters", "3 nodes take writes"), "redis-6.2"),
-    row(for_recover("power_cut_with_append_only_files", "two_masters", "3 nodes take writes")),
-    row(for_recover("master_came_back_empty_as_a_replica", "no_master", "No node takes writes: the Sentinels report")),
+    row(for_recover("power_cut_with_snapshots", "two_masters", "3 nodes are masters")),
+    row(for_recover("power_cut_with_snapshots", "two_masters", "3 nodes are masters"), "redis-6.2"),
+    row(for_recover("power_cut_with_append_only_files", "two_masters", "3 nodes are masters")),
+    row(for_recover("master_came_back_empty_as_a_replica", "no_master", "No master was found: the Sentinels report")),
     row(for_recover("links_were_down_too_long", "master_dead", DEAD)),
     row(master_stalls, always=True),
     row(master_loads_an_append_only_file),

@@ -18,8 +18,8 @@ remedies:
     Start it, or make it reachable; behind NAT or a container network set address_map. The connection timed out or found no route, so look for a firewall or a
     host that is off.
   master_unreachable: >-
-    Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would resync from it,
-    and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If it does not,
+    Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas could resync from it,
+    and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If no failover follows,
     docs/runbooks/master-down.md says
     what to do.
   sentinels_missing: >-

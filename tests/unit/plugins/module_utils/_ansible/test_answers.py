@@ -65,8 +65,8 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
         ),
         (
             answers.OF_HEALTH,
-            {"healthy": False, "state": {"detail": "Two nodes take writes"}, "checks": [FINE, WARNED, BAD]},
-            "Two nodes take writes. m is not healthy; critical: c; warning: w.",
+            {"healthy": False, "state": {"detail": "Two nodes are masters"}, "checks": [FINE, WARNED, BAD]},
+            "Two nodes are masters. m is not healthy; critical: c; warning: w.",
         ),
         (
             answers.OF_TOPOLOGY,

@@ -147,7 +147,7 @@ def test_a_master_that_is_loading_is_waited_for_if_no_replica_has_data() -> None
 
 def test_no_op_plan_still_warns_of_split_brain() -> None:
     (text,) = warnings_of({"notes": decide(SITUATIONS["split"][0], Request(NAME, target=OM)).notes})
-    assert text.startswith("Two nodes take writes")
+    assert text.startswith("Two nodes are masters")
 
 
 @pytest.mark.parametrize(("version", "warns"), [((6, 2, 9), False), ((7, 0, 15), True)])
@@ -172,7 +172,7 @@ def test_split_brain_remedy_names_every_extra_master_with_own_writes():
     second = SITUATIONS["split"][0].node(R)
     third = replace(master_node(S), replication=second.replication, info=second.info)
     found = diagnose(snapshot_with(second, third))
-    assert found.headline.startswith("3 nodes take writes")
+    assert found.headline.startswith("3 nodes are masters")
     assert f"each of {R}, {S} a replica" in found.remedy
 
 

@@ -94,7 +94,7 @@ CASES = [
     ineligible(
         "chained",
         "it follows 10.0.0.3:6379, not the master",
-        "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
+        "Sentinel normally repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
         "send it REPLICAOF 10.0.0.1 6379 and CONFIG REWRITE.",
         **own_reply(link={"master": S}),
     ),
@@ -145,7 +145,8 @@ CASES = [
     ),
     ineligible(
         "too small",
-        "its maxmemory is 1000 bytes, and the master uses 2000: it would evict keys or refuse writes; its maxmemory is 1000 bytes, the master's is not "
+        "its maxmemory is 1000 bytes, and the master uses 2000: once promoted, it could evict keys or refuse writes; "
+        "its maxmemory is 1000 bytes, the master's is not "
         "limited",
         "Give the replica the master's maxmemory, or a limit well above the master's used_memory. Set the replica's maxmemory to the master's.",
         nodes=nodes(
@@ -156,7 +157,7 @@ CASES = [
     ineligible(
         "a master itself",
         "it is a second master",
-        "Wait: Sentinel demotes 10.0.0.2:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
+        "Wait: Sentinel normally demotes 10.0.0.2:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
         **own_reply(link={"role": "master", "master": None}),
     ),
     reserved(

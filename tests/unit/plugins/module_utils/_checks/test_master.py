@@ -53,8 +53,9 @@ CASES = [
         before(nodes=nodes(unreachable(OM))),
         "critical",
         ("node 10.0.0.1:6379: Connection refused",),
-        "Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas would resync from it, "
-        "and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If it does not, "
+        "Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas could resync from it, "
+        "and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. "
+        "If no failover follows, "
         "docs/runbooks/master-down.md says "
         "what to do.",
     ),
@@ -71,7 +72,7 @@ CASES = [
         before(nodes=nodes(master_node(S))),
         "critical",
         ("10.0.0.3:6379 is a second master",),
-        "Wait: Sentinel demotes 10.0.0.3:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
+        "Wait: Sentinel normally demotes 10.0.0.3:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
     ),
     Case(
         "the old master came back, and wrote nothing",
@@ -79,14 +80,14 @@ CASES = [
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 900}))),
         "critical",
         ("10.0.0.3:6379 is a second master",),
-        "Wait: Sentinel demotes 10.0.0.3:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
+        "Wait: Sentinel normally demotes 10.0.0.3:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
     ),
     Case(
         "the old master was cut off, and wrote",
         "master_role",
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 950}))),
         "critical",
-        ("10.0.0.3:6379 is a second master, and has written 50 bytes since 10.0.0.1:6379 took over",),
+        ("10.0.0.3:6379 is a second master, with 50 bytes of replication history that 10.0.0.1:6379 lacks",),
         HOLD_IT,
     ),
     Case(
@@ -117,7 +118,7 @@ CASES = [
         name="one_master",
         context=after(nodes=nodes_after(master_node(S))),
         status="critical",
-        details=("Two nodes take writes: 10.0.0.2:6379, 10.0.0.3:6379. The Sentinels report 10.0.0.2:6379",),
+        details=("Two nodes are masters: 10.0.0.2:6379, 10.0.0.3:6379. The Sentinels report 10.0.0.2:6379",),
         remedy="Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
     case_after(
@@ -125,7 +126,7 @@ CASES = [
         name="one_master",
         context=after(nodes=nodes_after(follower(R))),
         status="critical",
-        details=("No node takes writes: the Sentinels report 10.0.0.2:6379, which is a replica of 10.0.0.2:6379",),
+        details=("No master was found: the Sentinels report 10.0.0.2:6379, which is a replica of 10.0.0.2:6379",),
         remedy="Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
     case_after(
@@ -133,7 +134,7 @@ CASES = [
         name="one_master",
         context=after(nodes=nodes_after(follower(R), master_node(S))),
         status="critical",
-        details=("10.0.0.3:6379 takes writes, but the Sentinels report 10.0.0.2:6379",),
+        details=("10.0.0.3:6379 is a master, but the Sentinels report 10.0.0.2:6379",),
         remedy="Check again in ten seconds. If it persists, run redis_ha.sentinel.failover again: it finishes an interrupted switchover.",
     ),
 ]

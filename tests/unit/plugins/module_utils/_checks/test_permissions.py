@@ -78,7 +78,7 @@ CASES = [
         ("replica 10.0.0.2:6379 refuses CONFIG SET (CONFIG SET: ERR unknown command)",),
         "These commands are probably renamed or disabled on it (rename-command)."
         " If they are renamed, set their new names in renamed_commands, and check that each "
-        "Sentinel knows them, too (sentinel rename-command). If they are disabled, enable them again: without them nobody can change the role of this node.",
+        "Sentinel knows them, too (sentinel rename-command). If they are disabled, enable them again: the run needs them.",
     ),
     Case(
         "Sentinel's user may",

@@ -19,7 +19,7 @@ from unit.situations import (
 )
 
 SENTINEL_WILL = (
-    "Sentinel repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
+    "Sentinel normally repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
     "send it REPLICAOF 10.0.0.2 6379 and CONFIG REWRITE."
 )
 
@@ -41,7 +41,7 @@ CASES = [
         context=after(nodes=nodes_after(master_node(OM))),
         status="critical",
         details=("10.0.0.1:6379 is a second master",),
-        remedy="Wait: Sentinel demotes 10.0.0.1:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
+        remedy="Wait: Sentinel normally demotes 10.0.0.1:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
     ),
     case_after(
         id="chained",

@@ -55,7 +55,7 @@ def test_check_warns_if_acl_denies_vote_requests_between_sentinels(case: Case) -
     [
         (9_000, None, "Sentinel should replace the master", "failover"),
         (10_000, None, "failover is overdue", "recover"),
-        (0, "peer", "Sentinel cannot replace it: the Sentinels' user peer", "recover"),
+        (0, "peer", "Sentinel cannot replace the master: the Sentinels' user peer", "recover"),
     ],
 )
 def test_remedy_advises_recover_when_sentinel_failover_is_overdue_or_impossible(

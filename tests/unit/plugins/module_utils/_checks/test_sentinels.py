@@ -179,8 +179,9 @@ CASES = [
             "s_down; Sentinel 10.0.0.3:26379 sees the master 10.0.0.1:6379 as o_down, s_down",
         ),
         "If the master runs, check that it answers PING, and that the Sentinels can reach it."
-        " If it is dead, do not start it yet: the replicas would resync from it, "
-        "and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If it does not, "
+        " If it is dead, do not start it yet: the replicas could resync from it, "
+        "and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. "
+        "If no failover follows, "
         "docs/runbooks/master-down.md says "
         "what to do.",
     ),

@@ -181,7 +181,7 @@ def test_attach_warns_of_split_brain_without_counting_new_server_as_master():
     assert present(model, check_mode=True)["notes"][0].startswith("check mode")
     model.nodes[OTHER].master = None
     result = present(model)
-    assert result["notes"][0].startswith(f"warning: m0: Two nodes take writes: {MASTER}, {OTHER}."), result
+    assert result["notes"][0].startswith(f"warning: m0: Two nodes are masters: {MASTER}, {OTHER}."), result
 
 
 def test_attach_refuses_already_syncing_replica_too_old_for_master_rdb_format():

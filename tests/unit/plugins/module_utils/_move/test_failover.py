@@ -106,7 +106,7 @@ def test_no_op_run_warns_of_split_brain_right_after_sentinel_failover() -> None:
     world.advance(4.0)
     result = run(world, target=R)
     assert (result["outcome"], masters(world)) == ("unchanged", [OM, R])
-    assert "warning: Two nodes take writes" in result["notes"][-1]
+    assert "warning: Two nodes are masters" in result["notes"][-1]
 
 
 def test_no_op_run_warns_of_unreachable_master() -> None:

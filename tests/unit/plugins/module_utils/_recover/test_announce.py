@@ -69,7 +69,12 @@ def test_temporary_master_is_announced_if_sentinel_is_about_to_mark_real_one_dow
         ({"master": master_entry(client_reconfig_script=True)}, [L0, L1, L2], "To keep their settings", "REMOVE"),
         ({"master": master_entry(notification_script=True)}, [L0, L1], "and rerun", str(L2)),
         ({"version": (6, 2, 14)}, [L0, L1, L2], "To keep their settings", "REMOVE"),
-        ({"master": None, "error": "timed out"}, [L0, L1], f"Before Sentinel {L2} returns, put {R.host}", "rerun"),
+        (
+            {"master": None, "error": "timed out"},
+            [L0, L1],
+            f"Before Sentinel {L2} returns, edit its sentinel.conf: put {R.host}",
+            "rerun",
+        ),
     ],
 )
 def test_manual_steps_for_sentinels_ignoring_hellos_preserve_their_settings(

@@ -32,7 +32,7 @@ LACKING = {
         "has 100 bytes",
     ),
     "promoted": ([BEHIND, node(B, **PROMOTED)], ""),
-    "promoted without a backlog": ([BEHIND, node(B, **PROMOTED, **JUST_STARTED)], "without a replication backlog"),
+    "promoted without a backlog": ([BEHIND, node(B, **PROMOTED, **JUST_STARTED)], "has no replication backlog"),
     "a replica without a backlog": ([BEHIND, node(B, GONE, **JUST_STARTED)], ""),
 }
 

@@ -177,7 +177,7 @@ def test_master_without_backlog_is_reported_as_possibly_having_own_writes():
     model.start(1, False, "snapshot")
     model.promote(1)
     model.write(1, "not counted")
-    assert "does not count its writes" in model.recover(target=C)["msg"]
+    assert "no replication backlog, so its offset may not count" in model.recover(target=C)["msg"]
 
 
 def test_writable_replica_is_reported_as_possibly_having_own_writes():
@@ -400,7 +400,7 @@ def test_recovery_is_incomplete_if_config_rewrite_and_sentinel_notification_fail
     result = model.recover()
     assert ending(result) == ("incomplete", "recovery_unfinished", True)
     assert f"{B} could not save its role" in result["msg"]
-    assert f"Sentinel {SENTINELS[0]} could not be told" in result["msg"]
+    assert f"Sentinel {SENTINELS[0]} did not confirm the new master" in result["msg"]
 
 
 def test_recovery_refuses_if_master_loads_past_timeout_and_rerun_succeeds():

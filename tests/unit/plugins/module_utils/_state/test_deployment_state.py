@@ -19,8 +19,8 @@ PROMOTED = master_node(R, link={"replid": "b" * 40, "replid2": "a" * 40, "second
 FOLLOWED = {**DATA, "sync_full": "2"}
 
 SITUATIONS: dict[str, tuple[Snapshot, str, str]] = {
-    "healthy": (snapshot(), "working", f"{OM} takes writes"),
-    "a replica is dead": (snapshot_with(unreachable(R)), "working", f"{OM} takes writes"),
+    "healthy": (snapshot(), "working", f"{OM} is the master"),
+    "a replica is dead": (snapshot_with(unreachable(R)), "working", f"{OM} is the master"),
     "cannot save": (
         snapshot_with(master_node(info={"rdb_last_bgsave_status": "err"})),
         "refusing_writes",
@@ -40,7 +40,7 @@ SITUATIONS: dict[str, tuple[Snapshot, str, str]] = {
     "dead": (
         snapshot(views(master=SILENT), nodes(unreachable(OM))),
         "master_dead",
-        f"No node takes writes: the master {OM} does not answer (Connection refused), and no Sentinel has reached it for 9 s",
+        f"No node takes writes: the master {OM} does not answer (Connection refused), and no Sentinel that answers has reached it for 9 s",
     ),
     "loading": (
         snapshot_with(
@@ -53,7 +53,7 @@ SITUATIONS: dict[str, tuple[Snapshot, str, str]] = {
     "demoted": (
         snapshot_with(DEMOTED),
         "no_master",
-        f"No node takes writes: the Sentinels report {OM}, which is a replica of {R}",
+        f"No master was found: the Sentinels report {OM}, which is a replica of {R}",
     ),
     "demoted, cut off": (
         snapshot_with(DEMOTED, unreachable(R)),
@@ -63,28 +63,28 @@ SITUATIONS: dict[str, tuple[Snapshot, str, str]] = {
     "Sentinels reset": (
         snapshot(views(replicas=()), [DEMOTED]),
         "sentinels_wrong",
-        f"{R} takes writes, but the Sentinels report {OM}",
+        f"{R} is a master, but the Sentinels report {OM}",
     ),
     "one Sentinel wrong": (
         snapshot(with_view(0, current=R)),
         "sentinels_wrong",
-        f"{OM} takes writes, but some Sentinels report {R}",
+        f"{OM} is a master, but some Sentinels report {R}",
     ),
     "promoted by hand": (
         snapshot(views(master=SILENT), nodes(unreachable(OM), PROMOTED)),
         "sentinels_wrong",
-        f"{R} takes writes",
+        f"{R} is a master",
     ),
-    "split": (snapshot_with(PROMOTED), "two_masters", f"Two nodes take writes: {OM}, {R}. The Sentinels report {OM}"),
+    "split": (snapshot_with(PROMOTED), "two_masters", f"Two nodes are masters: {OM}, {R}. The Sentinels report {OM}"),
     "power cut": (
         snapshot_with(*(master_node(it, link={"replid": it.host[-1] * 40}, info=DATA) for it in (OM, R, S))),
         "two_masters",
-        "3 nodes take writes",
+        "3 nodes are masters",
     ),
     "a stranger": (
         snapshot_with(master_node(info=FOLLOWED), master_node(R, link={"replid": "c" * 40}, info=DATA)),
         "working",
-        f"{OM} takes writes",
+        f"{OM} is the master",
     ),
     "no Sentinel": (
         snapshot(map(dead, views()), []),

@@ -226,14 +226,14 @@ STUCK = {"address": GONE, "flags": frozenset({"master", "failover_in_progress"})
 @pytest.mark.parametrize(
     ("seen", "why"),
     [
-        (outage(), "the Sentinels cannot elect a leader"),
-        (outage(quorum=2, second=STUCK), "the Sentinels cannot elect a leader"),
-        (outage(quorum=2, rows=()), "it has no replica that it would promote"),
+        (outage(), "the Sentinels that answer cannot elect a leader"),
+        (outage(quorum=2, second=STUCK), "the Sentinels that answer cannot elect a leader"),
+        (outage(quorum=2, rows=()), "it lists no replica that it would promote"),
     ],
     ids=["no quorum", "the leader is stuck", "no replica"],
 )
 def test_outage_explains_why_sentinel_cannot_fail_over(seen, why):
-    assert assess_outage(seen).why_not_replaced == f"Sentinel cannot replace it: {why}"
+    assert assess_outage(seen).why_not_replaced == f"Sentinel is not expected to replace the master: {why}"
 
 
 @pytest.mark.parametrize(
@@ -330,8 +330,8 @@ ADVICE = {
     "behind": (remembering(outage(), cached(1234)), f"{R} is at least 1,234 bytes behind the master. Start"),
     "behind, and cut off": (remembering(CUT_OFF, cached(7)), "7 bytes behind the master, and may lack its last 10 s"),
     "cut off, and a malformed cache": (remembering(CUT_OFF, malformed="garbled"), "may lack its last 10 s"),
-    "a guess at repl-timeout": (TIMED_OUT, "if it timed out, 45 s of writes may be missing"),
-    "last seen loading": (DIED_LOADING, f"whether {R} has all its writes. If you can fix what"),
+    "a guess at repl-timeout": (TIMED_OUT, "if that was repl-timeout, 45 s of writes may be missing"),
+    "last seen loading": (DIED_LOADING, f"may have writes that {R} lacks. If you can fix the cause"),
     "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"start {OM} as it is"),
     "it was rewriting the file": (
         remembering(outage(replicas=[replica(info=APPEND_ONLY)]), cached(has_aof=False, is_rewriting_aof=True)),
@@ -384,12 +384,12 @@ ADVICE = {
     ),
     "it may still run": (
         outage(TIMEOUT, [replica(closed_s=80)]),
-        "If it still runs, repair the network. Otherwise: Start",
+        "If the master runs, repair the network. Otherwise: Start",
     ),
     "every node is dead": (STEPS["every replica is dead"][0], f"Start {OM}, {R} safely"),
     "a firewall": (
         outage(hello_s=0.6),
-        f"Sentinel {L0} there refuses connections, but is running). Sentinel cannot replace it",
+        f"Sentinel {L0} there refuses connections, but is running). Sentinel is not expected to replace the master",
     ),
     "no quorum": (outage(), "Do not start it yet"),
     "only the closed port shows that it is gone": (outage(), "elect a leader. Rule out a firewall"),
@@ -400,7 +400,7 @@ ADVICE = {
     ),
     "Sentinel prefers the stale one": (
         outage(replicas=[replica(closed_s=30, link={"priority": 1}), replica(S)], quorum=2),
-        f"It may promote a stale replica: {R} has lost contact",
+        f"Sentinel may promote a stale replica: {R} has lost contact",
     ),
     "promoted by hand, the master may run": (outage(TIMEOUT, [master_node(R, link=PROMOTED)]), "Repair the network"),
 }

@@ -77,7 +77,7 @@ def test_status_shows_details_only_for_five_least_healthy_masters() -> None:
     detailed = [name for name, row in result["masters"].items() if row["details"]]
     assert detailed == ["slow0", "slow1", "slow2", "slow3", "split"]
     assert result["msg"] == (
-        "10.0.0.1:6379 takes writes, but some Sentinels report 10.0.0.2:6379. 8 masters: 1 critical, 6 warning, 1 ok; the worst is split."
+        "10.0.0.1:6379 is a master, but some Sentinels report 10.0.0.2:6379. 8 masters: 1 critical, 6 warning, 1 ok; the worst is split."
     )
     assert "2 more" in status_lines(result["masters"])[-1]
     assert set(OF_STATUS.of(result, {"brief": True})["masters"]) == set(masters) - {"well"}

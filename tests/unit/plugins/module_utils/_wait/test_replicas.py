@@ -181,7 +181,7 @@ def test_exempted_replica_is_reported_but_not_awaited() -> None:
             [sentinel_view(L0), sentinel_view(L1, current=R), sentinel_view(L2)],
             master_node(),
             "master_settled",
-            f"{OM} takes writes, but some Sentinels report {R}",
+            f"{OM} is a master, but some Sentinels report {R}",
         ),
         (
             None,
@@ -193,7 +193,7 @@ def test_exempted_replica_is_reported_but_not_awaited() -> None:
             None,
             replica_node(OM),
             "master_settled",
-            f"No node takes writes: the Sentinels report {OM}, which is a replica of {OM}",
+            f"No master was found: the Sentinels report {OM}, which is a replica of {OM}",
         ),
         (
             [

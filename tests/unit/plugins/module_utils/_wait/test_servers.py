@@ -207,7 +207,7 @@ def test_progress_token_changes_while_node_loads_but_not_while_unreachable() -> 
 def test_failed_wait_message_starts_with_deployment_state_and_has_one_remedy() -> None:
     rows = [row.as_result() for row in missing(with_node(master_node(S)), ALL, 0)]
     told = gave_up(Verdict.STALLED, {"missing": rows}, 30.0)
-    assert told["msg"].startswith("mymaster: Two nodes take writes: ")
+    assert told["msg"].startswith("mymaster: Two nodes are masters: ")
     assert told["remedy"] == rows[0]["remedy"]
 
 
