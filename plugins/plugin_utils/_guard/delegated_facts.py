@@ -10,7 +10,9 @@ redis_ha.sentinel.
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -19,6 +21,11 @@ from ansible.parsing.splitter import parse_kv
 
 _INCLUDES = ("include_tasks", "import_tasks")
 _SECTIONS = ("block", "rescue", "always")
+_KEYWORDS = ("delegate_to", "delegate_facts")
+_OWN_HOST = re.compile(r"(\{\{ *inventory_hostname *\}\})?")
+
+Facts = Iterator[tuple[str, bool]]
+"""The name of each variable that a task sets, and whether the task delegates it."""
 
 
 def delegated_facts(loader: Any, paths: Iterable[str]) -> set[str]:
@@ -26,32 +33,36 @@ def delegated_facts(loader: Any, paths: Iterable[str]) -> set[str]:
 
     A name or an included file that comes from a template is missed, and so is an included role.
     """
-    facts = [fact for path in paths for fact in _facts_in_file(loader, (path,), False)]
+    facts = [fact for path in paths for fact in _facts_in_file(loader, (path,), {})]
     return {name for name, _is_delegated in facts} - {name for name, is_delegated in facts if not is_delegated}
 
 
-def _facts_in_file(loader: Any, files: tuple[str, ...], is_delegated: bool) -> list[tuple[str, bool]]:
-    """List the facts of the last of ``files``, which the others include, and whether each is delegated."""
-    if files[-1] in files[:-1] or not os.path.isfile(files[-1]):
-        return []
-    try:
-        return list(_facts_in_tasks(loader, files, loader.load_from_file(files[-1]), is_delegated))
-    except AnsibleError:
+def _facts_in_file(loader: Any, files: tuple[str, ...], inherited: Mapping[str, str]) -> Facts:
+    """Yield the facts of the last of ``files``, which the others include."""
+    if files[-1] not in files[:-1] and os.path.isfile(files[-1]):
         # Ansible reports a malformed hook when it runs it.
-        return []
+        with suppress(AnsibleError):
+            yield from _facts_in_tasks(loader, files, loader.load_from_file(files[-1]), inherited)
 
 
-def _facts_in_tasks(loader: Any, files: tuple[str, ...], tasks: Any, inherited: bool) -> Iterator[tuple[str, bool]]:
+def _facts_in_tasks(loader: Any, files: tuple[str, ...], tasks: Any, inherited: Mapping[str, str]) -> Facts:
     for task in [it for it in tasks if isinstance(it, Mapping)] if isinstance(tasks, list) else ():
-        is_delegated = boolean(str(task.get("delegate_facts", inherited)), strict=False)
+        keywords = {**inherited, **{name: str(task[name]) for name in _KEYWORDS if name in task}}
         for key, value in task.items():
             action = str(key).rpartition(".")[2]
             if action == "set_fact":
                 names = value if isinstance(value, Mapping) else parse_kv(str(value))
-                yield from ((str(name), is_delegated) for name in names)
+                yield from ((str(name), _delegates_facts(keywords)) for name in names)
+            elif action == "register":
+                yield str(value), False
             elif action in _SECTIONS:
-                yield from _facts_in_tasks(loader, files, value, is_delegated)
+                yield from _facts_in_tasks(loader, files, value, keywords)
             elif action in _INCLUDES:
                 name = value.get("file") if isinstance(value, Mapping) else value
                 path = os.path.realpath(os.path.join(os.path.dirname(files[-1]), str(name)))
-                yield from _facts_in_file(loader, (*files, path), is_delegated)
+                yield from _facts_in_file(loader, (*files, path), keywords)
+
+
+def _delegates_facts(keywords: Mapping[str, str]) -> bool:
+    is_elsewhere = not _OWN_HOST.fullmatch(keywords.get("delegate_to", ""))
+    return is_elsewhere and bool(boolean(keywords.get("delegate_facts", "no"), strict=False))

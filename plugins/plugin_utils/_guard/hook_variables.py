@@ -22,6 +22,9 @@ from .._common.variables import ROLE_RESULTS
 from .inventory import Inventory
 from .names import INTERNAL
 
+_SHARED_NUMBERS = range(-5, 1025)
+"""The integers, with both booleans, of which some version of CPython has only one object each."""
+
 
 def remember(task_vars: Mapping[str, Any], play: Any) -> None:
     """Save hashes of the hosts' variables before any hook runs, so that the hooks' changes can be found later.
@@ -117,7 +120,7 @@ def _ambiguous_names(task_vars: Mapping[str, Any], host: str) -> list[str]:
     return [
         str(name)
         for name, it in Inventory(task_vars).set_by_tasks(host).items()
-        if it is None or isinstance(it, int) or (isinstance(it, str) and len(it) <= 1)
+        if it is None or (isinstance(it, int) and it in _SHARED_NUMBERS) or (isinstance(it, str) and len(it) <= 1)
     ]
 
 

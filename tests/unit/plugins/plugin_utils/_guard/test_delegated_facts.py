@@ -9,13 +9,22 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.delegated_facts import delegated_facts
 
-DELEGATED = "- {set_fact: {a: 1}, delegate_facts: true}\n"
+DELEGATED = "- {set_fact: {a: 1}, delegate_to: h, delegate_facts: true}\n"
 HOOKS = {
     "delegated": (DELEGATED + "- set_fact: {b: 1}", {"a"}),
     "also set for all": (DELEGATED + "- set_fact: {a: 2}", set()),
-    "turned off": ("- {set_fact: {a: 1}, delegate_facts: 'no'}", set()),
-    "in one line": ("- ansible.builtin.set_fact: a={{ x == y }} b=2\n  delegate_facts: yes", {"a", "b"}),
-    "in a block": ("- {block: [set_fact: {a: 1}], always: [set_fact: {b: 1}], delegate_facts: true}", {"a", "b"}),
+    "also registered": (DELEGATED + "- {command: id, register: a}", set()),
+    "to nobody": ("- {set_fact: {a: 1}, delegate_facts: true}", set()),
+    "to itself": ("- {set_fact: {a: 1}, delegate_to: '{{ inventory_hostname }}', delegate_facts: true}", set()),
+    "turned off": ("- {set_fact: {a: 1}, delegate_to: h, delegate_facts: 'no'}", set()),
+    "in one line": (
+        "- ansible.builtin.set_fact: a={{ x == y }} b=2\n  delegate_to: h\n  delegate_facts: yes",
+        {"a", "b"},
+    ),
+    "in a block": (
+        "- {block: [set_fact: {a: 1}], always: [set_fact: {b: 1}], delegate_to: h, delegate_facts: true}",
+        {"a", "b"},
+    ),
     "included": ("- include_tasks: {file: other.yml}", {"a"}),
     "includes itself": (DELEGATED + "- import_tasks: ./hook.yml", {"a"}),
     "included by a template": ("- include_tasks: '{{ name }}'", set()),
