@@ -49,6 +49,7 @@ def check_announced_name(snapshot: Snapshot) -> list[Check]:
             f"Sentinel knows the master as {address}, but the master {has}. After a switchover Sentinel would list it"
             " twice, which blocks the failback and can stall a later automatic failover",
             f"Before the switchover, on {address}: CONFIG SET {SETTING} {shown(address.host)},"
-            f" and {how_to_save(master)}. If the master has already moved, run status, which prints the repair.",
+            f" and {how_to_save(master)}. If the master has already moved, run redis_ha.sentinel.status, which"
+            " prints the repair.",
         ).about(address)
     ]

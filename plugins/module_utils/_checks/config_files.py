@@ -86,7 +86,7 @@ def check_included_users(context: CheckContext) -> list[Check]:
         for node in context.nodes
         if node.compatible_version >= FIRST_TO_FAIL_ON_INCLUDED_LINES
         for directive, files in node.included.items()
-    ] or [ok("no included file that can be read from here has a user or loadmodule line that does harm")]
+    ] or [ok("no included file that can be read from here has a user or loadmodule line that prevents a restart")]
 
 
 @CheckSpec(

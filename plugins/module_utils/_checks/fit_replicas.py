@@ -189,7 +189,8 @@ def _assess(context: CheckContext, eligibility: Eligibility) -> ReplicaHealth:
     reasons = list(eligibility.reasons)
     codes = {code for code, _text in reasons}
     if age_ms > context.thresholds.max_info_age_s * 1000 and not codes & {"target_stale", "target_down"}:
-        reasons.append(("target_stale", f"a Sentinel {last_info(age_ms)}"))
+        oldest = (f"Sentinel {at} {last_info(age_ms)}" for at, entry in rows.items() if entry.info_age_ms == age_ms)
+        reasons.append(("target_stale", next(oldest, "no Sentinel reports having read its INFO")))
     reservations: list[tuple[str, str]] = []
     if any(not entry.announced for entry in rows.values()):
         reservations.append(("unannounced", "it has replica-announced no: Sentinel hides it from applications"))

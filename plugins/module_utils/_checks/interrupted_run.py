@@ -32,7 +32,7 @@ def _then_rewrite(context: CheckContext, address: Address) -> str:
 
 def _who_restores(context: CheckContext, action: str) -> str:
     if context.phase == BEFORE:
-        return "The next run of redis_ha.sentinel.failover restores this."
+        return f"The next run of redis_ha.sentinel.failover {action}."
     return f"Run redis_ha.sentinel.failover with the current master as target: the run {action}."
 
 
@@ -55,8 +55,9 @@ def check_no_fence(context: CheckContext) -> list[Check]:
             _status(context),
             f"{address} refuses writes, because a run has raised min-replicas-to-write, and was interrupted or is"
             " still going",
-            f"{_who_restores(context, 'restores min-replicas-to-write')} By hand: CONFIG SET min-replicas-max-lag "
-            f"{lag} and CONFIG SET min-replicas-to-write {count}{_then_rewrite(context, address)}.",
+            f"{_who_restores(context, 'restores min-replicas-to-write')} Or, if no run is in progress, send the node"
+            f" CONFIG SET min-replicas-max-lag {lag} and CONFIG SET min-replicas-to-write {count}"
+            f"{_then_rewrite(context, address)}.",
         ).about(address)
         for address, (count, lag) in fenced.items()
     ]
@@ -77,8 +78,8 @@ def check_no_steering(context: CheckContext) -> list[Check]:
         finding(
             _status(context),
             f"{address} has a temporary replica-priority from a run that was interrupted or is still going",
-            f"{_who_restores(context, 'restores the priority')} By hand: CONFIG SET replica-priority {priority}"
-            f"{_then_rewrite(context, address)}.",
+            f"{_who_restores(context, 'restores the priority')} Or, if no run is in progress, send the node"
+            f" CONFIG SET replica-priority {priority}{_then_rewrite(context, address)}.",
         ).about(address)
         for address, priority in overridden.items()
     ]

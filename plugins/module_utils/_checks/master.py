@@ -125,7 +125,7 @@ def check_second_masters(snapshot: Snapshot, master: NodeView) -> list[Check]:
     return [
         refusal(
             "two_masters",
-            f"{it.address} {it.cause}" + (" as a second master" if it.condition == Condition.LOADING else ""),
+            f"{it.address} {'is a second master, and ' if it.condition == Condition.LOADING else ''}{it.cause}",
             node_remedy(snapshot, replace(it, condition=Condition.SECOND_MASTER)),
         )
         for it in states

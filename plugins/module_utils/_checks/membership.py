@@ -135,7 +135,7 @@ def _report_foreign(snapshot: Snapshot, foreign: Sequence[NodeView]) -> list[Che
     if all(node.is_master and node.was_never_followed for node in foreign):
         return [_may_have_returned(snapshot, [node.address for node in foreign])]
     master = snapshot.node(snapshot.master_address)
-    ours = f", {master.replication.replid[:8]}..." if master is not None and master.replication is not None else ""
+    ours = f", replication id {master.replication.replid[:8]}..." if master and master.replication else ""
     return [
         refusal(
             "foreign_node",
@@ -143,8 +143,10 @@ def _report_foreign(snapshot: Snapshot, foreign: Sequence[NodeView]) -> list[Che
             f"seem to belong to another deployment: {'; '.join(map(_describe_foreign, foreign))}",
             "If the data of such a node matter, act now: Sentinel makes it a replica of this deployment's master,"
             " which empties it. That takes 10 to 20 s if the node is a master, and failover-timeout if it is a"
-            f" replica. Run {_how_to_forget(snapshot)} If the node belongs to this deployment and was away too long to"
-            " be recognised, save what only it has, empty it, and start it as a replica.",
+            f" replica. If it is a master, {_how_to_forget_master(snapshot)} If it is a replica, run"
+            f" redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers."
+            " If the node belongs to this deployment and was away too long to be recognised, save what only it has,"
+            " empty it, and start it as a replica.",
         )
     ]
 
@@ -157,14 +159,13 @@ def _describe_foreign(node: NodeView) -> str:
             " deployment"
         )
     part = f"follows {replication.master}" if replication.master else "is an independent master"
-    return f"{node.address} {part}, with a different replication history ({replication.replid[:8]}...)"
+    return f"{node.address} {part}, with a different replication id ({replication.replid[:8]}...)"
 
 
-def _how_to_forget(snapshot: Snapshot) -> str:
+def _how_to_forget_master(snapshot: Snapshot) -> str:
     return (
-        f"redis_ha.sentinel.forget with master_name={snapshot.master_name} and the node in servers. If the node is a"
-        " master, forget is too slow. In that case check that no failover is going on and that all your replicas are"
-        f" attached, and send SENTINEL RESET {snapshot.master_name} to every Sentinel at once."
+        "check that no failover is going on and that all your replicas are attached, and send SENTINEL RESET"
+        f" {snapshot.master_name} to every Sentinel at once (redis_ha.sentinel.forget is too slow for a master)."
     )
 
 
@@ -176,7 +177,7 @@ def _may_have_returned(snapshot: Snapshot, masters: Sequence[Address]) -> Check:
         " deployment",
         Remedy(
             hold_before_demotion(snapshot, masters, may_be_foreign=True),
-            f"Only if it belongs to another deployment, run {_how_to_forget(snapshot)}",
+            f"Only if it belongs to another deployment, {_how_to_forget_master(snapshot)}",
         ),
     )
 

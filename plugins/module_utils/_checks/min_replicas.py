@@ -47,7 +47,9 @@ def check_min_replicas(context: CheckContext) -> list[Check]:
         unmet = would_refuse_writes(context.snapshot, short)
         checks.append(unmet if len(short) == len(candidates) else replace(unmet, status=WARNING))
     nodes = [context.master, *(context.snapshot.node(replica.address) for replica in candidates)]
-    return checks or [_passing_finding(nodes, "min-replicas-to-write is met, and can be met after a switchover")]
+    return checks or [
+        _passing_finding(nodes, "no problem was found with min-replicas-to-write, now or after a switchover")
+    ]
 
 
 def _passing_finding(nodes: Iterable[NodeView | None], detail: str) -> Check:
@@ -107,9 +109,9 @@ def check_writes_without(snapshot: Snapshot, promoted: Address, hosts: Sequence[
     return [
         finding(
             WARNING,
-            f"while {with_verb(hosts, 'is', 'are')} down, {node.address} refuses writes:"
+            f"while {with_verb(hosts, 'is', 'are')} down, {node.address} would refuse writes:"
             f" its min-replicas-to-write is {wanted_replicas(node)},"
-            f" and it has {counted(left, 'connected replica')} elsewhere",
+            f" and it would have {counted(left, 'connected replica')} elsewhere",
             f"Lower that setting to {left} for the maintenance (docs/guides/deployments.md#one-replica).",
         )
     ]
@@ -131,7 +133,8 @@ def would_refuse_writes(snapshot: Snapshot, short: Iterable[str]) -> Check:
     """
     return refusal(
         "min_replicas",
-        f"the new master would refuse writes, because its min-replicas-to-write could not be met: {'; '.join(short)}",
+        "if promoted, each replica named here would refuse writes because of its min-replicas-to-write:"
+        f" {'; '.join(short)}",
         "Fix or attach replicas, or on every node CONFIG SET min-replicas-to-write to the number of replicas that the"
         f" new master would have, and {how_to_save(*snapshot.nodes)}.",
     )

@@ -89,7 +89,12 @@ def check_node_permissions(context: CheckContext) -> list[Check]:
                     else RENAMED_REMEDY,
                 )
             )
-    return checks or [ok("no reachable node refused the collection's user a command that a switchover needs")]
+    return checks or [
+        ok(
+            "the master was not seen to refuse the commands that block its writes and demote it, nor any replica to"
+            " refuse CONFIG GET, SET or REWRITE"
+        )
+    ]
 
 
 @CheckSpec(

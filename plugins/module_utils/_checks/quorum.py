@@ -75,7 +75,7 @@ def _why_no_quorum(snapshot: Snapshot, view: SentinelView) -> str:
         return (
             f"Sentinel {view.address} may be unable to reach the master or log in to it, and Sentinels discover each"
             " other through the master. Check this Sentinel's auth-user and auth-pass (SENTINEL SET"
-            f" {snapshot.master_name} auth-pass), then its network."
+            f" {snapshot.master_name} auth-pass PASSWORD), then its network."
         )
     if view.master is not None and view.master.quorum > count:
         return (

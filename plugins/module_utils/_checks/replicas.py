@@ -25,9 +25,9 @@ from .context import CheckContext
 from .spec import CheckSpec
 
 _SHOW_IT = (
-    "On the replica to promote: CONFIG SET replica-announced yes, and {save}. Then wait until Sentinel lists it, at"
-    " most ten seconds. A new replica is listed within the same time. A Sentinel promotes replicas that say"
-    " replica-announced no, but does not list them."
+    "If the replica to promote is new, wait ten seconds. Otherwise it may have replica-announced no, which keeps it off"
+    " Sentinel's list: send it CONFIG SET replica-announced yes, and {save}. Then wait until Sentinel lists it, at"
+    " most ten seconds."
 )
 
 
@@ -78,12 +78,13 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
                     WARNING,
                     f"{with_verb(missing, 'does', 'do', 'Sentinel')} not know replica {shown}, others do",
                     "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help,"
-                    " check that the replica is attached to the master, and that this Sentinel reaches the master.",
+                    " check that the replica is attached to the master, and that each named Sentinel reaches the"
+                    " master.",
                 )
             )
         state = node_state(snapshot, shown)
         if state.condition == Condition.DEAD and all(entry.down for entry in rows.values()):
-            detail = f"replica {shown} appears to be down, and the Sentinels still list it"
+            detail = f"replica {shown} does not answer, and the Sentinels still list it"
             checks.append(finding(WARNING, detail, node_remedy(snapshot, state)))
     checks += _unlisted(context, entries)
     count = sum(not snapshot.same(identity, snapshot.master_address) for identity in entries)

@@ -84,7 +84,7 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
     node = snapshot.node(follower)
     part = "the master" if snapshot.same(follower, snapshot.master_address) else "a replica"
     without = node is not None and node.master_auth_set is False
-    lacks = "because it has no masterauth" if without else "with its masteruser and masterauth"
+    lacks = "because it has no masterauth" if without else "with its own masteruser and masterauth"
     errors = "; ".join(f"{leader}: {text}" for leader, text in texts.items())
     return refusal(
         "replication_login",

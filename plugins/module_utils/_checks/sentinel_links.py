@@ -86,7 +86,7 @@ def unanswered(snapshot: Snapshot, master: Address, entries: Mapping[Address, Ma
     return finding(
         CRITICAL,
         f"{with_verb(entries, 'has', 'have', 'Sentinel')} had no answer from the master {master}",
-        f"Check that the host of that Sentinel can open a connection to {master}: the firewall, the node's bind, and "
+        f"Check that each named Sentinel can open a connection to {master}: the firewall, the node's bind, and "
         "the certificates of both.",
     )
 

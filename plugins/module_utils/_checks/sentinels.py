@@ -159,7 +159,7 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
             refusal(
                 "master_unknown",
                 f"no master named {snapshot.master_name!r} at Sentinel {joined(not_monitoring)}",
-                f"{_names_to_use(snapshot)}, or ask the Sentinels that monitor this master.",
+                f"{_names_to_use(snapshot)}, or set the option sentinels to those that monitor this master.",
             )
         ]
     return [
@@ -167,7 +167,7 @@ def check_master_known(snapshot: Snapshot) -> list[Check]:
             "sentinels_disagree",
             f"{with_verb(not_monitoring, 'knows', 'know', 'Sentinel')}"
             f" no master named {snapshot.master_name!r}, the others do",
-            "Configure it there (SENTINEL MONITOR). Or leave that Sentinel out of the option sentinels, and run"
+            "Add the master there (SENTINEL MONITOR). Or leave that Sentinel out of the option sentinels, and run"
             " redis_ha.sentinel.forget for it if the others still list it. If separate"
             " sets of Sentinels monitor the masters of one host, drain that host once with each set"
             " (docs/guides/deployments.md#several-masters).",
@@ -195,7 +195,7 @@ def check_sentinels_agree(snapshot: Snapshot) -> list[Check]:
     if len(opinions) <= 1:
         return [ok(f"all Sentinels that answer report {snapshot.master_address}")]
     text = "; ".join(
-        f"{view.address} says {view.current} of epoch {view.master.config_epoch}" for view in views if view.master
+        f"{view.address} reports {view.current} with epoch {view.master.config_epoch}" for view in views if view.master
     )
     return [refusal("sentinels_disagree", f"the Sentinels disagree: {text}", _why_they_disagree(snapshot, opinions))]
 
@@ -412,7 +412,8 @@ def _dead_peers(snapshot: Snapshot) -> list[Check]:
         return []
     known = len(snapshot.sentinels)
     lost = [
-        f"{address} (not heard by another Sentinel for {ms // 1000} s)" for address, ms in sorted(silent_ms.items())
+        f"{address} (at least one Sentinel has not heard from it for {ms // 1000} s)"
+        for address, ms in sorted(silent_ms.items())
     ]
     text = with_verb(lost, "does not answer, and still counts", "do not answer, and still count", "Sentinel")
     return [

@@ -69,7 +69,8 @@ def check_master_moved(context: CheckContext) -> list[Check]:
     if epoch > context.baseline.config_epoch:
         return [
             ok(
-                f"from {before} to {now}, configuration epoch from {context.baseline.config_epoch} to {epoch}",
+                f"the master has changed from {before} to {now}, and the configuration epoch from"
+                f" {context.baseline.config_epoch} to {epoch}",
             )
         ]
     return [
@@ -115,10 +116,10 @@ def check_history_kept(context: CheckContext) -> list[Check]:
     return [
         finding(
             CRITICAL,
-            f"{master.address} took over at offset {kept}, and {old.address} had been at {old.offset} in the baseline"
-            " already: any writes in between are lost",
-            "If the old master does not follow the new one yet, send it SAVE at once and copy its dump file: a resync"
-            " erases the writes that only the old master has.",
+            f"{master.address} took over at offset {kept}, but {old.address} was already at {old.offset} in the"
+            " baseline: the new master lacks any writes in between",
+            "If the old master does not follow the new one yet, send it SAVE at once and copy its dump file: once it"
+            " has resynced, the writes that only the old master had are lost.",
         )
     ]
 
@@ -155,7 +156,7 @@ def check_old_master(context: CheckContext) -> list[Check]:
                 f"the old master {node.address} did not confirm that it can save its role: {saved}",
                 with_loadmodule_step(
                     "Check that its disk is not full, and that it may write its configuration file and directory. "
-                    "Until then, a restart may make it a master.",
+                    "Until it can save, a restart may make it a master.",
                     node,
                 ),
             )

@@ -145,7 +145,7 @@ def test_drain_plan_warns_when_host_outage_would_break_min_replicas_to_write() -
         drain = {"sentinels": deployment.sentinel_addresses, "hosts": [A], "check_mode": True}
         (planned,) = run_module("drain", **drain)["masters"]
         assert (
-            f"while {A} is down, {deployment.nodes()[1].address} refuses writes: its min-replicas-to-write"
+            f"while {A} is down, {deployment.nodes()[1].address} would refuse writes: its min-replicas-to-write"
             in warnings(planned)
         )
         assert warnings(ask(deployment, "failover", check_mode=True)) == "", "no host is to be left"

@@ -345,7 +345,7 @@ def test_stopped_replica_is_reported_as_unreachable_and_ineligible(sick: Deploym
         assert f"replica {replica.address} is not eligible: " in told(result, "replica")
         assert "it does not answer (Connection refused)" in told(result, "replica")
         assert "Start it" in told(result, "replica")
-        assert f"replica {replica.address} appears to be down, and the Sentinels still list it" in told(
+        assert f"replica {replica.address} does not answer, and the Sentinels still list it" in told(
             result, "known_replicas"
         )
         result = look_at(sick, "after")
@@ -443,7 +443,9 @@ def test_a_sentinel_is_down_and_then_the_quorum_is_lost(sick: Deployment) -> Non
         said = f"2 of the 3 known Sentinels answer, 3 are required; Sentinel {third.address}"
         assert said in told(result, "sentinels_reachable")
         assert "set min_sentinels to accept that fewer answer" in told(result, "sentinels_reachable")
-        assert f"Sentinel {third.address} (not heard by another Sentinel for " in told(result, "known_sentinels")
+        assert f"Sentinel {third.address} (at least one Sentinel has not heard from it for " in told(
+            result, "known_sentinels"
+        )
         assert "does not answer, and still counts" in told(result, "known_sentinels")
         assert "redis_ha.sentinel.forget" in told(result, "known_sentinels")
         second.stop()
@@ -526,7 +528,7 @@ def test_sentinel_reporting_different_master_is_critical(sick: Deployment) -> No
     try:
         result = look_at(sick)
         assert wrong(result)["sentinels_agree"] == "critical"
-        assert f"{sentinel.address} says {replica.address} of epoch 0" in told(result, "sentinels_agree")
+        assert f"{sentinel.address} reports {replica.address} with epoch 0" in told(result, "sentinels_agree")
         assert "never converge" in told(result, "sentinels_agree")
         assert wrong(result)["sentinel_settings"] == "warning"
         assert f"quorum is 2 at {sick.sentinels[0].address}" in told(result, "sentinel_settings")

@@ -89,7 +89,7 @@ def test_recover_refuses_to_replace_partitioned_master_without_quorum(answer, ca
         "giving up writes that only" in refused["remedy"],
         "target" in printed_recover_options(refused["remedy"])[0],
     ) == (True, True)
-    assert not (answer and any(it in str(row["findings"]) for it in ("be down, and", "still count", "still list it")))
+    assert not (answer and any(it in str(row["findings"]) for it in ("still count", "still list it")))
 
 
 @pytest.mark.ci

@@ -32,7 +32,7 @@ states:
       FAILED quorum: {{ no_quorum | format(sentinels[2]) }} (it sees the master down, but others do not)
       What to do: Sentinel {{ sentinels[2] }} may be unable to reach the master or log in to it,
       and Sentinels discover each other through the master.
-      Check this Sentinel's auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.
+      Check this Sentinel's auth-user and auth-pass (SENTINEL SET mymaster auth-pass PASSWORD), then its network.
       FAILED known_sentinels: Sentinel {{ sentinels[0] }} does not reach Sentinel {{ sentinels[2] }} (s_down), although this run can reach both
       What to do: {{ remedies.known_sentinels }}
       FAILED known_sentinels: Sentinel {{ sentinels[1] }} does not reach Sentinel {{ sentinels[2] }} (s_down), although this run can reach both

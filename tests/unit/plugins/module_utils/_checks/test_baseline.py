@@ -44,7 +44,7 @@ def test_addresses_masked_by_ansible_are_recovered_by_run_id() -> None:
     restarted = snapshot(nodes=[master_node(run_id="new"), replica_node(R, run_id="new, too"), replica_node(S)])
     lost = unmasked(parse_baseline(told), restarted)
     assert (lost.master, [node.address for node in lost.nodes]) == (None, [S])
-    assert lost.unread == ("a node with port 6379", "a node with port 6379", "its master")
+    assert lost.unread == ("a node with port 6379", "a node with port 6379", "the baseline's master")
 
 
 @pytest.mark.parametrize("password", ["1", "6379", "a" * 40, "100"])

@@ -57,7 +57,7 @@ CASES = [
         "included_users",
         before(),
         "ok",
-        ("no included file that can be read from here has a user or loadmodule line that does harm",),
+        ("no included file that can be read from here has a user or loadmodule line that prevents a restart",),
     ),
     Case(
         "a user is included",

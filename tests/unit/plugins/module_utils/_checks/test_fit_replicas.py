@@ -125,7 +125,7 @@ CASES = [
     ),
     ineligible(
         "not heard of for longer than is asked for",
-        "a Sentinel last read its INFO 3000 ms ago",
+        "Sentinel 10.0.0.1:26379 last read its INFO 3000 ms ago",
         "Check the network between Sentinel and this replica, and that Sentinel's user may send INFO to it. "
         "If the master is down, run again in a few seconds.",
         sentinels=views(replicas=(replica_entry(R), replica_entry(S, info_age_ms=1500))),

@@ -47,7 +47,8 @@ CASES = [
         (
             "10.0.0.1:6379 refuses writes, because a run has raised min-replicas-to-write, and was interrupted or is still going",
         ),
-        "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET min-replicas-to-write 1, "
+        "The next run of redis_ha.sentinel.failover restores min-replicas-to-write. Or, if no run is in progress,"
+        " send the node CONFIG SET min-replicas-max-lag 10 and CONFIG SET min-replicas-to-write 1, "
         "then CONFIG REWRITE.",
     ),
     Case(
@@ -75,7 +76,8 @@ CASES = [
         ),
         "warning",
         ("10.0.0.3:6379 has a temporary replica-priority from a run that was interrupted or is still going",),
-        "The next run of redis_ha.sentinel.failover restores this. By hand: CONFIG SET replica-priority 90, then CONFIG REWRITE.",
+        "The next run of redis_ha.sentinel.failover restores the priority. Or, if no run is in progress, send the"
+        " node CONFIG SET replica-priority 90, then CONFIG REWRITE.",
     ),
     Case("no pause", "no_pause", before(), "ok", ("writes are not paused on any reachable node",), ""),
     Case(
@@ -114,7 +116,7 @@ CASES = [
         ),
         remedy=(
             "Run redis_ha.sentinel.failover with the current master as target: the run restores"
-            " min-replicas-to-write. By hand: CONFIG SET min-replicas-max-lag 10 and CONFIG SET"
+            " min-replicas-to-write. Or, if no run is in progress, send the node CONFIG SET min-replicas-max-lag 10 and CONFIG SET"
             " min-replicas-to-write 0, then CONFIG REWRITE."
         ),
     ),
@@ -132,8 +134,8 @@ CASES = [
         status="critical",
         details=("10.0.0.3:6379 has a temporary replica-priority from a run that was interrupted or is still going",),
         remedy=(
-            "Run redis_ha.sentinel.failover with the current master as target: the run restores the priority. By"
-            " hand: CONFIG SET replica-priority 100, then CONFIG REWRITE."
+            "Run redis_ha.sentinel.failover with the current master as target: the run restores the priority. Or, if no run is in progress,"
+            " send the node CONFIG SET replica-priority 100, then CONFIG REWRITE."
         ),
     ),
     case_after(

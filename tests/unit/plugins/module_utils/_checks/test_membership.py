@@ -36,8 +36,9 @@ CASES = [
         before(views(replicas=(replica_entry(R), replica_entry(S), replica_entry(GONE))), nodes(STRANGER)),
         "critical",
         (
-            "the Sentinels list nodes under mymaster (master 10.0.0.1:6379, aaaaaaaa...) that seem to belong to another deployment: 10.0.0.9:6379 follows "
-            "10.0.9.9:6379, with a different replication history (ffffffff...)",
+            "the Sentinels list nodes under mymaster (master 10.0.0.1:6379, replication id aaaaaaaa...) that seem to"
+            " belong to another deployment: 10.0.0.9:6379 follows "
+            "10.0.9.9:6379, with a different replication id (ffffffff...)",
         ),
     ),
     Case(

@@ -24,7 +24,7 @@ CASES = [
         "min_replicas",
         before(nodes=nodes(replica_node(R, config=settings(min_replicas_to_write="2")))),
         "ok",
-        ("min-replicas-to-write is met, and can be met after a switchover",),
+        ("no problem was found with min-replicas-to-write, now or after a switchover",),
         "",
     ),
     Case(
@@ -39,7 +39,7 @@ CASES = [
         "min_replicas",
         before(nodes=nodes(replica_node(R, config=settings(min_replicas_to_write="9", min_replicas_max_lag="0")))),
         "ok",
-        ("min-replicas-to-write is met, and can be met after a switchover",),
+        ("no problem was found with min-replicas-to-write, now or after a switchover",),
     ),
     Case(
         "one replica could not meet it",
@@ -47,7 +47,7 @@ CASES = [
         before(nodes=nodes(replica_node(R, config=settings(min_replicas_to_write="3")))),
         "warning",
         (
-            "the new master would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 replicas and would have 2",
+            "if promoted, each replica named here would refuse writes because of its min-replicas-to-write: 10.0.0.2:6379 demands 3 replicas and would have 2",
         ),
         "Fix or attach replicas, or on every node CONFIG SET min-replicas-to-write to the number of replicas that"
         " the new master would have, and CONFIG REWRITE.",
@@ -63,7 +63,7 @@ CASES = [
         ),
         "critical",
         (
-            "the new master would refuse writes, because its min-replicas-to-write could not be met: 10.0.0.2:6379 demands 3 replicas and would have 2; "
+            "if promoted, each replica named here would refuse writes because of its min-replicas-to-write: 10.0.0.2:6379 demands 3 replicas and would have 2; "
             "10.0.0.3:6379 demands 3 replicas and would have 2",
         ),
     ),
@@ -91,7 +91,7 @@ CASES = [
             )
         ),
         "ok",
-        ("min-replicas-to-write is met, and can be met after a switchover",),
+        ("no problem was found with min-replicas-to-write, now or after a switchover",),
     ),
     case_after(id="met", name="min_replicas", context=after(), status="ok", details=("min-replicas-to-write is met",)),
     case_after(

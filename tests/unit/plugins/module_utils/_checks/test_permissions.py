@@ -52,7 +52,9 @@ CASES = [
         "node_permissions",
         before(),
         "ok",
-        ("no reachable node refused the collection's user a command that a switchover needs",),
+        (
+            "the master was not seen to refuse the commands that block its writes and demote it, nor any replica to refuse CONFIG GET, SET or REWRITE",
+        ),
         "",
     ),
     Case(
@@ -68,7 +70,9 @@ CASES = [
         "node_permissions",
         before(nodes=nodes(master_node(refused={"CLIENT PAUSE": "ERR syntax"}, write_pause=False))),
         "ok",
-        ("no reachable node refused the collection's user a command that a switchover needs",),
+        (
+            "the master was not seen to refuse the commands that block its writes and demote it, nor any replica to refuse CONFIG GET, SET or REWRITE",
+        ),
     ),
     Case(
         "a replica cannot be steered",

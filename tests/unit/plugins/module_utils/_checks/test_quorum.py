@@ -50,7 +50,7 @@ CASES = [
         "critical",
         ("Sentinel 10.0.0.2:26379: NOQUORUM (it sees the master down, but others do not)",),
         "Sentinel 10.0.0.2:26379 may be unable to reach the master or log in to it, and Sentinels discover each"
-        " other through the master. Check this Sentinel's auth-user and auth-pass (SENTINEL SET mymaster auth-pass), then its network.",
+        " other through the master. Check this Sentinel's auth-user and auth-pass (SENTINEL SET mymaster auth-pass PASSWORD), then its network.",
     ),
     Case(
         "a quorum that no number of votes reaches",

@@ -29,7 +29,7 @@ CASES = [
         "warning",
         ("Sentinel 10.0.0.3:26379 does not know replica 10.0.0.3:6379, others do",),
         "Wait ten seconds: Sentinel discovers replicas from the master's INFO. If that does not help, check that the"
-        " replica is attached to the master, and that this Sentinel reaches the master.",
+        " replica is attached to the master, and that each named Sentinel reaches the master.",
     ),
     Case(
         "a ghost among the replicas",
@@ -41,7 +41,7 @@ CASES = [
             nodes(unreachable(GONE)),
         ),
         "warning",
-        ("replica 10.0.0.9:6379 appears to be down, and the Sentinels still list it",),
+        ("replica 10.0.0.9:6379 does not answer, and the Sentinels still list it",),
         "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers.",
     ),
     Case(

@@ -38,7 +38,8 @@ CASES = [
         ),
         "critical",
         (
-            "10.0.0.3:6379 (a replica) would fail to log in to a new master with its masteruser and masterauth (10.0.0.2:6379: it refuses the login: invalid "
+            "10.0.0.3:6379 (a replica) would fail to log in to a new master with its own masteruser and masterauth"
+            " (10.0.0.2:6379: it refuses the login: invalid "
             "username-password pair or user is disabled.)",
         ),
     ),

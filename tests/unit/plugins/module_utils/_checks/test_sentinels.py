@@ -112,8 +112,8 @@ CASES = [
         before(with_view(2, current=R, master=master_entry(address=R, run_id="2" * 40))),
         "critical",
         (
-            "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 1; "
-            "10.0.0.3:26379 says 10.0.0.2:6379 of epoch 1",
+            "the Sentinels disagree: 10.0.0.1:26379 reports 10.0.0.1:6379 with epoch 1; 10.0.0.2:26379 reports 10.0.0.1:6379 with epoch 1; "
+            "10.0.0.3:26379 reports 10.0.0.2:6379 with epoch 1",
         ),
         "Sentinels that disagree within one epoch never converge: perhaps they were set up with different masters,"
         " or two failovers began at once. Find out, with topology_info, which of these nodes is the master. On each"
@@ -126,8 +126,8 @@ CASES = [
         before(with_view(2, current=GONE, master=master_entry(address=GONE))),
         "critical",
         (
-            "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 1; "
-            "10.0.0.3:26379 says 10.0.0.9:6379 of epoch 1",
+            "the Sentinels disagree: 10.0.0.1:26379 reports 10.0.0.1:6379 with epoch 1; 10.0.0.2:26379 reports 10.0.0.1:6379 with epoch 1; "
+            "10.0.0.3:26379 reports 10.0.0.9:6379 with epoch 1",
         ),
         "These are several addresses of one server (one run id). If an address is right only on the host of its Sentinel (127.0.0.1, a private network), map "
         "it in address_map to the address that the other Sentinels report. Better: let that Sentinel watch the"
@@ -140,8 +140,8 @@ CASES = [
         before(with_view(1, master=master_entry(config_epoch=7))),
         "critical",
         (
-            "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 7; "
-            "10.0.0.3:26379 says 10.0.0.1:6379 of epoch 1",
+            "the Sentinels disagree: 10.0.0.1:26379 reports 10.0.0.1:6379 with epoch 1; 10.0.0.2:26379 reports 10.0.0.1:6379 with epoch 7; "
+            "10.0.0.3:26379 reports 10.0.0.1:6379 with epoch 1",
         ),
         "Wait ten seconds and check again with topology_info: Sentinels normally learn of a failover within seconds. If"
         " they still disagree, one Sentinel may be cut off from the others: check its network first.",
@@ -152,7 +152,7 @@ CASES = [
         before(with_view(1, master=None, current=None)),
         "critical",
         ("Sentinel 10.0.0.2:26379 knows no master named 'mymaster', the others do",),
-        "Configure it there (SENTINEL MONITOR). Or leave that Sentinel out of the option sentinels, and run"
+        "Add the master there (SENTINEL MONITOR). Or leave that Sentinel out of the option sentinels, and run"
         " redis_ha.sentinel.forget for it if the others still list it. If separate sets of"
         " Sentinels monitor the masters of one host, drain that host once with each set"
         " (docs/guides/deployments.md#several-masters).",
@@ -163,8 +163,8 @@ CASES = [
         before(with_view(2, current=R, master=replace(LEADING, config_epoch=2))),
         "warning",
         (
-            "the Sentinels disagree: 10.0.0.1:26379 says 10.0.0.1:6379 of epoch 1; 10.0.0.2:26379 says 10.0.0.1:6379 of epoch 1; "
-            "10.0.0.3:26379 says 10.0.0.2:6379 of epoch 2 (a failover is in progress)",
+            "the Sentinels disagree: 10.0.0.1:26379 reports 10.0.0.1:6379 with epoch 1; 10.0.0.2:26379 reports 10.0.0.1:6379 with epoch 1; "
+            "10.0.0.3:26379 reports 10.0.0.2:6379 with epoch 2 (a failover is in progress)",
         ),
     ),
     Case("the master is seen", "master_seen", before(), "ok", ("no Sentinel reports that the master is down",), ""),
@@ -259,7 +259,8 @@ CASES = [
         before(peers_without_l2()),
         "warning",
         (
-            "Sentinel 10.0.0.3:26379 (not heard by another Sentinel for 90 s) does not answer, and still counts in elections: the majority is 2 of 3",
+            "Sentinel 10.0.0.3:26379 (at least one Sentinel has not heard from it for 90 s) does not answer, and"
+            " still counts in elections: the majority is 2 of 3",
         ),
         "Start each such Sentinel, or make it reachable. If one is gone for good, let the others forget it: run"
         " redis_ha.sentinel.forget with its address in servers.",

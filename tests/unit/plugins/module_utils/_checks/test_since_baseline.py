@@ -48,7 +48,9 @@ CASES = [
         name="master_moved",
         context=after(),
         status="ok",
-        details=("from 10.0.0.1:6379 to 10.0.0.2:6379, configuration epoch from 1 to 2",),
+        details=(
+            "the master has changed from 10.0.0.1:6379 to 10.0.0.2:6379, and the configuration epoch from 1 to 2",
+        ),
     ),
     case_after(
         id="not moved",
@@ -82,10 +84,10 @@ CASES = [
         context=after(nodes=nodes_after(new_master(link={"second_offset": 901}))),
         status="critical",
         details=(
-            "10.0.0.2:6379 took over at offset 900, and 10.0.0.1:6379 had been at 1000 in the baseline already: any writes in between are lost",
+            "10.0.0.2:6379 took over at offset 900, but 10.0.0.1:6379 was already at 1000 in the baseline: the new master lacks any writes in between",
         ),
-        remedy="If the old master does not follow the new one yet, send it SAVE at once and copy its dump file: a"
-        " resync erases the writes that only the old master has.",
+        remedy="If the old master does not follow the new one yet, send it SAVE at once and copy its dump file: once it"
+        " has resynced, the writes that only the old master had are lost.",
     ),
     case_after(
         id="another history",
@@ -123,7 +125,7 @@ CASES = [
         ),
         remedy=(
             "Check that its disk is not full, and that it may write its configuration file and directory. Until"
-            " then, a restart may make it a master."
+            " it can save, a restart may make it a master."
         ),
     ),
     case_after(
