@@ -65,7 +65,7 @@
     problems:
       expired: its certificate has expired
       future: its certificate is not valid yet
-      wrong-name: its certificate is for another host (IP address mismatch, certificate is not valid for '{{ hostvars[shown.host].address }}')
+      wrong-name: its certificate does not cover this address (IP address mismatch, certificate is not valid for '{{ hostvars[shown.host].address }}')
     remedies:
       expired: >-
         Renew the server's certificate, or that of its CA. To load the renewed file, send each node

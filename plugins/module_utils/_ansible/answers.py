@@ -216,7 +216,7 @@ def _servers(result: Result, _params: Result) -> str:
 def _describe_failover(result: Result, params: Result) -> str:
     name, old = params["master_name"], _format_address(result["old_master"])
     if result["new_master"] is None:
-        return f"{name} would be watched on {old}"
+        return f"A run would wait for {name} to fail over from {old}"
     return f"Sentinel has moved {name} from {old} to {_format_address(result['new_master'])}{_pause(result)}"
 
 

@@ -80,7 +80,8 @@ def waivers_of(params: Mapping[str, Any]) -> tuple[str, ...]:
     """
     waivers = read("waivers", checks, params["waivers"])
     if unknown := [name for name in waivers if name not in WAIVABLE]:
-        raise invalid(f"waivers: {shown(unknown)} is not the name of a check: docs/reference/checks.md lists the names")
+        verb = "is not the name of a check" if len(unknown) == 1 else "are not names of checks"
+        raise invalid(f"waivers: {shown(unknown)} {verb}: docs/reference/checks.md lists the names")
     return waivers
 
 

@@ -63,7 +63,7 @@ def master_name(params: Mapping[str, Any]) -> str:
     """
     name = trimmed(params["master_name"])
     if not name:
-        raise invalid("master_name is empty: name the master as Sentinel does")
+        raise invalid("master_name is empty: set it to the name that the Sentinels monitor, such as mymaster")
     return name
 
 

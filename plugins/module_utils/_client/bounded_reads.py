@@ -113,7 +113,7 @@ class Reader:
             if end >= 0:
                 break
             if len(received) >= MAX_LINE_BYTES:
-                raise redis_errors.InvalidResponse(f"its reply has a line of more than {MAX_LINE_BYTES // 2**10} KiB")
+                raise _beyond_limit(f"has a line of more than {MAX_LINE_BYTES // 2**10} KiB")
             self._receive_in_time()
         self._count(size_bytes=end + 2)
         line = received[:end]
@@ -138,7 +138,7 @@ class Reader:
         if length < 0:
             return None
         if depth > MAX_DEPTH:
-            raise redis_errors.InvalidResponse(f"its reply is nested more than {MAX_DEPTH} deep")
+            raise _beyond_limit(f"is nested more than {MAX_DEPTH} deep")
         self._count(elements=length)
         values: list[Any] = []
         while len(values) < length:
@@ -174,9 +174,9 @@ class Reader:
             return
         most_bytes = MAX_LIST_BYTES if self._elements else MAX_REPLY_BYTES
         if self._bytes > most_bytes:
-            raise redis_errors.InvalidResponse(f"its reply is longer than {most_bytes // 2**20} MiB")
+            raise _beyond_limit(f"is longer than {most_bytes // 2**20} MiB")
         if self._elements > MAX_ELEMENTS:
-            raise redis_errors.InvalidResponse(f"its reply has more than {MAX_ELEMENTS:,} elements")
+            raise _beyond_limit(f"has more than {MAX_ELEMENTS:,} elements")
         self._is_large = self._is_large or _large_replies.acquire(timeout=self._left_s())
         if not self._is_large:
             raise redis_errors.TimeoutError("the reply was not read in time")
@@ -229,6 +229,11 @@ def _length(line: bytearray) -> int:
     if length < -1:
         raise _not_resp(line)
     return length
+
+
+def _beyond_limit(excess: str) -> Exception:
+    error: Exception = redis_errors.InvalidResponse(f"its reply {excess}, which is this collection's limit")
+    return error
 
 
 def _not_resp(received: bytearray) -> Exception:

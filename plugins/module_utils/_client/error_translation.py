@@ -132,9 +132,7 @@ def _whitespace_hint(access: Access) -> str:
     for what, text in (("password", access.password), ("user name", access.username)):
         if text and text != text.strip():
             blank = "a line break" if text != text.strip("\r\n") else "a blank"
-            return (
-                f" (the {what} that was given begins or ends with {blank}; if that is unintended, use the filter trim)"
-            )
+            return f" (the {what} that was given begins or ends with {blank}; if unintended, use Ansible's trim filter)"
     return ""
 
 

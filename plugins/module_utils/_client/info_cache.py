@@ -57,5 +57,5 @@ def _with_answer(cache: InfoCache, sentinel: Address, answer: CachedInfo | Serve
     if isinstance(answer, ReplyError):
         return replace(cache, is_denied=cache.is_denied or answer.prefix == "NOPERM")
     if answer is not None and answer.kind == ErrorKind.OTHER_SERVICE:
-        return replace(cache, malformed=f"the cache of Sentinel {sentinel} cannot be read ({answer.message})")
+        return replace(cache, malformed=f"the INFO-CACHE of Sentinel {sentinel} cannot be read ({answer.message})")
     return cache

@@ -77,7 +77,7 @@ def _explain_verify_error(code: int, text: str) -> str:
     if code == _NOT_YET_VALID:
         return "its certificate is not valid yet"
     if code in _WRONG_HOST:
-        return f"its certificate is for another host ({text.rstrip('.')})"
+        return f"its certificate does not cover this address ({text.rstrip('.')})"
     if code in _UNKNOWN_CA:
         return f"its certificate is not signed by a trusted CA ({text})"
     if code in _ONLY_IF_STRICT:

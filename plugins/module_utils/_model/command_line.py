@@ -75,7 +75,7 @@ class Remedy(str):
 def with_reminder(line: str, missing: Iterable[str]) -> str:
     """Append to a command line a reminder of the options, such as passwords, that the operator must add."""
     names = " and ".join(missing)
-    return f"{line} Give it {names} as for this run." if names else line
+    return f"{line} Give that command the same {names} as this run." if names else line
 
 
 def with_commands(result: Mapping[str, Any]) -> dict[str, Any]:

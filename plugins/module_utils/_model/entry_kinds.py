@@ -58,7 +58,7 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.FENCE_LIFTED: "the subject takes writes again; nothing was moved",
     EntryKind.LATE_WRITES: "the subject had acknowledged more than a candidate has",
     EntryKind.DEMOTED: "the subject became a replica of the candidate",
-    EntryKind.DEMOTION_IN_DOUBT: "the connection to the subject was lost at its demotion",
+    EntryKind.DEMOTION_IN_DOUBT: "the subject has not confirmed its demotion",
     EntryKind.ROLLED_BACK: "the subject was made the master again",
     EntryKind.TRIGGERED: "the subject, a Sentinel, leads the failover",
     EntryKind.TRIGGER_REFUSED: "the subject, a Sentinel, refused to fail over",
@@ -76,7 +76,7 @@ ENTRY_KINDS: dict[str, str] = {
     EntryKind.NOT_SETTLED: "something is left to do",
     EntryKind.MOVED_ON: "Sentinel has failed over to the subject",
     EntryKind.GOES_ON: "the subject became the master, but another node was asked for: the run moves the master again",
-    EntryKind.EVENTS_LOST: "the events of the subject, a Sentinel, can no longer be received",
+    EntryKind.EVENTS_LOST: "the events of the subject, a Sentinel, cannot be received",
     EntryKind.WAITING: "the run has waited for more than two seconds; the detail says for what",
 }
 """Kind of a timeline entry of the module -> what it means.

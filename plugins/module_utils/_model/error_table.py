@@ -553,8 +553,8 @@ SECTIONS = (
                 "Sentinel failed over again. There may be two masters, or none.",
                 "Check `topology_info` and the Sentinels' logs.",
                 "Check with topology_info whether one master is left. Find out in the logs of the Sentinels why they "
-                "failed over. They may have seen {master} as down. Or a SENTINEL FAILOVER came late, perhaps from "
-                "this run. Run again if the master should be elsewhere.",
+                "failed over. They may have seen {master} as down, or received a delayed SENTINEL FAILOVER, perhaps "
+                "from this run. Run again if the master should be elsewhere.",
             ),
             "rival_won": Row(
                 "A concurrent failover promoted a replica. The old master's last writes may be lost.",
@@ -715,13 +715,13 @@ SECTIONS = (
             "replica_incompatible": Row("The server could not replicate the master.", "Change what `msg` names."),
             "config_not_writable": Row(
                 "A node cannot write its configuration file. Its role is unchanged.",
-                "Let the server's user write to the file and its directory. If the node is started with "
-                "`--loadmodule`, first move those modules into the file, or the node cannot start after a rewrite. "
+                "If the node is started with `--loadmodule`, first move those modules into the file, or the node "
+                "cannot start after a rewrite. Let the server's user write to the file and its directory. "
                 "If the file is read-only on purpose, set `rewrite_config: false`.",
             ),
             "reset_stopped": Row(
                 "While the Sentinels were being reset, a node failed or a failover began.",
-                "If the master is dead and Sentinel does not move it, run `failover`. Then run again.",
+                "If the master is dead and Sentinel does not move it, run `failover`. Then repeat this task.",
             ),
             "reset_timeout": Row(
                 "After being reset, not every Sentinel rediscovered the other servers in time.",

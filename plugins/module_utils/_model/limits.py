@@ -41,7 +41,7 @@ def require_few_named_sentinels(count: int) -> None:
     if count > MAX_SENTINELS:
         raise RefusedError(
             "too_many_servers",
-            f"sentinels names {count} servers, and the limit is {MAX_SENTINELS}",
+            f"the option sentinels names {count} servers, and this collection's limit is {MAX_SENTINELS}",
             "Name only a few Sentinels of one deployment. The run finds the others.",
             "check",
         )
@@ -57,7 +57,7 @@ def require_few_servers(master_name: str, replicas: int = 0, sentinels: int = 0)
         if count > most:
             raise RefusedError(
                 "too_many_servers",
-                f"{count} {kind} are listed for {master_name}, and the limit is {most}",
+                f"{count} {kind} are listed for {master_name}, and this collection's limit is {most}",
                 "Sentinel keeps listing dead servers, and redis_ha.sentinel.forget cannot run above this limit."
                 f" If some servers are gone for good, send SENTINEL RESET {master_name}"
                 " on one Sentinel after the other, at least 30 s apart, never during a failover.",

@@ -232,8 +232,8 @@ def release_warnings(release: Release) -> list[str]:
     if release.resenders_left:
         return [
             warning(
-                f"{limit}: about {release.resenders_left} connections stay open, and may get READONLY errors instead of "
-                "resending their writes"
+                f"{limit}: about {release.resenders_left} connections would be closed only after the switchover, and "
+                "may get READONLY errors until then"
             )
         ]
     return []

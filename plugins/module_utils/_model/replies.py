@@ -370,13 +370,13 @@ class Replication:
         return self.began_behind(old_master)
 
     def why_link_is_stale(self, master: Replication) -> str:
-        """Return why this replica's link is dead although it is reported as up, or an empty string if it looks fine.
+        """Return why this replica's link may be dead although reported as up, or an empty string if it looks fine.
 
         A node disconnects its replicas when it is promoted. If the network is cut just then, a replica does not notice.
         A replica that has really reconnected has the same replication id as ``master``.
         """
         if master.is_master and self.replid != master.replid:
-            return "it has not connected to the master since the promotion"
+            return "its replication id differs from the master's, so the link may be dead"
         return ""
 
     @property

@@ -64,7 +64,7 @@ MATTERS: Mapping[str, Setting] = {
     "databases": Setting(_lower, "the higher databases would be missing"),
     "maxclients": Setting(_lower, "fewer clients could connect"),
     "maxmemory": Setting(_lower, "keys would be evicted, or writes refused, sooner"),
-    "maxmemory-policy": Setting(_always, "other keys would be evicted, or writes refused, when memory is full"),
+    "maxmemory-policy": Setting(_always, "other keys could be evicted, or writes refused, when memory is full"),
     "maxmemory-clients": Setting(_lower, "clients with large buffers would be disconnected sooner"),
     "client-query-buffer-limit": Setting(_lower, "clients with large requests would be disconnected"),
     "client-output-buffer-limit": Setting(
@@ -83,24 +83,24 @@ MATTERS: Mapping[str, Setting] = {
     "replica-ignore-maxmemory": Setting(
         _switched_off, "a replica that enforces maxmemory can evict keys that the master keeps"
     ),
-    "replica-serve-stale-data": Setting(_never, "only one of them answers reads while its link is down"),
+    "replica-serve-stale-data": Setting(_never, "only one of the two nodes serves reads as a disconnected replica"),
     "repl-backlog-size": Setting(
         _never, "a disconnected replica could miss a different amount of data before it needs a full resync"
     ),
     "repl-timeout": Setting(_never, "replication links would have a different timeout"),
-    "masteruser": Setting(_never, "they log in to a master as different users"),
-    "masterauth": Setting(_never, "they log in to a master with different passwords"),
+    "masteruser": Setting(_never, "the two nodes log in to a master as different users"),
+    "masterauth": Setting(_never, "the two nodes log in to a master with different passwords"),
     "protected-mode": Setting(_switched_on, "clients on other hosts would be refused unless there is a password"),
     "port": Setting(_switched_off, "clients without TLS could not connect"),
     "tls-port": Setting(_switched_off, "clients with TLS could not connect"),
-    "tls-replication": Setting(_never, "only one of them follows a master over TLS"),
-    "tls-auth-clients": Setting(_switched_on, "clients without a certificate would be refused"),
+    "tls-replication": Setting(_never, "only one of the two nodes follows a master over TLS"),
+    "tls-auth-clients": Setting(_switched_on, "TLS clients without a certificate would be refused"),
     "tls-auth-clients-user": Setting(_always, "certificates would not log clients in as the same users"),
     "tls-protocols": Setting(_always, "clients might find no common version of TLS"),
     "tls-ciphers": Setting(_always, "clients might find no common cipher"),
     "tls-ciphersuites": Setting(_always, "clients might find no common cipher"),
     "extended-redis-compatibility": Setting(_switched_off, "clients that look for the name Redis would not find it"),
-    "import-mode": Setting(_always, "keys would expire and be evicted on only one of them"),
+    "import-mode": Setting(_always, "keys would expire and be evicted on only one of the two nodes"),
     "locale-collate": Setting(_always, "SORT ALPHA and scripts could order text differently"),
     "hash-seed": Setting(_never, "SCAN cursors would become invalid"),
 }
@@ -140,7 +140,7 @@ WITHIN_A_VERSION = (
     (_STORAGE, "data could be saved or loaded differently"),
     (_REPLICATION, "replication could behave differently"),
     (_ACCESS, "other commands or channels could be permitted"),
-    (re.compile(r"tls-.*-pass"), "their TLS keys have different passphrases"),
+    (re.compile(r"tls-.*-pass"), "the two nodes' TLS keys have different passphrases"),
 )
 """Settings whose defaults change from version to version, each kind with its consequence.
 

@@ -60,8 +60,8 @@ STEER = Step(
 )
 RECHECK = Step(
     "recheck",
-    "Verify once more: the master is a master, promotable replicas and Sentinels answer, no TILT, no failover, no "
-    "other run.",
+    "Verify again that the master has kept its role, promotable replicas and Sentinels answer, no Sentinel is in "
+    "TILT mode, and no other failover or run has begun.",
     _NONE,
     "the next run restores priorities",
 )
@@ -121,8 +121,8 @@ FOLLOW = Step(
 )
 DISCONNECT = Step(
     "disconnect",
-    "Close the connections of clients that still read or subscribe at the old master, and those that the promotion "
-    "left open.",
+    "Close the connections of clients that still read or subscribe at the old master, and any that the new master "
+    "still has from its time as a replica.",
     "these clients look for the master again",
     "these clients stay where they are until they reconnect",
 )

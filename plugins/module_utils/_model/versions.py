@@ -73,7 +73,7 @@ def unknown_format(program: str, replicas: str) -> str:
     """Return the warning for replicas of which ``can_copy`` cannot tell, for a master that runs ``program``."""
     return (
         f"{program} is newer than this collection knows, so {replicas} may be unable to load its data in a full resync."
-        " Check its release notes, or run the same version on every node"
+        f" Check the release notes of {program}, or run the same version on every node"
     )
 
 

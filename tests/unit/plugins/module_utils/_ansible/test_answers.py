@@ -112,7 +112,7 @@ LONG, SHORT = {"master_name": "m", "brief": False}, {"master_name": "m", "brief"
             {**MOVED, "write_gap_ms": 7},
             "Sentinel has moved m from [::1]:1 to b:2; writes paused for 7 ms.",
         ),
-        (answers.OF_WATCH, {**MOVED, "new_master": None}, "m would be watched on [::1]:1."),
+        (answers.OF_WATCH, {**MOVED, "new_master": None}, "A run would wait for m to fail over from [::1]:1."),
     ],
 )
 def test_full_result_keeps_all_keys_and_gains_summary_message(

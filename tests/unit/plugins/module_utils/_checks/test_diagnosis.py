@@ -116,7 +116,7 @@ def test_suggested_command_includes_connection_options_but_no_password() -> None
     assert found is not None
     assert (
         f"'{ALL} redis_username=ops tls=true sentinel_tls=false validate_certs=false ca_certs=/etc/ca.pem address_map=a:1=b:2,c=d'"
-        " Give it redis_password as for this run."
+        " Give that command the same redis_password as this run."
     ) in found.remedy
     assert "hunter2" not in found.remedy
 

@@ -72,7 +72,7 @@ CASES = [
         context=after(nodes=nodes_after(follower(S, link={"replid": "e" * 40}))),
         status="critical",
         details=(
-            "10.0.0.3:6379 reports its link to 10.0.0.2:6379 as up, but it has not connected to the master since the promotion",
+            "10.0.0.3:6379 reports its link to 10.0.0.2:6379 as up, but its replication id differs from the master's, so the link may be dead",
         ),
         remedy="Read its log and the master's: most often masterauth or masteruser is wrong, or the connection to the master is blocked.",
     ),

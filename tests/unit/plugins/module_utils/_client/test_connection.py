@@ -443,7 +443,7 @@ def test_tls_connection_to_plaintext_server_fails_before_sending_command(validat
         ("server", None, "not signed by a trusted CA"),
         ("server", "other_ca", "not signed by a trusted CA"),
         ("expired", "ca", "its certificate has expired"),
-        ("wrong_name", "ca", "its certificate is for another host"),
+        ("wrong_name", "ca", "its certificate does not cover this address"),
     ],
 )
 def test_invalid_server_certificate_raises_tls_error_with_reason(

@@ -68,8 +68,12 @@ def test_tls_handshake_error_is_translated_to_readable_reason(failure: BaseExcep
     [
         (10, "certificate has expired", "its certificate has expired"),
         (9, "certificate is not yet valid", "its certificate is not valid yet"),
-        (62, "Hostname mismatch, not valid for 'db1'.", "is for another host (Hostname mismatch, not valid for 'db1')"),
-        (64, "IP address mismatch, not valid for '10.0.0.1'.", "is for another host (IP address mismatch"),
+        (
+            62,
+            "Hostname mismatch, not valid for 'db1'.",
+            "does not cover this address (Hostname mismatch, not valid for 'db1')",
+        ),
+        (64, "IP address mismatch, not valid for '10.0.0.1'.", "does not cover this address (IP address mismatch"),
         (20, "unable to get local issuer certificate", "not signed by a trusted CA"),
         (18, "self-signed certificate", "not signed by a trusted CA (self-signed certificate)"),
         (66, "EE certificate key too weak", "its certificate cannot be verified (EE certificate key too weak)"),

@@ -163,7 +163,7 @@ def test_replication_link_predating_promotion_does_not_count_as_connected() -> N
     after_the_demotion(world, Fault("run", "REPLICAOF NO ONE", R, action=cut))
     result = run(world, target=R, timeout_s=5.0)
     assert (result["outcome"], result["error"], result["lossless"]) == ("incomplete", "left_to_do", True)
-    assert f"{OM}: it reports its link to {R} as up, but it has not connected" in result["msg"]
+    assert f"{OM}: it reports its link to {R} as up, but its replication id differs" in result["msg"]
 
 
 def test_loss_is_reported_if_old_master_restarted_before_rollback() -> None:

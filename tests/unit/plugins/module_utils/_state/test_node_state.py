@@ -33,7 +33,7 @@ SPLIT = {"replid": "b" * 40, "replid2": "a" * 40, "second_offset": 901}
         ([replica_node(R, link=DOWN, info={"loading": "1", "loading_loaded_bytes": "5"})], "loading", "data: 5 bytes"),
         ([replica_node(R, link={**DOWN, "sync_in_progress": True})], "syncing", "0 bytes received"),
         ([replica_node(R, link={**DOWN, "link_down_s": 7})], "link_down", f"has no link to {OM} for 7 s"),
-        ([replica_node(R, link={"replid": "c" * 40})], "link_down", "has not connected to the master since"),
+        ([replica_node(R, link={"replid": "c" * 40})], "link_down", "replication id differs from the master"),
         ([replica_node(R, link=DOWN, role=Role("replica", 0, OM, "handshake"))], "connecting", "(handshake)"),
         ([replica_node(R, link=DOWN), master_node(password_set=True)], "cannot_log_in", "has no masterauth"),
         ([replica_node(R, link=DOWN, version=(6, 2, 9), compatible_version=(6, 2, 9))], "cannot_read_format", "6.2.9"),

@@ -134,7 +134,7 @@ STATES: list[tuple[str, NodeView, NodeView | None, str, tuple[int | None, int | 
         "link_down",
         replica_node(R, link={"replid": "e" * 40}),
         None,
-        f"reports its link to {OM} as up, but it has not connected to the master since the promotion",
+        f"reports its link to {OM} as up, but its replication id differs from the master's, so the link may be dead",
         (None, None, None),
     ),
     (
