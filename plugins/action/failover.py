@@ -38,8 +38,8 @@ class ActionModule(MoveOnceAction):
         if BEFORE not in task_vars or self._task.check_mode or not parse(Switchover, first).has_unknown_outcome:
             return first
         self._terminal.show(
-            f"The outcome is not known: {first.get('msg') or NOT_KNOWN_WHY} The module is run once more, to finish the "
-            "switchover."
+            f"The outcome is not known: {str(first.get('msg') or NOT_KNOWN_WHY).rstrip('.')}. "
+            "The module is run once more, to finish the switchover."
         )
         asked = self._task.args
 
@@ -65,4 +65,4 @@ class ActionModule(MoveOnceAction):
     def ended(self, result: dict[str, Any]) -> str:
         """Summarize the result in one line: the outcome, then the module's message or the new master's address."""
         said = result.get("msg") or f"the master is {address(result.get('new_master'))}"
-        return f"{result.get('outcome', 'with an unknown outcome')}: {said}"
+        return f"{result.get('outcome', 'unknown')}: {said}"

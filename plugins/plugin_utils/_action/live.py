@@ -40,7 +40,7 @@ class LiveAction(ModuleAction):
 
     def ended(self, result: dict[str, Any]) -> str:
         """Summarize the module's result for the line that is printed when a run on a remote host ends."""
-        return str(result.get("msg") or "with an unknown outcome")
+        return str(result.get("msg") or "unknown")
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Run the module, print its progress while it runs, and return its result."""

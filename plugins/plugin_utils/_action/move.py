@@ -162,7 +162,7 @@ class MoveOnceAction(MoveAction):
                 **first,
                 "failed": True,
                 "changed": False,
-                "msg": f"{first_host} ran this switchover. {first.get('msg', '')}",
+                "msg": f"{first_host} attempted this switchover. {first.get('msg', '')}",
             }
         master = address(first["new_master"])
         result = self._run_with_options(

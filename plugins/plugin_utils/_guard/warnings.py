@@ -123,7 +123,8 @@ def _non_string_warnings(resolver: Resolver, variable: str) -> Iterator[str]:
         kind = "a boolean" if isinstance(raw, bool) else "a date" if isinstance(raw, date) else "a number"
         yield (
             f"{name} should be text, but Ansible has read it as {kind}{'' if is_secret(name) else f', {raw}'}. "
-            "If you wrote something else, quote it in YAML; in a survey of AWX, add a letter or use the inventory."
+            "If you wrote something else, quote it in YAML. If it comes from an AWX survey, set it in the inventory "
+            "instead, or choose a value that contains a letter."
         )
 
 

@@ -212,7 +212,8 @@ def cost(moves: Sequence[Move], is_open_ended: bool = False) -> list[str]:
         unproved = is_open_ended or any(
             move.outcome in ("unknown", "incomplete") and not move.lossless for move in moves
         )
-        sentences.append(f"No acknowledged write was lost{' where the master was switched' if unproved else ''}.")
+        scope = " in the switchovers that reported success" if unproved else ""
+        sentences.append(f"No acknowledged write was lost{scope}.")
     return [*sentences, *([f"The longest write pause was {max(gaps_ms):g} ms."] if gaps_ms else [])]
 
 

@@ -27,7 +27,7 @@ class Deployment:
 
     Attributes:
         name: The inventory host that stands for the deployment.
-        begun: Whether the run has begun with it.
+        begun: Whether it has exported an entry. It may also have run without exporting one.
         failure: Why it has failed; empty if it has not.
         masters: Its masters. Those that a drain left unchanged are not among them.
         report: The file with its own report; empty if there is none.
@@ -65,7 +65,7 @@ def read(entries: Iterable[Any], expected: Sequence[str] = ()) -> list[Deploymen
 
     Args:
         entries: The entries that the deployments exported. Anything else in the list is ignored.
-        expected: The names of all deployments of the run. One without an entry has not begun.
+        expected: The names of all deployments of the run. One without an entry is shown with no result.
     """
     exported = [entry for entry in entries if isinstance(entry, Mapping) and entry.get("deployment")]
     found = {clean(entry["deployment"], 120): _deployment(entry) for entry in exported}
@@ -138,8 +138,8 @@ def _sentences(deployments: Sequence[Deployment], masters: Sequence[Move]) -> li
             f"{count(len(masters), 'master')}{f': {outcomes}' if outcomes else ''}."
         ),
         f"Failed: {', '.join(failed)}." if failed else "",
-        f"Not begun: {', '.join(waiting)}." if waiting else "",
-        *cost(masters, is_open_ended),
+        f"No result, perhaps not begun: {', '.join(waiting)}." if waiting else "",
+        *cost(masters, is_open_ended or bool(waiting)),
     ]
     return [sentence for sentence in sentences if sentence]
 
@@ -160,7 +160,7 @@ def lines(deployments: Sequence[Deployment]) -> list[str]:
         if deployment.failure and not any(master.msg for master in deployment.masters):
             rows.append(f"FAILED: {deployment.failure}")
         if not deployment.begun:
-            rows.append("not begun")
+            rows.append("no result")
         found += [f"{deployment.name.ljust(width)}  {row}" for row in rows or ["nothing to do"]]
     return found
 

@@ -60,7 +60,8 @@ def loss_sentence(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
         return BAD, "Acknowledged writes may be lost."
     return BAD, (
         f"Acknowledged writes may be lost: {run.old_master} remained a master for about {duration(both_ms)} after "
-        f"{run.new_master} had become the master, and any writes that it accepted in that time are lost."
+        f"{run.new_master} had become the master, and any writes that the old master accepted in that time are "
+        "lost with its resync."
     )
 
 

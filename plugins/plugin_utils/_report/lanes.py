@@ -55,7 +55,7 @@ STATES: dict[str, tuple[str, str]] = {
     PROMOTING: ("promoting", "a replica that is to become the master"),
     REDIRECTED: ("redirected", "a replica that was told to follow the new master, and was not yet seen to do so"),
     STRAY: ("still a master", "a second master: what it acknowledges is lost"),
-    DOWN: ("down", "it could not be reached"),
+    DOWN: ("down", "a Sentinel reported it as down, or the run did not wait for it"),
     DOUBT: ("not known", "its demotion was not confirmed"),
     NAMES_OLD: ("names old", "tells clients the address of the old master"),
     NAMES_NEW: ("names new", "tells clients the address of the new master"),

@@ -72,7 +72,7 @@ def fleet_report(
 
     Args:
         entries: The entry that each deployment exported.
-        expected: The names of all deployments of the run. One without an entry has not begun.
+        expected: The names of all deployments of the run. One without an entry is shown with no result.
     """
     deployments = _fleet.read(entries, expected)
     summary = _fleet.summarize(deployments)

@@ -78,7 +78,8 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
             "move the other masters."
         )
     if last.has_failed:
-        return f"{_without_remedies(last) or 'The module ended without a result.'} {last.remedy}".strip()
+        message = _without_remedies(last).strip() or "The module ended without a result."
+        return message if last.remedy in message else f"{message} {last.remedy}"
     left_hosts = {host_part(move.old_master) for move in moved.masters if move.outcome == "switched"}
     left = [
         move.name

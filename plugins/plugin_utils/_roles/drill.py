@@ -197,7 +197,7 @@ def _failure_message(run: DrillRun) -> str:
         )
     if new and run.give_back and not run.back:
         advice = (
-            "The old master runs an older version"
+            "The old master runs an older version, so a failback could lose writes"
             if is_known_as_older(run.precheck.snapshot.server_versions, run.old_master, new)
             else "Fix the error, then run the failback command"
         )

@@ -45,7 +45,7 @@ def plan_failback(seen: Result) -> dict[str, Any]:
         for name, address in wanted.items():
             _refuse_unknown_target(name, str(address), masters)
     except RefusalError as refusal:
-        return {**nothing, "refusal": f"{refusal} Nothing was done."}
+        return {**nothing, "refusal": f"{refusal} No master was moved back."}
     away = {name: str(target) for name, target in wanted.items() if masters[name]["master"] != target}
     planned = [
         {

@@ -94,9 +94,7 @@ def _approvals(planned: Sequence[Result]) -> dict[str, list[str]]:
 
 def _holds_after_plan_message(rows: Sequence[Result]) -> str:
     released = (
-        "Planning has unblocked a node's replication or writes. This run keeps no node from replicating."
-        if _has_changes(rows)
-        else ""
+        "While planning, this run let a blocked node replicate or accept writes again." if _has_changes(rows) else ""
     )
     return _held_nodes_message(rows) or released
 

@@ -126,6 +126,6 @@ def _summary(plan: Replacement, options: Result, keeps_sentinel: bool, state: st
         return f"{old} {verb} by {new}." if verb else f"No reachable Sentinel lists a server on {old}."
     nodes = "would be left" if state == "planned" else "is left"
     return (
-        f"No node {nodes} on {old}, but its Sentinel {', '.join(plan.sentinels)} still runs and counts towards the "
-        "majority. Stop that Sentinel, and run again, so that the other Sentinels forget it."
+        f"No node {nodes} attached on {old}, but its Sentinel {', '.join(plan.sentinels)} still runs and counts "
+        "towards the majority. Stop that Sentinel, and run again, so that the other Sentinels forget it."
     )

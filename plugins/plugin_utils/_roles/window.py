@@ -218,7 +218,10 @@ def _second_masters(window: Window) -> str:
     nodes = dict.fromkeys(str(node) for visit in window.visits for node in visit.get("second_masters") or ())
     if not nodes:
         return ""
-    return f"{', '.join(nodes)} came back as a second master, and any writes that clients sent there are lost."
+    return (
+        f"{', '.join(nodes)} came back as a second master, and any writes that clients sent there are lost once the "
+        "node resyncs. If it has not resynced yet, copy those writes from it now."
+    )
 
 
 def _hosts(window: Window) -> str:

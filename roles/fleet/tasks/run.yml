@@ -37,7 +37,7 @@
     - __fleet_options.set_stats
     - not __fleet_guard.check_mode
 
-# If the whole batch becomes unreachable, no later task runs, and the report would still list it as "not begun".
+# If the whole batch becomes unreachable, no later task runs, and the report would not show that the batch has begun.
 - name: Record in the fleet report that this batch has begun
   ansible.builtin.include_role:
     name: redis_ha.sentinel.report

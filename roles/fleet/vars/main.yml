@@ -24,7 +24,8 @@ __fleet_begun:
   deployment: "{{ inventory_hostname }}"
   role: "{{ __fleet_options.role }}"
   failure: >-
-    The run has begun, but left no result. It may still be running, have been interrupted, or have lost a hook's host.
+    The run has begun, but left no result. It may still be running or have been interrupted,
+    or a host that your own tasks use may have become unreachable.
     Check where the masters are before you run again.
 __fleet_unfinished: "{{ __fleet_begun | redis_ha.sentinel.decide('fleet') }}"
 __fleet_entries: "{{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='fleet_result', default={}) }}"

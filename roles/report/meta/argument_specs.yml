@@ -100,7 +100,7 @@ argument_specs:
         required: true
       report_fleet_expected:
         description:
-          - Names of the deployments to cover. One without an entry is shown as not begun.
+          - Names of the deployments to cover. One without an entry is shown with no result.
         type: list
         elements: str
       report_title:

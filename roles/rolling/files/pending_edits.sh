@@ -101,7 +101,7 @@ put_back() {
         rm -f "$copy" "$new"
     fi
     [ -e "$earlier" ] || return 0
-    echo "$file has changed since an interrupted run saved its edits in $earlier. Bring over those that it lacks, and delete that file."
+    echo "$file has changed since an interrupted run saved its edits in $earlier. Copy any missing edits into $file, then delete $earlier."
     status=1
 }
 

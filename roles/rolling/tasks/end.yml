@@ -25,7 +25,7 @@
     - name: Fail if some hosts were not maintained
       ansible.builtin.fail:
         msg: >-
-          Done: {{ __rolling_ended.done | join(', ') or 'none' }}. Left: {{ __rolling_left | join(', ') }}. The play did not finish these hosts,
+          Done: {{ __rolling_ended.done | join(', ') or 'none' }}. Left: {{ __rolling_left | join(', ') }}. The play did not finish the remaining hosts,
           perhaps because --limit leaves them out.
           Rerun without --limit to resume. To maintain some hosts only, name them in rolling_hosts.
       when: __rolling_left | length > 0

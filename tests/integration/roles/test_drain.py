@@ -145,7 +145,7 @@ def test_rolling_maintenance_exports_result_even_when_failback_fails(
         "rolling_give_back": True,
     }
     run = workspace.run("end.yml", given, project=tmp_path)
-    assert run.message == "No reachable Sentinel knows a master called gone. Nothing was done."
+    assert run.message == "No reachable Sentinel knows a master called gone. No master was moved back."
     assert run.artifacts["redis_ha_rolling"]["done"] == ["redis-1"]
     assert run.artifacts["redis_ha_move_back"] == {}
 

@@ -155,7 +155,7 @@ def test_failed_batch_stops_its_job_slice_and_fleet_report_merges_all_slices(
     stopped = run(workspace, first, fleet_serial="2,100%", fleet_role="drain")
     assert stopped.message == "lost has no Sentinels of its own. Give it the variable redis_ha_sentinels."
     said = stopped.result("Show the result of each deployment")["msg"]
-    assert "1 switched. Failed: lost. Not begun: shop." in said[0]
+    assert "1 switched. Failed: lost. No result, perhaps not begun: shop." in said[0]
 
     mail = inventory(fleet, ("mail-1",))
     master = fleet["mail-1"].master().address
@@ -169,11 +169,16 @@ def test_failed_batch_stops_its_job_slice_and_fleet_report_merges_all_slices(
 
     given = {**handed_on, "report_directory": str(tmp_path), "report_name": "whole"}
     whole = workspace.run("fleet_report.yml", given, inventory=first + mail)
-    assert whole.message.startswith("4 deployments, 2 masters: 1 switched, 1 fit. Failed: lost. Not begun: shop.")
+    assert whole.message.startswith(
+        "4 deployments, 2 masters: 1 switched, 1 fit. Failed: lost. No result, perhaps not begun: shop."
+    )
     page = (tmp_path / "whole.html").read_text()
     assert all(name in page for name in ("wiki", "lost", "shop", "mail-1"))
     chosen = {**checked.artifacts, "report_directory": str(tmp_path), "fleet_hosts": "shop,mail-*"}
-    assert "Not begun: shop." in workspace.run("fleet_report.yml", chosen, inventory=first + mail).message
+    assert (
+        "No result, perhaps not begun: shop."
+        in workspace.run("fleet_report.yml", chosen, inventory=first + mail).message
+    )
 
 
 @pytest.mark.exhaustive
@@ -193,7 +198,7 @@ def test_unreachable_host_in_hook_fails_deployment_and_stops_later_batches(
     )
     moved = {name for name in names if fleet[name].master() is not old[name]}
     assert stopped.status == "failed"
-    assert "Failed: search. Not begun: chat." in (workspace.reports / "all.html").read_text(), moved
+    assert "Failed: search. No result, perhaps not begun: chat." in (workspace.reports / "all.html").read_text(), moved
     assert moved == {"shop", "search"}
     assert "left no result" in stopped.artifacts["redis_ha_fleet_of_search"]["failure"]
     assert not stopped.artifacts["redis_ha_fleet_of_shop"]["failure"]

@@ -170,7 +170,7 @@ def test_rolling_maintenance_fails_when_limit_excludes_requested_hosts(
         options="--limit localhost",
     )
     assert limited.status == "failed"
-    assert limited.message.startswith("Done: none. Left: redis-4. The play did not finish these hosts,")
+    assert limited.message.startswith("Done: none. Left: redis-4. The play did not finish the remaining hosts,")
 
 
 @pytest.mark.smoke

@@ -258,7 +258,7 @@ def test_conflicting_config_edit_and_backup_of_killed_run_are_both_kept(pair: tu
     edit(master, "maxmemory 300mb")
     later(master)
     call("copy", master)
-    assert "saved its edits in FILE.redis_ha_earlier. Bring over" in call("put_back", master, status=1)
+    assert "saved its edits in FILE.redis_ha_earlier. Copy any missing edits" in call("put_back", master, status=1)
     earlier = Path(f"{master.config_path}.redis_ha_earlier")
     assert (words(master), earlier.read_text().endswith("maxmemory 200mb")) == (["copied", "kept"], True)
     earlier.unlink()

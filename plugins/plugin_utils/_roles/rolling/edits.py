@@ -113,8 +113,8 @@ def _findings(answer: Answer) -> Iterator[str]:
         if names := [name for name, where in answer.pairs("overridden") if where == file]:
             yield (
                 f"the included files have no effect on {', '.join(names)}, "
-                f"which an earlier rewrite has saved at the end of {file}. "
-                "Delete those lines there."
+                f"which an earlier CONFIG REWRITE has saved at the end of {file}. "
+                "Delete the lines for these settings from the end of that file."
             )
     if answer.failure or answer.files("unreachable"):
         files = answer.files("unreachable")

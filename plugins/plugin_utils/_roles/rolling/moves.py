@@ -78,7 +78,7 @@ def _with_dated_notes(move: Move) -> Move:
 
     They are shown at the end of the run, when the difference may be gone.
     """
-    dated = (f"as it was before the old master's maintenance: {it}" if DIFFERS in it else it for it in move.notes)
+    dated = (f"seen before the old master was maintained: {it}" if DIFFERS in it else it for it in move.notes)
     return replace(move, notes=tuple(dated))
 
 

@@ -259,12 +259,12 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
         if listed(asked)
         else [host for host in inventory if any(group.touched_by([host]) for group in found)]
     )
-    where = "by its name, its ansible_host or its redis_ha_address"
+    how = "Hosts are matched by inventory name, ansible_host or redis_ha_address"
     if not chosen:
-        raise RefusalError(f"No host of the inventory matches a server that the Sentinels know, {where}.")
+        raise RefusalError(f"No host of the inventory matches a server that the Sentinels know. {how}.")
     for host in chosen:
         if not any(group.touched_by([host]) for group in found):
-            raise RefusalError(f"{host} matches no server that the Sentinels know, {where}.")
+            raise RefusalError(f"{host} matches no server that the Sentinels know. {how}.")
     return chosen
 
 

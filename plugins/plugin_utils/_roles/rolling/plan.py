@@ -369,9 +369,9 @@ def _plan_lines(groups: Sequence[MasterGroup], order: Sequence[Sequence[str]], r
     for number, batch in enumerate(order, 1):
         for host in batch:
             masters = sorted(group.name for group in groups if group.master_on([host]))
-            carried = f"leaves {abridged(masters)}" if masters else "has no master now"
+            carried = f"needs a switchover of {abridged(masters)}" if masters else "has no master now"
             masters_nodes = (it for group in groups for it in group.nodes if it.address == group.master)
             if others := sorted({node.host for node in masters_nodes if host in node.may_be_on}):
-                carried += f", because it may be the same machine as {abridged(others)}"
+                carried += f", because this host may be the same machine as {abridged(others)}"
             lines.append(f"{number:>3}. {host}: {carried}")
     return lines or ["every host is done"]

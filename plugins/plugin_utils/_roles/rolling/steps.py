@@ -270,7 +270,7 @@ class Steps:
         progress = parse(Batch, self.seen)
         groups = self._groups_of(progress.topology)
         if not self._owns_cordon() and cordoned_hosts(groups, progress.batch):
-            return "The existing cordon stays. Sentinel may promote any replica that is not cordoned"
+            return "The host's existing cordon stays. Sentinel may still promote a replica there that is not cordoned"
         if not self.options["cordon"]:
             self._save_cordoned(progress.batch)
             hosts = self._compute_batch_state()["step"]["leave"]

@@ -121,7 +121,7 @@ def test_progress_file_is_cleaned_up_if_module_fails_to_start(local_tmp: Path) -
     [
         (SWITCHED, "switched: the master is 192.0.2.22:6379"),
         ({"outcome": "refused", "msg": "no quorum. Start them."}, "refused: no quorum. Start them."),
-        ({"msg": "MODULE FAILURE"}, "with an unknown outcome: MODULE FAILURE"),
+        ({"msg": "MODULE FAILURE"}, "unknown: MODULE FAILURE"),
     ],
     ids=["switched", "refused", "killed"],
 )
@@ -191,7 +191,7 @@ def test_drain_prints_one_line_per_finished_switchover() -> None:
 
 @pytest.mark.parametrize(
     ("result", "end"),
-    [({"msg": "2 of 3 moved"}, "2 of 3 moved"), ({}, "with an unknown outcome")],
+    [({"msg": "2 of 3 moved"}, "2 of 3 moved"), ({}, "unknown")],
     ids=["told", "killed"],
 )
 def test_drain_on_remote_host_prints_final_result(result: dict[str, Any], end: str) -> None:

@@ -132,14 +132,15 @@ SAID: dict[str, tuple[list[dict[str, Any]], list[str], str, str]] = {
         [told(failover=switched()), told("mail", failover={**REFUSED, "outcome": "unknown"}, failure="unknown")],
         [],
         "attention",
-        "2 deployments, 2 masters: 1 switched, 1 unknown. Failed: mail. No acknowledged write was lost where the master was switched. "
+        "2 deployments, 2 masters: 1 switched, 1 unknown. Failed: mail. No acknowledged write was lost in the switchovers that reported success. "
         "The longest write pause was 18.6 ms.",
     ),
     "some have not begun": (
         [told(failover=switched())],
         ["mail", "shop"],
         "attention",
-        "2 deployments, 1 master: 1 switched. Not begun: mail. No acknowledged write was lost. The longest write pause was 18.6 ms.",
+        "2 deployments, 1 master: 1 switched. No result, perhaps not begun: mail. "
+        "No acknowledged write was lost in the switchovers that reported success. The longest write pause was 18.6 ms.",
     ),
     "a plan": (
         [told(failover={**switched(), "outcome": "planned", "planned_master": None, "write_gap_ms": None})],
@@ -173,7 +174,7 @@ def test_fleet_summary_has_one_line_per_master_or_failed_deployment() -> None:
         "mail  mymaster  192.0.2.21:6379  refused: Another one is master. Look again.",
         "wiki  FAILED: no Sentinel answers",
         "blog  nothing to do",
-        "chat  not begun",
+        "chat  no result",
     ]
 
 

@@ -56,7 +56,7 @@ HEADLINES = {
     "plain": (
         "bad",
         f"Acknowledged writes may be lost: {OLD} remained a master for about 10.1 s after {NEW} had become the master, "
-        f"and any writes that it accepted in that time are lost. orders was moved from {OLD} to {NEW}.",
+        f"and any writes that the old master accepted in that time are lost with its resync. orders was moved from {OLD} to {NEW}.",
     ),
     "coordinated": (
         "attention",
@@ -66,7 +66,8 @@ HEADLINES = {
     "joined": (
         "bad",
         f"Acknowledged writes may be lost: {OLD} remained a master for about 10.1 s after {NEW} had become the master, "
-        f"and any writes that it accepted in that time are lost. orders was moved from {OLD} to {NEW} by a failover that was already in progress.",
+        f"and any writes that the old master accepted in that time are lost with its resync. "
+        f"orders was moved from {OLD} to {NEW} by a failover that was already in progress.",
     ),
     "incomplete": ("bad", f"orders was moved from {OLD} to {NEW}, and something is left to do."),
     "aborted": ("attention", f"Moving orders from {OLD} to {NEW} was attempted and aborted; it was not moved."),

@@ -210,3 +210,8 @@ def test_drain_differing_from_approved_plan_exports_error_code():
 def test_drain_failure_message_lists_causes_without_per_master_remedies() -> None:
     left = result(master("a", "switched"), REFUSED, msg="1 refused. b: It lags. Wait.", error="masters_left")
     assert flow(PLANNED, {**left, "remedy": "Run again."})["failure"] == "1 refused. b: It lags. Run again."
+
+
+@pytest.mark.parametrize("message", ["No answer. Check the port.", "No answer. Check the port. It ran on a."])
+def test_drain_failure_message_does_not_repeat_remedy(message: str) -> None:
+    assert flow({"msg": message, "remedy": "Check the port.", "error": "sentinel_unreachable"})["failure"] == message

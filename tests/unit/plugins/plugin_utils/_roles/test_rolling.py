@@ -106,7 +106,7 @@ def test_hosts_without_a_master_come_first_then_those_with_the_fewest() -> None:
     assert found["order"] == ["redis-3", "redis-4", "redis-5", "redis-2", "redis-1"]
     assert found["serial"] == [1, 1, 1, 1, 1]
     assert found["lines"][0].strip() == "1. redis-3: has no master now"
-    assert found["lines"][-1].strip() == "5. redis-1: leaves cart, shop"
+    assert found["lines"][-1].strip() == "5. redis-1: needs a switchover of cart, shop"
     assert found["summary"] == (
         "A real run would maintain these hosts in turn: redis-3, redis-4, redis-5, redis-2, redis-1. It would move cart, shop, user."
     )
@@ -272,7 +272,10 @@ def test_node_on_shared_ssh_address_is_drained_but_not_cordoned() -> None:
     hostvars = {"redis-1": {"ansible_host": "192.0.2.1"}}
     hostvars["redis-2"] = {"ansible_host": "192.0.2.1", "redis_ha_address": "192.0.2.2"}
     inputs, batch = with_shared_address("", **hostvars)
-    assert "  2. redis-2: leaves shop, because it may be the same machine as redis-1" in plan(inputs)["lines"]
+    assert (
+        "  2. redis-2: needs a switchover of shop, because this host may be the same machine as redis-1"
+        in plan(inputs)["lines"]
+    )
     state = {**batch["state"], "done": ["redis-1", "redis-3"]}
     step = flow({**batch, "batch": ["redis-2"], "state": state})["step"]
     assert (step["refusal"], step["targets"]) == ("", {"shop": "192.0.2.3:6379"})
@@ -353,7 +356,7 @@ def test_ssh_address_shared_by_all_nodes_is_treated_as_gateway() -> None:
     assert [line.strip() for line in plan(inputs)["lines"]] == [
         "1. redis-2: has no master now",
         "2. redis-3: has no master now",
-        "3. redis-1: leaves shop",
+        "3. redis-1: needs a switchover of shop",
     ]
 
 
@@ -1122,7 +1125,7 @@ def test_config_difference_note_is_marked_as_predating_old_master_maintenance() 
     notes = ("192.0.2.2:6379 differs from the master in maxmemory", "another note")
     moved = Move("shop", "switched", old_master="192.0.2.1:6379", new_master="192.0.2.2:6379", notes=notes)
     (stored,) = with_results(Record(), (), [moved], "a run", is_later=False).moves
-    assert stored.notes == (f"as it was before the old master's maintenance: {notes[0]}", notes[1])
+    assert stored.notes == (f"seen before the old master was maintained: {notes[0]}", notes[1])
 
 
 def with_files(numbers: Sequence[int] = (1, 2, 3)) -> dict[str, Any]:
@@ -1148,7 +1151,9 @@ def test_plan_checks_selected_hosts_and_reports_where_pending_config_edits_are_k
     found = plan(asked(with_files(), answers=answers))
     assert found["edits"] == {"hosts": ["redis-1"], "are_copied": False}
     assert found["lines"][3] == "redis-1: keeps any pending edits of /a"
-    assert found["lines"][4].startswith("redis-1: the included files have no effect on hz, which an earlier rewrite")
+    assert found["lines"][4].startswith(
+        "redis-1: the included files have no effect on hz, which an earlier CONFIG REWRITE"
+    )
     assert (
         found["lines"][-1]
         == "redis-3: cannot keep pending edits of its configuration, so a switchover may erase them: Missing sudo password"

@@ -41,7 +41,7 @@ PAUSE = "The longest write pause was 9.5 ms."
             [move("x"), move("y", outcome="unknown")],
             {"failure": "y"},
             "stopped",
-            f"1 move, 1 unknown. No acknowledged write was lost where the master was switched. {PAUSE}",
+            f"1 move, 1 unknown. No acknowledged write was lost in the switchovers that reported success. {PAUSE}",
         ),
         ([move("x", outcome="planned", changed=True)], {"check_mode": True}, "planned", "1 move planned."),
         ([move("x", outcome="planned", changed=True)], {"failure": "No"}, "refused", "No. Masters: 1 not begun."),
@@ -87,7 +87,7 @@ def test_run_outcome_and_headline_summarize_all_switchover_results(moves, seen, 
     ("other", "cost"),
     [
         (move("y", outcome="aborted", write_gap_ms=1200.5), "lost. The longest write pause was 1200.5 ms."),
-        (move("y", outcome="incomplete"), f"lost where the master was switched. {PAUSE}"),
+        (move("y", outcome="incomplete"), f"lost in the switchovers that reported success. {PAUSE}"),
         (move("y", outcome="incomplete", lossless=True), f"lost. {PAUSE}"),
     ],
 )
