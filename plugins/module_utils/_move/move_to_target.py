@@ -146,7 +146,7 @@ def _refusal(run: Run) -> FailoverError | None:
         return failure(
             "master_changed",
             f"the deployment has changed since the first switchover: Sentinel reports {snapshot.master_address} as the"
-            f" master, and a new plan has the action '{plan.action}'",
+            f" master, and the plan's action is now '{plan.action}' instead of '{Action.MOVE}'",
         )
     run.shared = replace(run.shared, snapshot=snapshot)
     return None

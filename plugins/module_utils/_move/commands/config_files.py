@@ -14,7 +14,7 @@ from ..._checks.config_files import nodes_without_file
 from ..._client.config_file import has_no_file, rewrite_config
 from ..._client.connection import Client, raise_first_error
 from ..._model.address import Address
-from ..._model.errors import LinkError, ServerError
+from ..._model.errors import LinkError
 from ..._model.notes import ROLE_SAVED, no_config_file, roles_not_saved, warning
 from ..._state.commands import may
 from ..context import Run
@@ -61,9 +61,7 @@ def save_role(run: Run, address: Address) -> None:
     try:
         rewrite(run, run.pool.node(address))
     except LinkError as error:
-        run.record.not_saved(
-            address, f"CONFIG REWRITE was not confirmed ({error.message}), so a restart may bring back its old role"
-        )
+        run.record.not_saved(address, _not_confirmed(error))
 
 
 def save_other_roles(run: Run, addresses: Iterable[Address]) -> None:
@@ -82,11 +80,12 @@ def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
     """
     errors: dict[Address, str] = {}
     for address in _unsaved(run, addresses):
-        error: ServerError | None
         try:
             error = rewrite_config(run.pool.node(address))
         except LinkError as lost:
-            error = lost
+            run.record.may_not_be_saved(address)
+            run.note(warning(f"{address}: {_not_confirmed(lost)}.", "Run again when that node answers."))
+            continue
         if error is None:
             run.record.file_rewritten()
             run.record.add_repair(f"{address}: {ROLE_SAVED}")
@@ -98,6 +97,10 @@ def try_to_save_roles(run: Run, addresses: Iterable[Address]) -> None:
     if errors:
         advice = "If the configuration files are read-only on purpose, use rewrite_config=false."
         run.note(warning(f"{roles_not_saved(errors)}.", advice))
+
+
+def _not_confirmed(error: LinkError) -> str:
+    return f"CONFIG REWRITE was not confirmed ({error.message}), so a restart may bring back its old role"
 
 
 def _unsaved(run: Run, addresses: Iterable[Address]) -> list[Address]:

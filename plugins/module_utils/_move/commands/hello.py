@@ -86,7 +86,9 @@ def poll_objections(run: Run, plan: Plan, leader: Address | None, epoch: int, po
     words = [f"Sentinel {address} {text}" for address, text in found.items()]
     words += [f"Sentinel {address} could not be queried ({why})" for address, why in poll.unreachable.items()]
     if epoch <= max((reply.entry.config_epoch for reply in poll.replies.values()), default=0):
-        words.append(f"a Sentinel already has config-epoch {epoch} or higher")
+        words.append(
+            f"a Sentinel already has config-epoch {epoch} or higher, so it would ignore this run's announcement"
+        )
     return "; ".join(words)
 
 
@@ -125,9 +127,12 @@ def accepted_by(
             )
             accepted.append(sentinel)
         else:
-            run.timeline.add(
-                EntryKind.ANNOUNCE_FAILED, sentinel, f"it received the announcement but reports {reply.reported}"
+            state = (
+                "has a failover in progress"
+                if reply.entry.failover_in_progress
+                else f"reports {reply.reported} as the master"
             )
+            run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, f"it received the announcement but {state}")
     return tuple(accepted)
 
 

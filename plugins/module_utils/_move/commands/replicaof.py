@@ -112,7 +112,9 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
     run.timeline.add(
         EntryKind.STRAY_DEMOTED,
         address,
-        f"{address} was a master too, and its offset had grown by {written_bytes} bytes",
+        f"{address} was a master too, and its offset had grown by {written_bytes} bytes"
+        if own.second_offset >= 0
+        else f"{address} was a master too",
     )
     run.note(f"{address} was a second master until this run demoted it, and may need a full resync")
     if run.same_now(address, run.record.old_master) and (written_bytes <= 0 or own.second_offset < 0):

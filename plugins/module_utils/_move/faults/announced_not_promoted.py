@@ -311,7 +311,7 @@ def _give_up(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: boo
     why = f"{node} seems to have crashed during its promotion" if crashed else f"{node} refuses to be promoted"
     _withdraw(run, plan, epoch, why)
     if crashed and attempts.may_have_arrived:
-        run.record.may_have_lost(f"{why}: if it took writes in that moment, they may be lost")
+        run.record.may_have_lost(f"{why}: if it took writes as a master, they may be lost")
 
 
 def _withdraw(run: Run, plan: Plan, epoch: int, why: str) -> None:

@@ -144,7 +144,7 @@ def _wait_until_not_reported(run: Run, demoted: Address) -> None:
     for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S, strict=True):
         if not is_reported(run, poll_sentinels(run), demoted):
             return
-        wait.pending = f"a Sentinel still reports {demoted}, so its clients are not disconnected yet"
+        wait.pending = f"a Sentinel still reports {demoted} as the master, so that node's clients stay connected"
 
 
 def yield_if_replaced(run: Run, master: Address) -> None:
@@ -158,8 +158,8 @@ def yield_if_replaced(run: Run, master: Address) -> None:
     poll = poll_until_decided(run, master)
     if found := concurrent_failovers(run, poll, master):
         run.record.may_have_lost(
-            f"{master} could accept writes again, but {sentinels_in_words(found)}; the last writes to {master} may be"
-            " lost"
+            f"this run gave up its attempt and left {master} a master, but {sentinels_in_words(found)}; the last"
+            f" writes to {master} may be lost"
         )
         _keep_trying_to_demote(run, master, poll)
         raise failure("promotion_in_doubt", run.record.loss)
@@ -182,7 +182,7 @@ def yield_to_concurrent_failover(run: Run, master: Address, begun: str) -> Failo
     _keep_trying_to_demote(run, master, poll)
     run.record.master_is(other)
     run.record.may_have_lost(
-        f"another failover has replaced {master} while it could accept writes: the last writes to it may be lost"
+        f"another failover has replaced {master}, which was still writable: the last writes to that node may be lost"
     )
     return failure(
         "rival_won", f"{begun}; that failover has promoted {other}, and the last writes to {master} may be lost"

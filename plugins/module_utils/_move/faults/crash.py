@@ -53,8 +53,8 @@ def make_leader_give_up(run: Run, plan: Plan, replica: Address, leader: Address,
             return _wait_until_given_up(run, plan, replica, leader)
     except RefusedError as error:
         run.record.note_failed_promotion(
-            f"{replica} seems to have crashed while Sentinel {leader} promoted it, and this run could not end that"
-            f" failover: {error.message}"
+            f"{replica} seems to have crashed while Sentinel {leader} promoted it; this run tried to end that"
+            f" failover with a short timeout, but {error.message}"
         )
     return False
 
@@ -121,8 +121,8 @@ def _keep_data(run: Run, old_master: Address) -> None:
         else:
             return
     run.note(
-        f"{old_master} did not confirm that it is detached from a node that may have lost its data, so a full resync"
-        f" may overwrite the data on {old_master}: {why}"
+        f"this run tried to stop replication on the old master {old_master}, but that was not confirmed ({why}). A"
+        f" full resync from a restarted node may overwrite the data on {old_master}"
     )
 
 
@@ -211,5 +211,5 @@ def has_certainly_crashed(run: Run, plan: Plan) -> bool:
             may_ask_again = False
         elif one_is_silent or run.clock.now_s() >= deadline_s:
             return False
-        wait.pending = f"{candidate} does not answer, and not every Sentinel sees it down"
+        wait.pending = f"{candidate} does not answer, and not every Sentinel has reported it down"
     return has_restarted(run, candidate) is True

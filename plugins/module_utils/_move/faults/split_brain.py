@@ -109,20 +109,20 @@ def resolve_split(run: Run, split: SplitBrain) -> Resolution:
     """
     if not run.record.demoted_first:
         return Resolution(
-            None, "the Sentinels were not corrected: it is not known which of the two nodes has more writes"
+            None, "this run did not make the Sentinels agree: it is not known which of the two nodes has more writes"
         )
     epoch = split.epoch + 1
     if not reserve_on_all(run, routes_to(run.snapshot, split.master), epoch):
         return Resolution(
             None,
-            f"the Sentinels were not corrected: that needs the new epoch {epoch}, which not every Sentinel has"
-            " confirmed",
+            f"this run could not make the Sentinels agree: that needs the new epoch {epoch}, which not every Sentinel"
+            " has confirmed",
         )
     kept, why_none = _node_to_keep(run, split)
     if kept is None:
-        return Resolution(None, f"the Sentinels were not corrected: {why_none}")
+        return Resolution(None, f"this run could not make the Sentinels agree: {why_none}")
     if obstacle := poll_until_fresh(run, lambda poll: _why_unsafe_to_resolve(split, poll), run.clock.now_s()):
-        return Resolution(None, f"the Sentinels were not corrected: {obstacle}", kept)
+        return Resolution(None, f"this run could not make the Sentinels agree: {obstacle}", kept)
     return _announce(run, split, kept, epoch)
 
 

@@ -112,7 +112,8 @@ def why_behind(answer: Replication | ServerError, wanted: Position) -> str:
         return ""
     if answer.replid != wanted.replid:
         return "its replication id differs from the master's: a node may have restarted or changed its role"
-    return f"applied offset {answer.applied_offset} of {wanted}, link {'up' if answer.link_up else 'down'}"
+    link = "up" if answer.link_up else "down"
+    return f"it has applied offset {answer.applied_offset} of {wanted}, and its replication link is {link}"
 
 
 def why_not_following(run: Run, node: Address, answer: Replication, master: Address, new: Replication | None) -> str:

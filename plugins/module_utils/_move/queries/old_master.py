@@ -75,4 +75,4 @@ def require_no_own_writes(
 
 
 def not_triggered(why: str) -> FailoverError:
-    return failure("promotion_in_doubt", f"{why}; this run sent no SENTINEL FAILOVER after seeing that")
+    return failure("promotion_in_doubt", f"{why}; this run therefore gave up the switchover")

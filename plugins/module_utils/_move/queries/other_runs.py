@@ -31,8 +31,7 @@ def check_lock(run: Run, client: Client) -> tuple[ClientRow, ...]:
     if other := earlier_holder(rows, own):
         is_unfinished = run.record.plan is not None and run.record.plan.action == Action.FINISH
         urgent = (
-            ". A switchover is unfinished, so writes may be failing. If that run has ended, as after a dropped VPN,"
-            f" do not wait: send CLIENT KILL ID {other.id} to {client.address}, and run again"
+            ". A switchover is unfinished, so writes may be failing: find out at once whether that run is still alive"
         )
         raise failure(
             "another_run",

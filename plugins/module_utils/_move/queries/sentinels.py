@@ -150,7 +150,7 @@ def concurrent_failovers(
     found = {}
     for address, reply in poll.replies.items():
         if reply.reported is not None and not run.same_now(reply.reported, old_master):
-            found[address] = f"reports {reply.reported}"
+            found[address] = f"reports {reply.reported} as the master"
         elif reply.entry.failover_in_progress and address != leader:
             found[address] = f"has a failover in progress ({reply.entry.failover_state})"
     return found
@@ -188,7 +188,7 @@ def dissenting_sentinels(run: Run, master: Address, sentinels: Sequence[Address]
         if isinstance(answer, ServerError):
             found[address] = Dissent(False, answer.message)
         elif not run.same_now(answer, master):
-            found[address] = Dissent(True, f"it reports {answer}")
+            found[address] = Dissent(True, f"it reports {answer or 'no master of that name'}")
     return found
 
 

@@ -196,7 +196,7 @@ def unsettled_sentinels(run: Run, poll: SentinelPoll, master: Address, epoch: in
         elif not run.same_now(reply.entry.address, master):
             found[address] = f"it reports {reply.entry.address}{_why_it_stays(run, reply.entry, master, epoch)}"
         elif may_soon_replace_master(reply.entry):
-            found[address] = f"it last saw {master} as a replica, and may fail over before it asks again"
+            found[address] = f"it last saw {master} as a replica, and may fail over before it sees the new role"
     return found
 
 
@@ -207,7 +207,7 @@ def _why_it_stays(run: Run, entry: MasterEntry, master: Address, epoch: int) -> 
     """
     if not stays(run, entry, epoch) or not is_name(master):
         return ""
-    return f", though it has heard of epoch {epoch}: {unresolved(master.host)}"
+    return f", though it has heard of epoch {epoch}, in which the master changed: {unresolved(master.host)}"
 
 
 def is_out_of_reach(run: Run, address: Address) -> bool:

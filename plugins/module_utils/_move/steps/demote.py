@@ -59,7 +59,11 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
                 EntryKind.LATE_WRITES, plan.old_master, f"{plan.old_master} ended at offset {final}; {each(behind)}"
             )
             roll_back(run, plan, poll, fence.position if fence.held else final)
-            _record_pause(run, round((run.clock.now_s() - fence.raised_at_s) * 1000, 1), "the attempt was rolled back")
+            _record_pause(
+                run,
+                round((run.clock.now_s() - fence.raised_at_s) * 1000, 1),
+                "the attempt was rolled back, because a replica was not seen to have the last writes",
+            )
             return None
         if plan.replica_to_promote not in behind:
             proof = (
@@ -78,7 +82,7 @@ def demote(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll, release: Earl
                 " probably through expired keys or a ping"
             )
         if release.workers_left:
-            effect = f"up to {release.workers_left} blocking reads failed with UNBLOCKED"
+            effect = f"up to {release.workers_left} blocking reads may have failed with UNBLOCKED"
             run.note(
                 warning(f"{effect}: their connections could not be closed in time. Check that the workers still run")
             )

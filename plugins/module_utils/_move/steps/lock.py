@@ -80,4 +80,6 @@ def lock_new_master(run: Run, master: Address) -> None:
     try:
         run.pool.lock(master).set_name(LOCK_NAME)
     except ServerError as error:
-        run.note(f"the new master {master} could not be locked against concurrent runs ({error.message})")
+        run.note(
+            f"the lock that keeps other runs away from the new master {master} was not confirmed ({error.message})"
+        )

@@ -91,5 +91,5 @@ def refuse_if_disturbed(run: Run, plan: Plan, leader: Address) -> SentinelPoll:
         if reply.entry.failover_in_progress:
             raise failure("failover_started", f"Sentinel {address} has a failover in progress")
         if not run.snapshot.same(reply.entry.address, plan.old_master):
-            raise failure("master_changed", f"Sentinel {address} now reports {reply.entry.address}")
+            raise failure("master_changed", f"Sentinel {address} now reports {reply.entry.address} as the master")
     return poll

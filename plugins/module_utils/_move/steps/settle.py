@@ -94,7 +94,7 @@ class _Settling(NodeStates):
     gave_up: bool = False
     has_reported_lockout: bool = False
     resolution: Resolution = field(
-        default_factory=lambda: Resolution(None, "the Sentinels were not corrected: timed out")
+        default_factory=lambda: Resolution(None, "the wait ended before this run could try to make them agree")
     )
 
 

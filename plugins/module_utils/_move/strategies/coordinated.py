@@ -88,10 +88,10 @@ def _warn_of_postponed_failovers(run: Run, poll: SentinelPoll) -> None:
         return
     usual_ms = max(reply.entry.failover_timeout_ms for reply in poll.replies.values())
     blocked_s = math.ceil(2 * usual_ms / 1000)
-    remedy = "A successful switchover ends this wait."
+    remedy = "A successful switchover allows automatic failovers again."
     if usual_ms > SHORT_TIMEOUT_MS:
         remedy += (
-            f" To cut it to {2 * SHORT_TIMEOUT_MS // 1000} s,"
+            f" To cut the time without them to {2 * SHORT_TIMEOUT_MS // 1000} s,"
             f" send every Sentinel SENTINEL SET {run.request.master_name}"
             f" failover-timeout {SHORT_TIMEOUT_MS}, and set it back to {usual_ms} after {blocked_s} s."
         )
@@ -115,7 +115,7 @@ def _is_still_master(run: Run, master: Address) -> bool:
             return False
         if any(it.info_age_ms < 1000 * (poll.sent_at_s - began_s) for it in entries):
             return True
-        wait.pending = f"the failover was given up, and no Sentinel has read the role of {master} since"
+        wait.pending = f"the failover was given up, and no Sentinel has yet confirmed that {master} is still a master"
     return False
 
 

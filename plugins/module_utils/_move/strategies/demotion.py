@@ -79,15 +79,26 @@ def stop_and_demote(run: Run, plan: Plan, attempt: int) -> Demotion | None:
             f"the write pause on {plan.old_master} (CLIENT PAUSE for {plan.lease_ms} ms) left too little time for the"
             f" demotion, in the last of {FENCE_ATTEMPTS} attempts",
         )
-    scripts = (
-        " (before Redis 6.2.6 scripts can write despite min-replicas-to-write)"
-        if plan.fence == FenceKind.MIN_REPLICAS
-        else ""
-    )
     raise failure(
         "late_writes",
         f"in the last of {FENCE_ATTEMPTS} attempts, a replica was not seen to have every write that {plan.old_master}"
-        f" had acknowledged{scripts}; {plan.old_master} is the master again",
+        f" had acknowledged; {plan.old_master} is the master again",
+        remedy=_late_writes_remedy(run, plan) if plan.fence == FenceKind.MIN_REPLICAS else "",
+    )
+
+
+def _late_writes_remedy(run: Run, plan: Plan) -> str:
+    """Return the remedy after a fence by settings. The usual one is about a ``CLIENT PAUSE`` that has expired."""
+    node = run.snapshot.node(plan.old_master)
+    scripts = (
+        " Or a script kept writing: this run blocked writes with min-replicas-to-write, which does not stop scripts"
+        " before Redis 6.2.6."
+        if node is not None and node.compatible_version < (6, 2, 6)
+        else ""
+    )
+    return (
+        f"The switchover was rolled back. The replica may have been slow or unreachable.{scripts} Check the replica,"
+        " and run again at a quieter time."
     )
 
 
@@ -111,8 +122,9 @@ def _take_fence_out_of_file(run: Run, plan: Plan) -> None:
         rewrite(run, run.pool.node(plan.old_master))
     except LinkError as error:
         run.left(
-            f"{plan.old_master}: send {how_to_rewrite(run.snapshot.node(plan.old_master))}, because its file may still"
-            f" have the raised min-replicas-to-write, and this run's own rewrite was not confirmed ({error.message})"
+            f"{plan.old_master}: send {how_to_rewrite(run.snapshot.node(plan.old_master))}, because its configuration"
+            " file may still have the min-replicas-to-write with which this run blocked writes, and the run's own"
+            f" rewrite was not confirmed ({error.message})"
         )
 
 

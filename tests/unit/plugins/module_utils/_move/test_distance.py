@@ -212,7 +212,7 @@ def test_run_that_loses_its_network_says_so_and_the_next_one_gets_past_its_lock(
     world.cut_off.clear()
     if word == PROMOTE:
         FakePool(world).lock(OM).set_name(LOCK_NAME)
-        (command,) = re.findall(f"do not wait: send (.*?) to {OM}", run(world, target=R)["msg"])
+        (command,) = re.findall(f"send (CLIENT KILL ID [0-9]+) to {OM}", run(world, target=R)["msg"])
         FakePool(world).node(OM).query(*command.split())
     assert run(world, target=R)["outcome"] == ("switched" if word == PROMOTE else "unchanged")
     assert_unharmed(world)

@@ -89,6 +89,31 @@ def test_no_op_run_notes_config_rewrite_error_without_failing(error: str, note: 
     assert any(it.startswith(note) for it in result["notes"])
 
 
+def test_no_op_run_calls_config_rewrite_unconfirmed_after_lost_reply() -> None:
+    world = World(1)
+    run(world, target=R)
+    world.faults.append(Fault("hang_after", "CONFIG REWRITE", OM, alone=True, times=9))
+    world.nodes[OM].rewrites = 0
+    result = run(world, target=R)
+    assert (result["outcome"], result["error"]) == ("unchanged", None)
+    (note,) = (it for it in result["notes"] if "CONFIG REWRITE" in it)
+    assert note.startswith(f"warning: {OM}: CONFIG REWRITE was not confirmed")
+
+
+@pytest.mark.parametrize("modern", [True, False])
+def test_late_writes_remedy_fits_the_way_in_which_writes_were_blocked(modern: bool) -> None:
+    world = World(1, modern=modern)
+
+    def lose_contact() -> None:
+        world.cut_off.add(R)
+        world.at(world.now_s + 1.0, world.cut_off.clear)
+
+    world.faults.append(Fault("run", f"REPLICAOF {R.host}", OM, times=9, action=lose_contact))
+    result = run(world, target=R)
+    assert result["error"] == "late_writes"
+    assert ("pause expired" in result["remedy"], "script" in result["remedy"]) == (modern, not modern)
+
+
 def rewrites(world: World) -> list[int]:
     return [node.rewrites for node in world.nodes.values()]
 
