@@ -71,7 +71,7 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
     if scripted := _sentinels_with_reconfig_script(snapshot):
         text = (
             f"{with_verb(scripted, 'calls its', 'call their', 'Sentinel')} client-reconfig-script only if the master's"
-            " address changes, and in a recovery only with the role observer"
+            " address changes, and in a recovery the script's role argument is observer, never leader"
         )
         job.note(warning(f"{text}. Check that what the script moves, such as a virtual address, leads to {master}"))
     left: dict[Address, str] = {}
@@ -81,7 +81,7 @@ def announce(job: Job, snapshot: Snapshot, master: Address) -> dict[Address, str
         elif not snapshot.same(answer, master) and pool.endpoint(answer) != pool.endpoint(master):
             left[address] = IgnoredHello(f"Sentinel {address} received the announcement but still reports {answer}")
         else:
-            job.say("announce", f"Sentinel {address} reports {master} since epoch {epoch}")
+            job.say("announce", f"Sentinel {address} reports {master} (announced with config epoch {epoch})")
     return left
 
 

@@ -109,8 +109,8 @@ class _RecoverRun:
                 )
             if triage.holds.held:
                 self._job.note(
-                    "a held node is blocked from replicating, so Sentinel cannot rediscover it. If you replace the"
-                    " sentinel.conf files, give recover that node's address in the option nodes"
+                    f"replication is blocked on {joined(sorted(triage.holds.held))}. If you replace the sentinel.conf"
+                    " files, Sentinel cannot rediscover such a node: give recover its address in the option nodes"
                 )
 
     def _record_old_master(self) -> None:

@@ -120,7 +120,8 @@ def members_of(snapshot: Snapshot, named: Collection[Address]) -> Members:
         is_detached = follows_itself(snapshot, node) and own_priority(node) == 0 and not is_held(node)
         if is_detached and node.address not in listed:
             strangers[node.address] = (
-                "it seems to have been removed: it is a replica of itself with priority 0, and no Sentinel lists it"
+                "it seems to have been removed: it is a replica of itself with priority 0, and no reachable Sentinel"
+                " lists it"
             )
     ours = [node for node in snapshot.nodes if node.address not in strangers]
     answering = tuple(node for node in ours if node.reachable)
@@ -188,7 +189,7 @@ def _why_foreign(
         return ""
     heads = [node.address for node in group if not node.reachable or replication_of(node).is_master]
     if heads and not any(address in known for address in heads):
-        return f"neither the Sentinels nor the option nodes name the master {heads[0]}"
+        return f"the master {heads[0]} is neither listed by a reachable Sentinel nor given in the option nodes"
     return ""
 
 

@@ -69,8 +69,8 @@ def no_sentinel(snapshot: Snapshot) -> FailoverError:
     if error.code != "sentinel_unreachable":
         return error
     first = (
-        "The nodes may be unprotected from a resync. If the Sentinels are down, rerun with nodes=HOST:PORT,... of"
-        " every data node before you start any server."
+        "The nodes may be unprotected from a resync. If the Sentinels are down, start no server yet: first rerun"
+        " with nodes=HOST:PORT,... naming every data node."
     )
     return FailoverError(error.code, error.message, Remedy(first, "Then, for each Sentinel:", error.remedy))
 
@@ -275,8 +275,8 @@ def _how_current(master: NodeView, outage: Outage) -> str:
     if gaps:
         return f"; {master.address} {', and '.join(gaps)}"
     assumed = (
-        f"; it is only assumed that {master.address} was current, because no Sentinel knows when the old master last"
-        " answered"
+        f"; it is only assumed that {master.address} was current, because no reachable Sentinel knows when the old"
+        " master last answered"
     )
     return assumed if outage.is_assumed else ""
 

@@ -28,7 +28,7 @@ _FIELDS_UNKNOWN_FOR_UNREACHABLE_NODE = (
 _CHOSEN_MASTER_TEXT_BY_CERTAINTY = {
     "proved": "is the best choice",
     "likely": "is likely the best choice",
-    "unknown": "is the reference for the other rows",
+    "unknown": "is the node that the others are compared with",
 }
 
 
@@ -102,7 +102,7 @@ def node_line(row: Mapping[str, Any]) -> str:
     """Format a node's result row as one line, with abbreviated replication ids."""
     if row["replid"] is None:
         return f"{row['address']}  unreachable  {row['detail']}"
-    earlier = f" (until {row['second_offset'] - 1}: {row['replid2'][:8]})" if row["replid2"] else ""
+    earlier = f" (was {row['replid2'][:8]} until offset {row['second_offset'] - 1})" if row["replid2"] else ""
     facts = f"id {row['replid'][:8]}{earlier}, offset {row['offset']}, {row['key_count']} keys, up {row['uptime_s']} s"
     return f"{row['address']}  {row['role']:<7}  {facts}{', held' if row['held'] else ''}: {row['detail']}"
 

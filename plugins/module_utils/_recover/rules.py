@@ -130,7 +130,7 @@ def _why_it_is_harmless(evidence: Evidence, master: NodeView, node: NodeView, ke
         return ""
     return (
         "is left to resync from the master, which needs it as a replica; their data may differ, but there is no strong"
-        " sign that the replica's are newer"
+        " sign that the replica has newer data"
     )
 
 

@@ -250,7 +250,7 @@ class Recovery:
             self._make_replicas_of_themselves("demote", to_detach)
         raise failure(
             "failover_started",
-            f"the run had to demote nodes {MAX_DEMOTION_ROUNDS} times, last"
+            f"the run had to demote nodes {MAX_DEMOTION_ROUNDS} times, most recently"
             f" {joined(node.address for node in to_detach)}. Sentinel or another tool may be changing the roles",
         )
 

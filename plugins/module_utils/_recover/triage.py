@@ -203,7 +203,7 @@ class Triage:
         if len(there) != 1 and not target.port:
             answering = joined(node.address for node in nodes) or "none"
             text = (
-                f"the target {target.host} has no port, and {len(there)} nodes are on that host (reachable nodes:"
+                f"the target {target.host} has no port, and {len(there)} nodes were found there (reachable nodes:"
                 f" {answering})"
             )
             raise failure("target_unfit", text)

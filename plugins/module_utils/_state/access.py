@@ -38,7 +38,7 @@ _REMEDIES_BY_KIND = {
     ),
     ErrorKind.OTHER_SERVICE: "Another service seems to answer there: check the host, the port and address_map.",
     ErrorKind.PROTECTED_MODE: (
-        "Without a password the server serves only its own host. Give it one (requirepass), and set "
+        "Without a password the server serves only its own host. Give it a password (requirepass), and set "
         "{password}. Or, if its network is trusted, set protected-mode no on it. Or run the module on that host."
     ),
     ErrorKind.CERTIFICATE_NONCONFORMING: (
@@ -67,10 +67,11 @@ _REMEDIES_BY_CODE = {
         "announces, or the one that address_map leads to (docs/guides/connecting.md)."
     ),
     "not_permitted": "Give the collection's user the permissions of docs/reference/permissions.md.",
-    "clients": "Raise maxclients on it (CONFIG SET maxclients), also in its configuration,"
-    " or close unneeded connections: a run holds up to {connections} "
-    "at a time "
-    "to each node.",
+    "clients": (
+        "Close unneeded connections: a run opens up to {connections} at a time to each node. Or raise maxclients in the"
+        " server's configuration file. To apply that to a data node, send CONFIG SET maxclients over a connection"
+        " that is already open, because new ones are refused. A Sentinel needs a restart instead."
+    ),
     "unreachable": "Start it, or make it reachable; behind NAT or a container network set address_map.",
 }
 
@@ -104,7 +105,7 @@ FORGET = "run redis_ha.sentinel.forget with its address in servers"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
 
 _ONE_LOGIN = (
-    "A run uses one login for all masters. If their passwords differ, create one ACL user on the nodes of all "
+    "A run uses one login for all masters. If their passwords differ, create one ACL user on all their nodes "
     "(docs/reference/permissions.md), or make a run for each master, with its name in master_name (for a drain, "
     "master_names)."
 )
@@ -197,9 +198,9 @@ def _how_to_start(snapshot: Snapshot, node: NodeView) -> str:
     if address is None or any(snapshot.same(row.master, address) for _view, row in snapshot.rows(node.address)):
         return f"Start it. {_OR_FORGET_IT}"
     return (
+        "To keep writes that only it has, see docs/runbooks/master-down.md first. "
         f"Add `replicaof {address.host} {address.port}` to its configuration, and only then start it: otherwise it may "
-        "start as a second master. To keep writes that only it has, see docs/runbooks/master-down.md first. "
-        f"{_OR_FORGET_IT}"
+        f"start as a second master. {_OR_FORGET_IT}"
     )
 
 

@@ -16,7 +16,7 @@ from .._model.snapshot import Snapshot
 
 NAME_THE_HOST = (
     "Name the host as Sentinel shows it, or use a host of the inventory (-i) whose ansible_host or redis_ha_address "
-    "is among these."
+    "is one of the hosts listed here."
 )
 
 

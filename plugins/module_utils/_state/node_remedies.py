@@ -33,8 +33,8 @@ _NO_LINK = (
 _REMEDIES = {
     Condition.CANNOT_SAVE: FIX_THE_DISK,
     Condition.BEHIND: (
-        "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT "
-        "UNPAUSE) or a slow command."
+        "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a slow command, or"
+        " a CLIENT PAUSE (CLIENT UNPAUSE ends it)."
     ),
     Condition.WAITING_FOR_SNAPSHOT: "Wait. If the master's save keeps failing, its log says why (memory, disk).",
     Condition.SYNCING: (
@@ -47,8 +47,8 @@ _REMEDIES = {
     Condition.CANNOT_LOG_IN: "Send it CONFIG SET masterauth (and masteruser) with the master's login, and {save}.",
     Condition.CANNOT_READ_FORMAT: "Upgrade it to the master's version.",
     Condition.FOLLOWS_ANOTHER: (
-        "Sentinel normally repoints it after failover-timeout. To do it sooner, if no write that only it has is "
-        "needed: send it REPLICAOF {master} and {save}."
+        "Sentinel normally repoints it after failover-timeout, which erases any writes that only it has. If you need"
+        " none of those, you can send it REPLICAOF {master} and {save}."
     ),
     Condition.DEMOTED: (
         "If a switchover was interrupted, run redis_ha.sentinel.failover again to finish it. Otherwise run the"
@@ -77,8 +77,8 @@ def node_remedy(snapshot: Snapshot, state: NodeState) -> str:
         if has_own_writes(snapshot, node):
             return hold_before_demotion(snapshot, [node.address])
         return (
-            f"Wait: Sentinel normally demotes {node.address} within about 20 s. It shows no writes of its own so far;"
-            " any that it takes until then are lost."
+            f"Wait: Sentinel normally demotes {node.address} within about 20 s. That node shows no writes of its own"
+            " so far; any that it takes until then are lost."
         )
     return _remedy_by_condition(snapshot, node, state.condition)
 
@@ -124,7 +124,9 @@ def hold_remedy(snapshot: Snapshot) -> str:
     held, master = [node for node in snapshot.nodes if is_held(node)], snapshot.node(snapshot.master_address)
     if master is None or not master.is_master or master in held or not all(map(is_held_as_diverged, held)):
         return Remedy(
-            "Only recover lets a held node replicate again. To finish the recovery, run:", recover_command(snapshot)
+            "The recover module blocks a node's replication so that no resync overwrites its data. Do not lift that"
+            " block by hand. To go on with the recovery, run:",
+            recover_command(snapshot),
         )
     return Remedy(
         f"Copy what you need from {joined(node.address for node in held)}. Then, to overwrite that data and resume"
@@ -163,7 +165,10 @@ def has_own_writes(snapshot: Snapshot, second: NodeView) -> bool:
 
 def full_resync_advice(master: Replication | None) -> str:
     """Name the possible causes of a full resync from a new master, with its backlog only if that has overflowed."""
-    causes = "Possible causes: the old master ended ahead of the new one, or a replica restarted or was far behind"
+    causes = (
+        "Possible causes: the old master's offset ended ahead of the new master's, or a replica restarted or was far"
+        " behind"
+    )
     if master is not None and master.backlog_active and master.backlog_first_offset <= master.second_offset:
         return f"{causes}. The backlog still has everything since the promotion"
     return f"{causes}. Otherwise raise repl-backlog-size on every node: it should hold some seconds of writes"

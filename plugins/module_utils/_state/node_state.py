@@ -352,7 +352,7 @@ def _reported_master_state(node: NodeView, replication: Replication) -> NodeStat
 def _second_master(snapshot: Snapshot, node: NodeView, replication: Replication) -> NodeState:
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.is_master:
-        return NodeState(node.address, Condition.SECOND_MASTER, "is a master that not every Sentinel reports")
+        return NodeState(node.address, Condition.SECOND_MASTER, "is a master, but not every Sentinel reports it as one")
     apart = written_apart(master.replication, replication)
     since = f", with {apart:,} bytes of replication history that {master.address} lacks" if apart else ""
     return NodeState(node.address, Condition.SECOND_MASTER, f"is a second master{since}")

@@ -185,13 +185,13 @@ def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView
         return f"{who} had no link to the master{since}, so newer data may be on {master.address}"
     if any(presumed_gap_s(snapshot, master.address, node) == seconds for node in nodes):
         return (
-            f"{who} lost the link after the master's last answer; if that was repl-timeout, {seconds} s of writes may"
+            f"{who} lost the link after the master's last answer; if repl-timeout closed it, {seconds} s of writes may"
             " be missing"
         )
     if was_last_seen_loading(snapshot, master.address):
         lacking = with_verb([node.address for node in nodes], "lacks", "lack")
         return f"the master was last seen loading, and may have writes that {lacking}"
-    return f"{who} lost contact with the master earlier, and may lack its last {seconds} s of writes"
+    return f"{who} lost the master before Sentinel did, and may lack its last {seconds} s of writes"
 
 
 def _why_no_survivor(snapshot: Snapshot) -> str:

@@ -32,7 +32,7 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
     """Return the next step for an operator who has not run ``recover`` yet, followed by that command."""
     recover = recover_command(snapshot)
     if outage.step == Step.START_MASTER:
-        hurry = "Hurry, because Sentinel may promote one." * (not outage.why_not_replaced)
+        hurry = "Hurry, because Sentinel may promote a replica." * (not outage.why_not_replaced)
         start = how_to_start_master(snapshot, outage)
         then = (
             "Then run this at once, before Sentinel can promote a stale replica:" if outage.can_elect else "Then run:"
@@ -110,7 +110,7 @@ def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     elif _may_have_aof(snapshot, outage) and not any(node.is_master for node in answering):
         start += " (only if redis.conf has appendonly yes and the append-only file exists, omit replicaof)"
     if was_last_seen_loading(snapshot, outage.master.address):
-        start = f"If you can fix the cause: {start}"
+        start = f"If you can make loading succeed: {start}"
     return f"If the master runs, repair the network. Otherwise: {start}" if outage.why_not_gone else start
 
 

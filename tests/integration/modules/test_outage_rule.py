@@ -123,7 +123,7 @@ def test_recover_refuses_stale_replica_and_warns_that_sentinel_will_promote_it()
         a, _b, _c = deployment.nodes()
         _replicated, keys = kill_master_after_its_links(deployment)
         wait_until_sentinels_cannot_reach_master(deployment)
-        assert "Sentinel may promote one" in master_status(deployment)["state"]["remedy"]
+        assert "Sentinel may promote a replica" in master_status(deployment)["state"]["remedy"]
         refused = recover(deployment, timeout=5)
         assert (refused["error"], refused["changed"]) == ("loss_not_accepted", False), refused
         assert "Hurry, Sentinel may promote" in refused["msg"]

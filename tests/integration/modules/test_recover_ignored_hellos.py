@@ -119,7 +119,7 @@ def assert_remedy_finishes(deployment: Deployment, absent: Sequence[Process] = (
     outcome = {(): "unchanged", (b.address,): "switched"}[tuple(result["held"])]
     assert (finished["outcome"], finished["new_master"]["port"]) == (outcome, b.port), finished["msg"]
     assert finished["held"] == []
-    assert f"Add `replicaof {b.host} {b.port}` to its configuration" in result["remedy"]
+    assert f"Add `replicaof {b.host} {b.port}` to the configuration" in result["remedy"]
     start_as_master_or_replica(a, b)
     for sentinel in absent:
         sentinel.start()

@@ -510,7 +510,7 @@ def test_replica_killed_during_switchover_is_reported_with_remedy(deployment: De
         assert run.result("Wait until every replica")["error"] == "replicas_stalled"
         assert f"the master is {target.address}; left to do: {victim.address}: " in told
         assert f"FAILED replica_in_sync: replica {victim.address} does not answer (Connection refused)" in told
-        assert f"What to do: Add `replicaof {target.host} {target.port}` to its configuration, and only then" in told
+        assert f"first. Add `replicaof {target.host} {target.port}` to its configuration, and only then" in told
         assert "If it is gone for good" in told
         assert deployment.master() is target
         found = summary(run)

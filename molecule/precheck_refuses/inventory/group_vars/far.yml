@@ -60,4 +60,5 @@ states:
       FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
       ({{ nodes[1] }}: it is N bytes behind the master, 100000 are allowed;
       {{ nodes[2] }}: it is N bytes behind the master, 100000 are allowed)
-      What to do: Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.
+      What to do: Wait until it has caught up, or raise max_lag_bytes.
+      If it makes no progress, look for a slow command, or a CLIENT PAUSE (CLIENT UNPAUSE ends it).

@@ -94,14 +94,14 @@ CASES = [
     ineligible(
         "chained",
         "it follows 10.0.0.3:6379, not the master",
-        "Sentinel normally repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
+        "Sentinel normally repoints it after failover-timeout, which erases any writes that only it has. If you need none of those, you can "
         "send it REPLICAOF 10.0.0.1 6379 and CONFIG REWRITE.",
         **own_reply(link={"master": S}),
     ),
     ineligible(
         "lagging",
         "it is 20971520 bytes behind the master, 10485760 are allowed",
-        "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.",
+        "Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, look for a slow command, or a CLIENT PAUSE (CLIENT UNPAUSE ends it).",
         nodes=nodes(master_node(link={"offset": 20_972_520}), replica_node(S, link={"applied_offset": 20_972_520})),
     ),
     ineligible(
@@ -157,7 +157,7 @@ CASES = [
     ineligible(
         "a master itself",
         "it is a second master",
-        "Wait: Sentinel normally demotes 10.0.0.2:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
+        "Wait: Sentinel normally demotes 10.0.0.2:6379 within about 20 s. That node shows no writes of its own so far; any that it takes until then are lost.",
         **own_reply(link={"role": "master", "master": None}),
     ),
     reserved(

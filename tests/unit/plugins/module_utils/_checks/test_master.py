@@ -72,7 +72,7 @@ CASES = [
         before(nodes=nodes(master_node(S))),
         "critical",
         ("10.0.0.3:6379 is a second master",),
-        "Wait: Sentinel normally demotes 10.0.0.3:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
+        "Wait: Sentinel normally demotes 10.0.0.3:6379 within about 20 s. That node shows no writes of its own so far; any that it takes until then are lost.",
     ),
     Case(
         "the old master came back, and wrote nothing",
@@ -80,7 +80,7 @@ CASES = [
         before(nodes=nodes(TOOK_OVER, master_node(S, link={"offset": 900}))),
         "critical",
         ("10.0.0.3:6379 is a second master",),
-        "Wait: Sentinel normally demotes 10.0.0.3:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
+        "Wait: Sentinel normally demotes 10.0.0.3:6379 within about 20 s. That node shows no writes of its own so far; any that it takes until then are lost.",
     ),
     Case(
         "the old master was cut off, and wrote",

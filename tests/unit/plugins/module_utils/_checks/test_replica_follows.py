@@ -19,7 +19,7 @@ from unit.situations import (
 )
 
 SENTINEL_WILL = (
-    "Sentinel normally repoints it after failover-timeout. To do it sooner, if no write that only it has is needed: "
+    "Sentinel normally repoints it after failover-timeout, which erases any writes that only it has. If you need none of those, you can "
     "send it REPLICAOF 10.0.0.2 6379 and CONFIG REWRITE."
 )
 
@@ -41,7 +41,8 @@ CASES = [
         context=after(nodes=nodes_after(master_node(OM))),
         status="critical",
         details=("10.0.0.1:6379 is a second master",),
-        remedy="Wait: Sentinel normally demotes 10.0.0.1:6379 within about 20 s. It shows no writes of its own so far; any that it takes until then are lost.",
+        remedy="Wait: Sentinel normally demotes 10.0.0.1:6379 within about 20 s."
+        " That node shows no writes of its own so far; any that it takes until then are lost.",
     ),
     case_after(
         id="chained",
@@ -102,7 +103,8 @@ CASES = [
         ),
         status="critical",
         details=("10.0.0.3:6379 is stuck at offset 1250, the master was at 1300",),
-        remedy="Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.",
+        remedy="Wait until it has caught up, or raise max_lag_bytes."
+        " If it makes no progress, look for a slow command, or a CLIENT PAUSE (CLIENT UNPAUSE ends it).",
     ),
     case_after(
         id="behind, and moving",
@@ -127,7 +129,8 @@ CASES = [
         ),
         status="critical",
         details=("10.0.0.3:6379 is 50 bytes behind the master, 49 are allowed",),
-        remedy="Wait until it has caught up, or raise max_lag_bytes. If it makes no progress, check for a pause (CLIENT UNPAUSE) or a slow command.",
+        remedy="Wait until it has caught up, or raise max_lag_bytes."
+        " If it makes no progress, look for a slow command, or a CLIENT PAUSE (CLIENT UNPAUSE ends it).",
     ),
     case_after(
         id="nobody",

@@ -176,7 +176,7 @@ CASES = [
         status="warning",
         details=("since the baseline 10.0.0.2:6379 served 1 partial and 1 full synchronizations",),
         remedy=(
-            "Possible causes: the old master ended ahead of the new one, or a replica restarted or was far behind."
+            "Possible causes: the old master's offset ended ahead of the new master's, or a replica restarted or was far behind."
             " The backlog still has everything since the promotion."
         ),
     ),

@@ -330,8 +330,8 @@ ADVICE = {
     "behind": (remembering(outage(), cached(1234)), f"{R} is at least 1,234 bytes behind the master. Start"),
     "behind, and cut off": (remembering(CUT_OFF, cached(7)), "7 bytes behind the master, and may lack its last 10 s"),
     "cut off, and a malformed cache": (remembering(CUT_OFF, malformed="garbled"), "may lack its last 10 s"),
-    "a guess at repl-timeout": (TIMED_OUT, "if that was repl-timeout, 45 s of writes may be missing"),
-    "last seen loading": (DIED_LOADING, f"may have writes that {R} lacks. If you can fix the cause"),
+    "a guess at repl-timeout": (TIMED_OUT, "if repl-timeout closed it, 45 s of writes may be missing"),
+    "last seen loading": (DIED_LOADING, f"may have writes that {R} lacks. If you can make loading succeed"),
     "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"start {OM} as it is"),
     "it was rewriting the file": (
         remembering(outage(replicas=[replica(info=APPEND_ONLY)]), cached(has_aof=False, is_rewriting_aof=True)),
@@ -352,7 +352,7 @@ ADVICE = {
     ),
     "Sentinel may be faster": (
         outage(replicas=[replica(closed_s=30, info=APPEND_ONLY)], quorum=2),
-        f"promote one. Start {OM} with {SAFELY} (only if redis.conf has appendonly yes and the append-only file"
+        f"promote a replica. Start {OM} with {SAFELY} (only if redis.conf has appendonly yes and the append-only file"
         " exists, omit replicaof). Then run this at once",
     ),
     "Sentinel has only just lost sight of the replica": (
@@ -400,7 +400,7 @@ ADVICE = {
     ),
     "Sentinel prefers the stale one": (
         outage(replicas=[replica(closed_s=30, link={"priority": 1}), replica(S)], quorum=2),
-        f"Sentinel may promote a stale replica: {R} has lost contact",
+        f"Sentinel may promote a stale replica: {R} has lost the master",
     ),
     "promoted by hand, the master may run": (outage(TIMEOUT, [master_node(R, link=PROMOTED)]), "Repair the network"),
 }
