@@ -191,7 +191,7 @@ def expected_servers(masters: Mapping[str, Any]) -> dict[str, Expected]:
     found = {}
     for name, servers in masters.items():
         if not isinstance(servers, Mapping) or set(servers) - {"nodes", "sentinels"}:
-            raise invalid(f"expected: {name}: name its nodes and its sentinels, a list of host:port each")
+            raise invalid(f"expected: {name}: use only the keys nodes and sentinels, each with a list of host:port")
         lists = [addresses(f"expected: {name}", servers.get(part) or ()) for part in ("nodes", "sentinels")]
         found[str(name)] = Expected(*lists)
     return found

@@ -305,7 +305,7 @@ def conclusion(how: str, seen: Watched, params: dict[str, Any]) -> dict[str, Any
             "master_came_back",
             f"the master {seen.old_master} answers again, and the Sentinels have not agreed on a new master",
             "Keep it down for longer than down-after-milliseconds, until the failover ends. Check whether something"
-            " restarts it (systemd: Restart).",
+            " restarts it, such as Restart= in its systemd unit.",
         )
     return _failed(
         "watch_timeout",

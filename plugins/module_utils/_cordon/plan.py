@@ -194,7 +194,9 @@ def change_from(master_name: str, address: Address, priority: int, request: Cord
     change = NodeChange(master_name, address, priority, wanted)
     if wanted > HIGHEST_PRIORITY:
         most = HIGHEST_PRIORITY - CORDON_PRIORITY
-        return change.skipped(f"its replica-priority is {plain_priority(priority)}, but a cordon needs at most {most}")
+        return change.skipped(
+            f"its replica-priority is {plain_priority(priority)}, too high to cordon: lower it to at most {most}"
+        )
     # A priority that an interrupted move has raised must not get into the file.
     return replace(change, is_skipped=wanted == 0 or wanted != without_override(wanted))
 
@@ -209,7 +211,7 @@ def _move_in_progress(snapshot: Snapshot) -> str:
     if fenced_nodes(snapshot) or (master is not None and master.reachable and not master.is_master):
         return (
             f"the master that Sentinel reports for {name} is a replica, or a node has its writes blocked: a switchover"
-            " may be in progress, or may have been interrupted (the module failover finishes it)"
+            " may be in progress, or may have been interrupted (if so, run the failover module to finish it)"
         )
     return ""
 

@@ -59,7 +59,8 @@ def _headline(done: CordonPlan, request: CordonRequest, check_mode: bool) -> str
         "unchanged": sum(not it.changed for it in done.changes),
     }
     counted = ", ".join(f"{count} {what}" for what, count in counts.items() if count) or "none"
-    unknown = f"; no server is on {', '.join(done.unknown_hosts)}" if done.unknown_hosts else ""
+    of_master = f" of {request.master_name}" if request.master_name else ""
+    unknown = f"; no server{of_master} is on {', '.join(done.unknown_hosts)}" if done.unknown_hosts else ""
     return f"Nodes on {', '.join(request.hosts)}: {counted}{unknown}."
 
 

@@ -120,19 +120,19 @@ def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int, repai
     words: dict[str, str] = {
         Outcome.SWITCHED: "moved",
         Outcome.PLANNED: "to be moved",
-        Outcome.UNCHANGED: "not on these hosts",
+        Outcome.UNCHANGED: "already elsewhere",
         NOT_BEGUN: "not begun",
     }
     rest = Counter(counts) - Counter({str(Outcome.UNCHANGED): pinned, str(Outcome.PLANNED): repairs})
     parts = [f"{rest[outcome]} {words.get(outcome, outcome)}" for outcome in DRAIN_OUTCOMES if rest[outcome]]
     parts += [f"{repairs} to be repaired without a switchover"] if repairs else []
-    parts += [f"{pinned} kept on these hosts by targets"] if pinned else []
+    parts += [f"{pinned} kept on these hosts by the option targets"] if pinned else []
     return f"Masters on {', '.join(hosts)}: {', '.join(parts) or 'none'}."
 
 
 def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     first = " ".join(f"{master['name']}: {master['msg']}" for master in failed[:3])
-    more = f" And {len(failed) - 3} more, see masters." if len(failed) > 3 else ""
+    more = f" And {len(failed) - 3} more: see the result key masters." if len(failed) > 3 else ""
     return {
         "failed": True,
         "msg": f"{msg} {first}{more}",

@@ -124,7 +124,7 @@ def admit(job: Job, snapshot: Snapshot, request: AttachRequest) -> tuple[Snapsho
     if at_stake := "; ".join(reasons_not_to_overwrite(snapshot, master, node)):
         if not request.accept_loss:
             raise failure("replica_not_empty", f"attaching {address} would delete any data on it: {at_stake}")
-        job.note(f"accept_loss allows deleting any data on {address}, although {at_stake}")
+        job.note(f"accept_loss allows a full resync to erase {address}, although {at_stake}")
     require_commands(job, node, ("REPLICAOF", "CONFIG GET", "CONFIG SET"))
     _require_login(job, node, master)
     return snapshot, node

@@ -97,7 +97,7 @@ def _detach_replica(job: Job, node: NodeView) -> None:
     if not job.check_mode:
         job.pool.node(address).query("CONFIG", "SET", "replica-priority", 0)
         follow_itself(job, address)
-        job.say("detach", f"{address} is detached (a replica of its own address, with priority 0), and keeps its data")
+        job.say("detach", f"{address} is detached: it keeps its data, no longer replicates, and has priority 0")
 
 
 def _close_connections(job: Job, nodes: Sequence[NodeView]) -> None:

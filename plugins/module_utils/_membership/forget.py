@@ -94,8 +94,8 @@ def _recently_down(snapshots: Iterable[Snapshot], selection: Selection) -> str:
         return ""
     servers = joined(f"{address} (for {age // 1000} s)" for address, age in sorted(silent_ms.items()))
     return (
-        f"Sentinel counts these servers as down for less than dead_for={selection.dead_for_s:g}: {servers}. It restarts"
-        " this count after a failover or its own restart. To forget them now, set"
+        f"Sentinel counts these servers as down for less than dead_for={selection.dead_for_s:g}: {servers}. The count"
+        " starts again after a failover or a Sentinel restart. To forget them now, set"
         f" servers={','.join(map(str, sorted(silent_ms)))}"
     )
 

@@ -71,7 +71,7 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
         raise failure(
             "too_few_sentinels",
             f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {staying} of the"
-            f" {max(quorum, majority)} Sentinels that quorum and majority need",
+            f" {max(quorum, majority)} Sentinels that a failover needs for quorum and majority",
         )
 
 

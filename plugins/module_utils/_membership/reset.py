@@ -81,7 +81,8 @@ def _poll(job: Job, plans: Mapping[str, ResetPlan]) -> Views:
     for name, plan in plans.items():
         of_master = [views[sentinel][name] for sentinel in plan.sentinels]
         has_moved = any(not plan.snapshot.same(view.current, plan.master) for view in of_master)
-        if why := instability(of_master) or ("the master has changed" if has_moved else ""):
+        moved = f"a Sentinel no longer reports {plan.master} as the master" if has_moved else ""
+        if why := instability(of_master) or moved:
             raise _reset_stopped_error(job, name, why, _why_rediscovery_incomplete(views, plans))
         for address in plan.leaving:
             follow_itself(job, address, again=True)
@@ -94,7 +95,7 @@ def _why_rediscovery_incomplete(views: Views, plans: Mapping[str, ResetPlan]) ->
     Return an empty string if every Sentinel has.
     """
     found = (
-        f"Sentinel {sentinel} is still waiting for {lacks} of {name}"
+        f"Sentinel {sentinel} is still waiting to see {lacks} of {name}"
         for sentinel, of_sentinel in views.items()
         for name, view in of_sentinel.items()
         if (lacks := plans[name].lacks(view))
@@ -116,7 +117,11 @@ def _wait_until_all_are_complete(job: Job, plans: Mapping[str, ResetPlan]) -> No
 
 
 def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Mapping[str, ResetPlan]) -> None:
-    job.say("forget", f"Sentinel {sentinel} will be reset just before its next INFO request to {joined(names)}")
+    job.say(
+        "forget",
+        f"waiting to reset Sentinel {sentinel} just before it next polls {joined(names)}, so that it rediscovers"
+        " the replicas quickly",
+    )
     info_age_ms = dict.fromkeys(names, 0)
     incomplete = ""
     for _waited_s in polling_loop(job.clock, POLL_S, deadline_s=job.deadline_s):

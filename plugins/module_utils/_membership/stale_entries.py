@@ -97,7 +97,7 @@ class ResetPlan:
         """
         # A reset clears the run id. The next INFO of the master brings it back, together with the replicas.
         if view.master is None or not view.master.run_id:
-            return "the next INFO"
+            return "an INFO reply from the master"
         usable = {self.snapshot.identity(row.address) for row in view.replicas if row.run_id and not row.down}
         if missing := [it for it in self.living_replicas if self.snapshot.identity(it) not in usable]:
             return f"the {'replica' if len(missing) == 1 else 'replicas'} {joined(missing)}"

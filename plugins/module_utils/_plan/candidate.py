@@ -178,7 +178,7 @@ def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsub
     )
     unwanted = _unwanted_hidden(move)
     if unwanted and move.promoter.by == PromotedBy.SENTINEL:
-        text = f"is not listed by any Sentinel, but Sentinel might promote it instead of {target.address}"
+        text = f"is listed by no reachable Sentinel, but Sentinel might promote it instead of {target.address}"
         raise refuse([hidden_check(unwanted, text)])
     return move
 
@@ -324,7 +324,7 @@ def _choose(
             ]
         )
     if not allowed:
-        raise refuse([hidden_check(eligibility, "is not listed by any Sentinel, so this run cannot choose it")])
+        raise refuse([hidden_check(eligibility, "is listed by no reachable Sentinel, so this run cannot choose it")])
     suited, notes = best_suited(snapshot, request, allowed, compared)
     if not suited:
         raise refuse(_why_no_replica_is_eligible(snapshot, request, allowed, compared))
@@ -387,7 +387,7 @@ def _named(snapshot: Snapshot, request: Request, target: Address, eligibility: l
             ]
         )
     if named.hidden:
-        raise refuse([hidden_check([named], "is not listed by any Sentinel, so this run cannot choose it")])
+        raise refuse([hidden_check([named], "is listed by no reachable Sentinel, so this run cannot choose it")])
     if not named.eligible:
         raise refuse(
             [

@@ -26,11 +26,9 @@ MAX_GROUPS = 50
 LONGEST_NAME = 80
 OTHER_HOSTS = "other hosts"
 _UNKNOWN_LIBRARY_BEHAVIOR = Library(
-    "depends on the library, and some wait for seconds: name the library in client_libraries"
+    "depends on the library: some take seconds to retry. For a forecast, set client_libraries"
 )
-_CLIENT_RESENDS_MESSAGE = (
-    "usually no error outside transactions: resends after a reconnect delay that adds to the pause"
-)
+_CLIENT_RESENDS_MESSAGE = "usually no error outside transactions: the library resends writes after its reconnect delay"
 _WRITES_REFUSED_MESSAGE = "every write can fail until the switchover is over, with NOREPLICAS or READONLY"
 _HANDSHAKE_COMMANDS = frozenset({"NULL", "auth", "ping", "info", "role", "replconf", "psync", "quit"})
 """Values of ``cmd`` in ``CLIENT LIST`` that do not prove an application's traffic.
@@ -119,7 +117,7 @@ def _expected_errors(rows: Sequence[ClientRow], release: Release, fence_refuses:
     sees = _CLIENT_RESENDS_MESSAGE if is_closed_early else library.sees
     blocked = "blocking reads are closed" if release.closes_blocked else "blocking reads fail with UNBLOCKED"
     if release.workers_left:
-        blocked = "too many to close: most blocking reads fail with UNBLOCKED"
+        blocked = "blocking reads may fail with UNBLOCKED: there are too many to close them all in time"
     effects = (
         (sees if in_use else f"idle; if it writes during the switchover: {library.sees}", others),
         (library.stays_if, library.stays_if and others),
@@ -187,8 +185,8 @@ def framework_notes(master: NodeView | None, rows: Sequence[ClientRow]) -> Itera
     if hosts and has_run >= _REDISSON_LOCK_COMMANDS:
         yield warning(
             f"if Redisson runs on {_truncated_host_list(hosts)}, a lock that is taken or released during the"
-            " switchover can stay locked. Release it as docs/reference/clients.md shows, or pause that work for the"
-            " switchover"
+            " switchover can stay locked. Release locks as docs/reference/clients.md shows, or pause the jobs that use"
+            " locks during the switchover"
         )
     if hosts := _redisson_consumer_hosts(rows):
         yield warning(

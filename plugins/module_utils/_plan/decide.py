@@ -193,8 +193,8 @@ def _plan_to_stay(
     on_nodes = [repair for repair in repairs if not repair.on_sentinel]
     if on_nodes and unasked and not fenced_master:
         note = (
-            f"{_explain_repairs(snapshot, on_nodes)}: the master stays {old_master}. To move it, run again, or set"
-            " expected_master."
+            f"{_explain_repairs(snapshot, on_nodes)}: the master stays {old_master}. To move it, run again. With"
+            f" expected_master={old_master}, one run both repairs and switches over."
         )
         return Plan(Action.REPAIR, old_master, repairs=repairs, notes=(*notes, note))
     return None

@@ -67,11 +67,11 @@ def _ineligible(snapshot: Snapshot, request: Request, replica: Eligibility) -> s
     if snapshot.on_host(replica.address, request.avoid):
         return "it is on an excluded host"
     if replica.hidden:
-        return "no Sentinel lists it"
+        return "no reachable Sentinel lists it"
     if replica.reasons:
         return replica.why_not
     node = snapshot.node(replica.address)
-    return f"it is unreachable: {node.error}" if node is not None and not node.reachable else ""
+    return f"it cannot be queried: {node.error}" if node is not None and not node.reachable else ""
 
 
 def _worse(snapshot: Snapshot, replica: Comparison, target: Comparison) -> str:

@@ -377,7 +377,7 @@ def _fence_notes(master: NodeView) -> list[str]:
     commands = ", ".join(master.unpausable_commands)
     if not (master.write_pause and commands):
         return []
-    risk = f"it has run {commands}, which can crash some server or module versions during CLIENT PAUSE"
+    risk = f"that node has run {commands}, which can crash some server or module versions during CLIENT PAUSE"
     if not master.may_be_paused:
         return [f"writes on {master.address} are refused, not paused, during the switchover: {risk}"]
     return [
@@ -428,7 +428,7 @@ def _coordinated(move: Move, blockers: list[Check]) -> Plan:
             [
                 refusal(
                     "strategy_unavailable",
-                    f"no eligible Sentinel supports COORDINATED, which needs Valkey 9 (they run {versions})",
+                    f"no eligible Sentinel supports COORDINATED, which needs Valkey 9 (versions found: {versions})",
                     "Use strategy=fenced.",
                 )
             ]
@@ -444,9 +444,9 @@ def _rejected_login_warnings(blockers: list[Check]) -> list[str]:
     return [
         warning(
             "a node rejected the login, so the switchover is left to Sentinel (strategy coordinated) without checking"
-            " masterauth on the old master, or the new master's memory, users, modules and settings. If the handover"
-            " fails, writes can stop for 10 s or longer, and Sentinel then postpones automatic failovers.",
-            "Set redis_password (and redis_username for an ACL user) to enable these checks.",
+            " that node's masterauth, memory, users, modules and settings. If the handover fails, writes can stop for"
+            " 10 s or longer, and Sentinel then postpones automatic failovers.",
+            "Set redis_password (and redis_username for an ACL user) correctly to enable these checks.",
         )
     ]
 

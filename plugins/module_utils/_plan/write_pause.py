@@ -88,7 +88,7 @@ def with_distance(plan: Plan, trips: RoundTrips, is_too_far_to_promote: bool = F
     wait_ms = max(0, trips.in_pause_ms + further_ms - LOOPBACK_TRIPS_MS)
     pause_ms = plan.write_pause_ms + wait_ms
     note = (
-        f"a round trip from this host to the servers takes up to {max(trips):.0f} ms, which causes most of the expected"
+        f"a round trip from this host to the servers takes up to {max(trips):.0f} ms, so expect a"
         f" write pause of {pause_ms} ms. For a shorter pause, run the module on an idle host near the servers"
         " (redis_ha_delegate_to, or delegate_to in your own task)"
     )
@@ -137,7 +137,7 @@ def with_slow_disk(plan: Plan, saving_ms: int) -> Plan | None:
     )
     if plan.fence == FenceKind.PAUSE and pause_ms > plan.lease_ms:
         note = warning(
-            f"{note}, more than the CLIENT PAUSE timeout of {plan.lease_ms} ms. If the disk is slow, put the"
-            " configuration files on a faster disk"
+            f"{note}, more than the CLIENT PAUSE timeout of {plan.lease_ms} ms, so writes may fail instead of waiting."
+            " If the disk is slow, put the configuration files on a faster disk"
         )
     return replace(plan, write_pause_ms=pause_ms, disk_wait_ms=disk_wait_ms, notes=(*plan.notes, note))

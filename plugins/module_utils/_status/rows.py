@@ -109,7 +109,9 @@ def status_result(examined: Mapping[str, Examined], is_named: bool, fail_on: str
     }
     counts = Counter(it.status for it in examined.values())
     by_status = ", ".join(f"{counts[status]} {status}" for status in WORST_FIRST if counts[status])
-    headline = f"{counted(len(examined), 'master')}: {by_status}" if examined else "The Sentinels monitor no master"
+    headline = (
+        f"{counted(len(examined), 'master')}: {by_status}" if examined else "The reachable Sentinels monitor no master"
+    )
     if cordoned := sum(len(row["cordoned"]) for row in masters.values()):
         headline += f"; {counted(cordoned, 'node')} cordoned"
     if unwell:

@@ -78,7 +78,7 @@ def wait_failure_result(
     gave_up = f"Gave up after {waited_s:.0f} s: {_WHY[verdict]}"
     return {
         "failed": True,
-        "msg": (f"{state}. {gave_up}. {remedy}" if state else f"{gave_up}. Still missing: {left}. {remedy}").rstrip(),
+        "msg": (f"{state}. {gave_up}. {remedy}" if state else f"{gave_up}. Not ready: {left}. {remedy}").rstrip(),
         "error": errors[verdict],
         "remedy": remedy,
     }

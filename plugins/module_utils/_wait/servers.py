@@ -251,7 +251,7 @@ class ServersWait(Deadline):
         if text == shown and now_s - shown_s < self._report_interval_s:
             return []
         self._shown = (text, now_s)
-        return [f"{self.waited_s(now_s):7.1f} s  {'waits: ' if result['missing'] else ''}{text}"]
+        return [f"{self.waited_s(now_s):7.1f} s  {'waiting: ' if result['missing'] else ''}{text}"]
 
 
 def short(rows: Iterable[Mapping[str, Any]]) -> str:

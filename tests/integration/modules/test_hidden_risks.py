@@ -42,7 +42,7 @@ def test_coordinated_switchover_without_password_warns_and_explains_unblocking_s
         assert (planned["outcome"], planned["strategy"]) == ("planned", "coordinated"), planned
         failed = run_module("failover", **module_arguments(deployment))
         for result in (planned, failed):
-            assert re.search("without checking masterauth .* Set redis_password", warnings(result)), result
+            assert re.search("without checking that node's masterauth, .* Set redis_password", warnings(result)), result
         assert failed["failed"]
         assert "no automatic failover of mymaster for 360 s" in warnings(failed), failed
 

@@ -110,7 +110,7 @@ def test_postcheck_timeout_names_unreachable_replica_with_remedy(deployment: Dep
         assert run.status == "failed"
         assert waited["error"] == "replicas_timeout"
         assert re.match(
-            rf"Gave up after \d+ s: timed out\. Still missing: replica {re.escape(away.address)} does not answer ",
+            rf"Gave up after \d+ s: timed out\. Not ready: replica {re.escape(away.address)} does not answer ",
             waited["msg"],
         )
         told = " ".join(run.message.split())

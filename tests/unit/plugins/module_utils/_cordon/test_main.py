@@ -69,7 +69,7 @@ def test_cordon_is_saved_seen_by_sentinels_idempotent_and_reversible(priority: i
 def test_check_mode_reports_diff_without_changing_priority() -> None:
     world = World()
     result = set_state(world, R, Address("typo", 1), check_mode=True)
-    assert result["msg"] == f"Nodes on {R.host}, typo: 1 to be cordoned; no server is on typo."
+    assert result["msg"] == f"Nodes on {R.host}, typo: 1 to be cordoned; no server of {NAME} is on typo."
     assert result["diff"]["before"] == {str(R): {"cordoned": False, "priority": 100}}
     assert result["diff"]["after"] == {str(R): {"cordoned": True, "priority": 100}}
     assert (result["changed"], result["unknown_hosts"], priorities(world, R)) == (True, ["typo"], (100, 100))
@@ -87,7 +87,7 @@ def test_cordon_fails_without_change_if_replica_priority_would_overflow() -> Non
     world = World(priorities={R: 147_483_648})
     result = set_state(world, R)
     assert (result["changed"], result["error"]) == (False, "cordon_incomplete")
-    assert "needs at most 147483647" in result["msg"]
+    assert "lower it to at most 147483647" in result["msg"]
 
 
 def test_cordon_replaces_priority_override_left_by_interrupted_switchover() -> None:

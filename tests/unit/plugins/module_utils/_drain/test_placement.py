@@ -371,7 +371,7 @@ def test_master_named_as_own_target_is_reported_as_kept_on_drained_host(check_mo
     targets = {"m-0": Address(H1, 7000), "m-1": Address(H2, 7001)}
     plan = planned([deployment("m-0", H1, H2), deployment("m-1", H2, H1)], H1, targets=targets)
     result = drain_result(plan, request(H1), {}, check_mode)
-    assert result["msg"] == f"Masters on {H1}: 1 not on these hosts, 1 kept on these hosts by targets."
+    assert result["msg"] == f"Masters on {H1}: 1 already elsewhere, 1 kept on these hosts by the option targets."
     assert (result.get("failed"), result["counts"]) == (None, {"unchanged": 2})
 
 

@@ -51,7 +51,7 @@ def test_replica_priority_not_list_order_decides_among_preferred_hosts() -> None
 PASSED_OVER: dict[str, tuple[NodeView, dict[str, Any], str]] = {
     "priority 0": (replica_node(S, link={"priority": 0}), {}, "its replica-priority is 0"),
     "link down": (replica_node(S, link={"link_up": False}), {}, "it has no link to 10.0.0.1:6379"),
-    "unreachable": (NodeView(S, error="Connection refused", error_code="unreachable"), {}, "it is unreachable"),
+    "unreachable": (NodeView(S, error="Connection refused", error_code="unreachable"), {}, "it cannot be queried"),
     "skipped writes": (replica_node(S, info={"unexpected_error_replies": "2"}), {}, "it could not run commands"),
     "too few replicas": (
         replica_node(S, config={"min-replicas-to-write": "3", "min-replicas-max-lag": "10"}),

@@ -304,7 +304,7 @@ def test_failed_wait_reports_pending_replica_and_remedy() -> None:
     said = gave_up(Verdict.STALLED, look(unreachable(R)), 12.3)
     assert (said["failed"], said["error"]) == (True, "replicas_stalled")
     assert said["msg"] == (
-        f"Gave up after 12 s: no progress within stall_timeout. Still missing: replica {R}"
+        f"Gave up after 12 s: no progress within stall_timeout. Not ready: replica {R}"
         f" cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 reaches it. {said['remedy']}"
     )
     assert said["remedy"].startswith("Make it reachable;")

@@ -233,7 +233,7 @@ def test_progress_is_logged_on_change_and_at_report_interval() -> None:
         for at_s, text in ((0, "down"), (1, "down"), (2, "loads"), (12, "loads"), (13, ""))
     ]
     assert [bool(line) for line in lines] == [True, False, True, True, True]
-    assert lines[0].strip() == f"0.0 s  waits: {NAME}: {S} down"
+    assert lines[0].strip() == f"0.0 s  waiting: {NAME}: {S} down"
     assert lines[4].strip() == "13.0 s  everything is back"
 
 
@@ -245,7 +245,7 @@ def test_failed_wait_lists_first_three_findings_and_counts_the_rest() -> None:
     assert told["error"] == "servers_stalled"
     assert (
         told["msg"]
-        == "Gave up after 30 s: no progress within stall_timeout. Still missing: m0: a:1 down; m1: a:1 down; m2: a:1 down; and 2 more. Start it."
+        == "Gave up after 30 s: no progress within stall_timeout. Not ready: m0: a:1 down; m1: a:1 down; m2: a:1 down; and 2 more. Start it."
     )
     assert gave_up(Verdict.TIMED_OUT, {"missing": rows}, 30.0)["error"] == "servers_timeout"
 
@@ -262,7 +262,7 @@ def test_findings_list_unreachable_servers_first() -> None:
     ]
     told = gave_up(Verdict.STALLED, {"missing": rows}, 30.0)["msg"]
     assert (
-        "Still missing: cart: 192.0.2.5:26379 does not answer; cart: 192.0.2.5:6379 does not answer; shop: 192.0.2.5:26379"
+        "Not ready: cart: 192.0.2.5:26379 does not answer; cart: 192.0.2.5:6379 does not answer; shop: 192.0.2.5:26379"
         in told
     )
     assert told.partition("; and 7 more. ")[2].startswith(SILENT), "what helps is about the cause"
@@ -290,7 +290,7 @@ def test_a_sentinel_that_has_not_started_is_waited_for(monkeypatch: pytest.Monke
     verdict, lines = ServersWait(60, 10).assess(0, seen)
     assert (verdict, lines) == (
         Verdict.WAIT,
-        [f"    0.0 s  waits: {L0} is a Sentinel that cannot be queried (Connection refused)"],
+        [f"    0.0 s  waiting: {L0} is a Sentinel that cannot be queried (Connection refused)"],
     )
 
 

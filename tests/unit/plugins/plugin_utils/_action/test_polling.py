@@ -59,7 +59,7 @@ def test_wait_polls_until_servers_are_ready_and_prints_pending_servers(passing: 
     assert started.modules == ["redis_ha.sentinel.wait_for_servers"] * 3
     assert passing.slept == [2.0, 2.0], "the default of poll_interval"
     assert started.terminal.lines == [
-        "    0.0 s  waits: orders: 192.0.2.22:6379 catches up",
+        "    0.0 s  waiting: orders: 192.0.2.22:6379 catches up",
         "    4.0 s  everything is back",
     ]
     assert (result["settled"], result["waited_ms"], result["progress"]) == (True, 4000.0, started.terminal.lines)
