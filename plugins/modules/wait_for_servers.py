@@ -100,7 +100,7 @@ missing:
   sample: []
 second_masters:
   description: The nodes in O(expected) that were seen to have started as a second master, as C(host:port). Writes that
-    they took are lost.
+    they took are lost with their resync.
   returned: always
   type: list
   elements: str

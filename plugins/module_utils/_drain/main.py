@@ -299,6 +299,7 @@ class Moves:
             listen=lambda sentinel, on_event: self._events.subscribe(row.name, sentinel, on_event),
             write_pause=lambda: self._write_pause,
             take_over=lambda stranded: self._disconnect_clients_in_background(row.name, stranded),
+            masters_left=self._count - len(self.results) - 1,
         )
         run = Run(pool, row.request, self.clock, timeline, self.stop_requested, record=Record(), shared=shared)
         try:

@@ -50,12 +50,14 @@ class Shared:
             a time is inside it, so each write pause is as short as that of a single run.
         take_over: Hands the drain the job of disconnecting clients that reconnect to the old master. ``None`` if the
             run does that itself.
+        masters_left: How many other masters the drain has yet to move.
     """
 
     snapshot: Snapshot | None = None
     listen: Subscribe | None = None
     write_pause: Callable[[], AbstractContextManager[object]] = nullcontext
     take_over: Callable[[Stranded], None] | None = None
+    masters_left: int = 0
 
     @property
     def is_alone(self) -> bool:

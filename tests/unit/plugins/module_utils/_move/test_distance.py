@@ -11,7 +11,11 @@ from collections.abc import Iterable
 
 import pytest
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.lock import LOCK_NAME
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address import Address
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run, Shared
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from unit.builders import L0, L1, L2, NAME, OM, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, Killed, text
@@ -271,6 +275,15 @@ def test_optional_priority_change_does_not_miss_the_deadline(is_far: bool, left_
     assert (result["outcome"], masters(world), bool(result["plan"]["steering"])) == ("switched", [R], is_steered)
     assert any("set a later not_after" in note for note in result["notes"]) != is_steered
     assert_unharmed(world)
+
+
+@pytest.mark.parametrize(("masters_left", "is_steered"), [(1, True), (19, False)])
+def test_drain_keeps_time_before_the_deadline_for_its_other_masters(masters_left: int, is_steered: bool) -> None:
+    world = at_distance(0.03)
+    clock = FakeClock(world)
+    request = Request(NAME, target=R, not_after="02:00", not_after_s=clock.wall_s() + 40.0)
+    result = fail_over(Run(FakePool(world), request, clock, Timeline(clock), shared=Shared(masters_left=masters_left)))
+    assert (result["outcome"], bool(result["plan"]["steering"])) == ("switched", is_steered)
 
 
 def test_far_module_leaves_the_promotion_to_sentinel_close_to_the_deadline() -> None:
