@@ -243,7 +243,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             own = {str(name): value for name, value in deployment.items()}
             name = str(own.pop("name", "") or "")
             if not name or name in found:
-                raise AnsibleParserError("Each of the deployments needs a name of its own.")
+                raise AnsibleParserError("Each entry of the option deployments needs a name of its own.")
             found[name] = {**options, **{key: self._evaluated(key, value, name) for key, value in own.items()}}
         return found or {"": options}
 

@@ -202,7 +202,7 @@ def _replicas(result: Result, params: Result) -> str:
         if first := next((it for it in result["unsettled"] if it["name"] == "master_settled"), None):
             return f"{first['detail']}. {name} has not settled"
         return f"{name} has not settled: {abridged([check['detail'] for check in result['unsettled']], MAX_NAMED)}"
-    return f"{name} has settled: every required replica is in sync, and the Sentinels agree"
+    return f"{name} has settled: every required replica is in sync, and the Sentinels that answer agree"
 
 
 def _servers(result: Result, _params: Result) -> str:

@@ -35,7 +35,13 @@ def check_announced_name(snapshot: Snapshot) -> list[Check]:
     """
     address = snapshot.master_address
     if address is None or not is_name(address):
-        return [ok("Sentinel does not report the master by host name")]
+        return [
+            ok(
+                "Sentinel does not report the master by host name"
+                if address
+                else "the Sentinels report no single master"
+            )
+        ]
     master = snapshot.node(address)
     if master is None or master.profile is None or not master.profile.settings:
         return [not_known("the master's settings could not be read")]

@@ -34,7 +34,7 @@ def check_certificates(snapshot: Snapshot) -> list[Check]:
     ending: dict[str, list[str]] = {}
     for server, expiry in served.items():
         if expiry.left_s < WARN_DAYS * 86_400:
-            when = f"{'ends' if expiry.left_s > 0 else 'has ended'} at {expiry.at}"
+            when = f"{'expires' if expiry.left_s > 0 else 'expired'} at {expiry.at}"
             ending.setdefault(when, []).append(server)
     return [
         finding(WARNING, f"the certificate served by {joined(servers)} {when}", f"Renew it. {LOAD_CERTIFICATE}")

@@ -88,7 +88,7 @@ def check_clocks(context: CheckContext) -> list[Check]:
         finding(
             WARNING,
             f"the clock of {address} is {abs(ahead_ms) / 1000:.1f} s {'ahead of' if ahead_ms > 0 else 'behind'} the "
-            "master's: if it is promoted, existing keys expire that much too"
+            "master's: if it is promoted, existing keys with a TTL expire that much too"
             f" {'early' if ahead_ms > 0 else 'late'}",
             _CLOCK_SKEW_REMEDY_TEXT,
         )

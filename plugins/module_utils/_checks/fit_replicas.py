@@ -137,7 +137,8 @@ class ReplicaHealth:
         if codes == {"target_never_promoted"}:
             # Priority 0 is deliberate, so ignore drawbacks that would only matter after a promotion.
             faults = [it for it in self.reservations if it[0] in _FAULTS_OF_ANY_REPLICA]
-            text = f"replica {self.address} is in sync, and has replica-priority 0, so it is never promoted"
+            sync = "has no link to the master" if state.condition in WITHOUT_LINK else "is in sync"
+            text = f"replica {self.address} {sync}, and has replica-priority 0, so it is never promoted"
             return self._check(context, WARNING, f"{text}; {_texts(faults)}", faults) if faults else ok(text)
         if self.reasons:
             reasons = self.reasons + self.reservations

@@ -35,14 +35,14 @@ CASES = [
         "certificates",
         before(with_view(1, certificate=Expiry(AT, 14 * DAY_S - 1)), nodes(master_node(certificate=Expiry(AT, 60)))),
         "warning",
-        ("the certificate served by node 10.0.0.1:6379, Sentinel 10.0.0.2:26379 ends at 2031-02-03 04:05 UTC",),
+        ("the certificate served by node 10.0.0.1:6379, Sentinel 10.0.0.2:26379 expires at 2031-02-03 04:05 UTC",),
     ),
     Case(
         "ended, and not validated",
         "certificates",
         before(with_view(1, certificate=Expiry(AT, -1))),
         "warning",
-        ("the certificate served by Sentinel 10.0.0.2:26379 has ended at 2031-02-03 04:05 UTC",),
+        ("the certificate served by Sentinel 10.0.0.2:26379 expired at 2031-02-03 04:05 UTC",),
     ),
 ]
 

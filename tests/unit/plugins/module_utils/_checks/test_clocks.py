@@ -49,8 +49,8 @@ CASES = [
         before(nodes=with_clocks((90_000, 90_020), (-1020, -1000))),
         "warning",
         (
-            "the clock of 10.0.0.2:6379 is 90.0 s ahead of the master's: if it is promoted, existing keys expire that much too early",
-            "the clock of 10.0.0.3:6379 is 1.0 s behind the master's: if it is promoted, existing keys expire that much too late",
+            "the clock of 10.0.0.2:6379 is 90.0 s ahead of the master's: if it is promoted, existing keys with a TTL expire that much too early",
+            "the clock of 10.0.0.3:6379 is 1.0 s behind the master's: if it is promoted, existing keys with a TTL expire that much too late",
         ),
     ),
     Case(
