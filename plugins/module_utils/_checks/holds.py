@@ -33,7 +33,7 @@ def check_no_hold(snapshot: Snapshot) -> list[Check]:
     checks = [
         finding(WARNING, check.detail, check.remedy) if is_held_as_diverged(node) else check for node, check in found
     ]
-    return checks or [ok("no node was seen whose replication recover has blocked")]
+    return checks or [ok("no node was seen to be on hold (its replication blocked by recover)")]
 
 
 def require_no_hold(snapshot: Snapshot, nodes: Iterable[NodeView]) -> None:

@@ -88,7 +88,7 @@ def _not_a_working_master(snapshot: Snapshot, address: Address, node: NodeView) 
             "master_loading", f"the master {address} has restarted and {state.cause}", node_remedy(snapshot, state)
         )
     followed = node.role.master if node.role else None
-    detail = f"the Sentinels report {address}, which is a replica of {followed}"
+    detail = f"the Sentinels report the master at {address}, which is a replica of {followed}"
     if has_restarted_as_replica(snapshot, node):
         detail += f". {address} seems to have restarted, and may have come back without its data"
     return refusal("master_is_replica", detail, f"If a switchover was interrupted, rerun it once {followed} answers.")

@@ -59,8 +59,8 @@ def check_other_names(snapshot: Snapshot) -> list[Check]:
         remedy = _finish_first(snapshot) + remedy
     else:
         remedy = (
-            "Find out under which name these Sentinels watch the node: send them SENTINEL MASTERS, or let the"
-            " collection's user SUBSCRIBE to __sentinel__:hello on the nodes. Then make sure that only the Sentinels"
+            "If the master name could not be read, send these Sentinels SENTINEL MASTERS, or let the"
+            " collection's user SUBSCRIBE to __sentinel__:hello on the nodes. Make sure that only the Sentinels"
             f" of {snapshot.master_name} watch the node, and that they know each other."
         )
     return [refusal("other_names", "; ".join(_describe_other_names(snapshot, names)), remedy)]

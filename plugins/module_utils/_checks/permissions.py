@@ -144,8 +144,9 @@ def sentinel_user_check(address: Address, user: str, refused: Sequence[str], whe
     ``when`` is appended to the message if only some failovers need these commands.
     """
     rules = " ".join(f"+{command.lower().replace(' ', '|')}" for command in refused)
+    channel = " The user also needs the channel __sentinel__:hello." if {"PUBLISH", "SUBSCRIBE"} & set(refused) else ""
     return refusal(
         "sentinel_user",
         f"on {address} the user {user} of the Sentinels may not send {', '.join(refused)}{when}",
-        f"ACL SETUSER {user} {rules} on every node, and save it. Sentinel does not report such errors itself.",
+        f"ACL SETUSER {user} {rules} on every node, and save it.{channel} Sentinel does not report such errors itself.",
     )

@@ -53,7 +53,7 @@ def _refused_writes(context: CheckContext, replica: NodeView) -> str:
     count = now.since(parse_refusals(replica.info)).writes if now is not None else None
     rows = [row for row in context.probes.clients.get(replica.address) or () if row.idle_s <= MAX_IDLE_S]
     if found := writers(rows, MAY_WRITE if count else ()):
-        return f"refuses the writes of {clients_in_words(found)}"
+        return f"refuses writes, and a write, script or EXEC was the last command of {clients_in_words(found)}"
     return (
         f"refuses writes ({count} during this check), but CLIENT LIST does not show which clients sent them"
         if count

@@ -28,7 +28,7 @@ def held(node: NodeView, priority: int | None = None) -> NodeView:
 KEPT = held(replica_node(R, link={"link_up": False, "priority": 0}), 100)
 SECOND = held(master_node(R, link={"replid": "b" * 40}, info={"db0": "keys=1", "uptime_in_seconds": "1"}))
 CASES = [
-    Case("none", "no_hold", before(), "ok", ("no node was seen whose replication recover has blocked",)),
+    Case("none", "no_hold", before(), "ok", ("no node was seen to be on hold (its replication blocked by recover)",)),
     Case("kept", "no_hold", before(views(), nodes(KEPT)), "warning", (f"{R} {hold_cause(KEPT)}",)),
     Case("undecided", "no_hold", before(views(), nodes(SECOND)), "critical", (f"{R} {hold_cause(SECOND)}",)),
 ]

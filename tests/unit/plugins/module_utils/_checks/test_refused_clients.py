@@ -33,7 +33,9 @@ CASES = [
         name="refused_clients",
         context=after(clients={OM: (client("get"), client("hset"), client("exec"))}, refusals={OM: Refusals(3)}),
         status="warning",
-        details=("the replica 10.0.0.1:6379 refuses the writes of 2 connections from 10.0.0.7 (shop)",),
+        details=(
+            "the replica 10.0.0.1:6379 refuses writes, and a write, script or EXEC was the last command of 2 connections from 10.0.0.7 (shop)",
+        ),
     ),
     case_after(
         id="writers that have left",
