@@ -157,8 +157,8 @@
         at: "{{ dict(groups['acl'] | zip(groups['acl'] | map('extract', hostvars, 'address'))) }}"
         lacking: "({{ at['acl-3'] }}:6379: user replica may not send PSYNC there)"
         of_sentinel: &of_sentinel on {{ at['acl-1'] }}:6379 the user sentinel of the Sentinels may not send SLAVEOF
-        of_the_master: "{{ at['acl-2'] }}:6379 (the master) would fail to log in to a new master with its own masteruser and masterauth {{ lacking }}"
-        of_a_replica: "{{ at['acl-1'] }}:6379 (a replica) would fail to log in to a new master with its own masteruser and masterauth {{ lacking }}"
+        of_the_master: "{{ at['acl-2'] }}:6379 (the master) would fail to replicate from a new master with its own masteruser and masterauth {{ lacking }}"
+        of_a_replica: "{{ at['acl-1'] }}:6379 (a replica) would fail to replicate from a new master with its own masteruser and masterauth {{ lacking }}"
 
     - name: Check before a move without the permission to ask
       redis_ha.sentinel.health_check:

@@ -165,7 +165,8 @@
       register: misled_move
       failed_when: >-
         misled_move.outcome | default('') != 'refused' or misled_move.changed or misled_move.error != 'replication_login' or
-        not misled_move.msg.startswith(second ~ ' (the master) would fail to log in to a new master with its own masteruser and masterauth (' ~ nodes[0] ~ ': ')
+        not misled_move.msg.startswith(second ~ ' (the master) would fail to replicate from a new master with its own masteruser and masterauth (' ~
+        nodes[0] ~ ': ')
       vars: *local
 
     - name: Check before a move
@@ -187,7 +188,7 @@
       vars:
         said: "it refuses the login: invalid username-password pair{{ '' if deployment == 'old' else ' or user is disabled' }}"
         expected: >-
-          {{ second }} (the master) would fail to log in to a new master with its own masteruser and masterauth
+          {{ second }} (the master) would fail to replicate from a new master with its own masteruser and masterauth
           ({{ nodes[0] }}: {{ said }}; {{ nodes[2] }}: {{ said }})
 
     - name: Give it back

@@ -38,7 +38,7 @@ def check_replication_login(context: CheckContext) -> list[Check]:
     unknown = sorted({follower for (follower, _leader), text in logins.items() if text is None})
     if unknown or not logins:
         reason = (
-            f"masterauth of {joined(unknown)} cannot be read or tried"
+            f"masterauth of {joined(unknown)} cannot be read, or the test login was inconclusive"
             if unknown
             else "there was no promotable replica on which to test a login"
         )
@@ -88,7 +88,9 @@ def _login_check(snapshot: Snapshot, follower: Address, texts: Mapping[Address, 
     errors = "; ".join(f"{leader}: {text}" for leader, text in texts.items())
     return refusal(
         "replication_login",
-        f"{follower} ({part}) would fail to log in to a new master {lacks} ({errors})",
+        f"{follower} ({part}) would fail to replicate from a new master {lacks} ({errors})",
         "On every node, including the master, CONFIG SET masterauth (and masteruser) to the login that the nodes"
-        f" accept for replication, and {how_to_save(*snapshot.nodes)}.",
+        f" accept for replication, and {how_to_save(*snapshot.nodes)}."
+        + " Where a command is denied, allow it with ACL SETUSER."
+        * ("may not send" in errors),
     )

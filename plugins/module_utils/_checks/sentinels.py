@@ -301,7 +301,7 @@ def check_sentinel_settings(context: CheckContext) -> list[Check]:
         if len(set(values.values())) > 1:
             differing.append(f"{label} is " + joined(f"{value} at {address}" for address, value in values.items()))
     if not differing:
-        return [ok("all reachable Sentinels have the same quorum, timeouts and parallel-syncs")]
+        return [ok("the compared Sentinels have the same quorum, timeouts and parallel-syncs")]
     return [
         finding(
             WARNING,

@@ -14,7 +14,7 @@ from .._model.finding import CRITICAL, WARNING, Check, finding, not_known, ok
 from .._model.snapshot import NodeView
 from .._model.wording import joined
 from .._state.access import node_check
-from .._state.markers import plain_priority
+from .._state.markers import is_cordon, plain_priority
 from .._state.node_remedies import full_resync_advice
 from .._state.saving import how_to_rewrite, how_to_save, lacks_config_file, with_loadmodule_step
 from .context import CheckContext
@@ -97,9 +97,9 @@ def check_history_kept(context: CheckContext) -> list[Check]:
         return []
     replication = master.replication
     if old.replid == replication.replid:
-        kept = replication.offset
+        kept, verb = replication.offset, "is"
     elif old.replid == replication.replid2:
-        kept = replication.second_offset - 1
+        kept, verb = replication.second_offset - 1, "took over"
     else:
         return [
             not_known(
@@ -110,13 +110,13 @@ def check_history_kept(context: CheckContext) -> list[Check]:
     if kept >= old.offset:
         return [
             ok(
-                f"{master.address} took over at offset {kept}, and {old.address} was at {old.offset} in the baseline",
+                f"{master.address} {verb} at offset {kept}, and {old.address} was at {old.offset} in the baseline",
             )
         ]
     return [
         finding(
             CRITICAL,
-            f"{master.address} took over at offset {kept}, but {old.address} was already at {old.offset} in the"
+            f"{master.address} {verb} at offset {kept}, but {old.address} was already at {old.offset} in the"
             " baseline: the new master lacks any writes in between",
             "If the old master does not follow the new one yet, send it SAVE at once and copy its dump file: once it"
             " has resynced, the writes that only the old master had are lost.",
@@ -235,17 +235,25 @@ def check_priorities_restored(context: CheckContext) -> list[Check]:
         now = node.replication.priority if node.replication else -1
         if before is None or before.priority is None or now < 0:
             continue
-        then = plain_priority(before.priority)
-        if plain_priority(now) != then:
-            changed.append((node.address, then, plain_priority(now)))
+        then = before.priority
+        if plain_priority(now) != plain_priority(then):
+            changed.append((node.address, then, now))
     if not changed:
         return [ok("no replica-priority was seen to differ from the baseline, apart from cordons and temporary values")]
     return [
         finding(
             WARNING,
-            f"{address} has replica-priority {now}, in the baseline it had {then}",
-            f"If that was not intended, send it CONFIG SET replica-priority {then},"
-            f" and {how_to_save(context.snapshot.node(address))}.",
+            f"{address} has replica-priority {_shown_priority(now)}, in the baseline it had {_shown_priority(then)}",
+            f"If that was not intended, send it CONFIG SET replica-priority {plain_priority(then)},"
+            f" and {how_to_save(context.snapshot.node(address))}."
+            + " That lifts its cordon, so cordon it again."
+            * is_cordon(now),
         ).about(address)
         for address, then, now in changed
     ]
+
+
+def _shown_priority(priority: int) -> str:
+    plain = plain_priority(priority)
+    added = "cordon" if is_cordon(priority) else "temporary increase"
+    return str(priority) if priority == plain else f"{priority} ({plain} without the {added})"

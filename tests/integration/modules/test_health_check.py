@@ -391,7 +391,7 @@ def test_a_replica_cannot_log_in_to_the_master(sick: Deployment) -> None:
         assert {"replica", "fit_replicas", "replication_login"} <= wrong(result).keys()
         assert "it has no link to" in told(result, "replica")
         assert "masterauth" in told(result, "replica")
-        assert f"{replica.address} (a replica) would fail to log in to a new master" in told(
+        assert f"{replica.address} (a replica) would fail to replicate from a new master" in told(
             result, "replication_login"
         )
         result = look_at(sick, "after")
@@ -560,7 +560,8 @@ def test_master_without_masterauth_is_critical(sick: Deployment) -> None:
         assert wrong(result) == {"replication_login": "critical", "takeover_settings": "warning"}
         text = told(result, "replication_login")
         assert (
-            f"{master.address} (the master) would fail to log in to a new master because it has no masterauth" in text
+            f"{master.address} (the master) would fail to replicate from a new master because it has no masterauth"
+            in text
         )
         assert "CONFIG SET masterauth" in text
 

@@ -50,7 +50,7 @@ ASPECTS = {
         compare_data,
         "Each replica has [the master's data](#the-comparison-with-the-master), and no keys of its own. A warning if "
         "the master has more loaded scripts.",
-        "no difference was found between the data of the replicas and the master",
+        "no difference was found between the data of the compared replicas and the master",
     ),
     USERS: Aspect(
         compare_users,

@@ -66,7 +66,8 @@ def _databases(pair: Pair) -> Iterator[Difference]:
             "databases",
             master,
             replica,
-            f"the replica has no database {max(beyond)}, and {sum(beyond.values())} of the master's keys would be lost",
+            f"the replica has no database {min(beyond)} or higher, and {sum(beyond.values())} of the master's keys"
+            " would be lost",
             f"Put databases {master} into the configuration file of {pair.replica.address}, and {COPY_AGAIN}.",
         )
 

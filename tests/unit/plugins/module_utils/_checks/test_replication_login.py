@@ -24,8 +24,8 @@ CASES = [
         before(logins={(OM, R): "it refuses the login: Authentication required.", (OM, S): "", (R, S): "", (S, R): ""}),
         "critical",
         (
-            "10.0.0.1:6379 (the master) would fail to log in to a new master because it has no masterauth (10.0.0.2:6379: it refuses the login: Authentication "
-            "required.)",
+            "10.0.0.1:6379 (the master) would fail to replicate from a new master because it has no masterauth (10.0.0.2:6379: it refuses the login: "
+            "Authentication required.)",
         ),
         "On every node, including the master, CONFIG SET masterauth (and masteruser) to the login that the nodes accept for replication, and CONFIG REWRITE.",
     ),
@@ -38,7 +38,7 @@ CASES = [
         ),
         "critical",
         (
-            "10.0.0.3:6379 (a replica) would fail to log in to a new master with its own masteruser and masterauth"
+            "10.0.0.3:6379 (a replica) would fail to replicate from a new master with its own masteruser and masterauth"
             " (10.0.0.2:6379: it refuses the login: invalid "
             "username-password pair or user is disabled.)",
         ),
@@ -48,7 +48,7 @@ CASES = [
         "replication_login",
         before(logins={(OM, R): None, (OM, S): None, (S, R): ""}),
         "ok",
-        ("not known: masterauth of 10.0.0.1:6379 cannot be read or tried",),
+        ("not known: masterauth of 10.0.0.1:6379 cannot be read, or the test login was inconclusive",),
     ),
     Case(
         "nobody to try",

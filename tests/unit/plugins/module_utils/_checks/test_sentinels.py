@@ -190,7 +190,7 @@ CASES = [
         "sentinel_settings",
         before(),
         "ok",
-        ("all reachable Sentinels have the same quorum, timeouts and parallel-syncs",),
+        ("the compared Sentinels have the same quorum, timeouts and parallel-syncs",),
         "",
     ),
     Case(

@@ -104,7 +104,7 @@ def cases(name: str, alike: str, master: Node, replica: Node, differs: str, reme
 CASES = [
     *cases(
         "takeover_data",
-        "no difference was found between the data of the replicas and the master",
+        "no difference was found between the data of the compared replicas and the master",
         {"info": {"db0": "keys=5"}},
         {"info": {"db0": "keys=3"}},
         "keys (master: 5, replica: 3): the replica has fewer keys at the same offset, and what it lacks would be lost",
