@@ -163,8 +163,8 @@
           access: "{{ access | combine({'client_key_file': certificates ~ '/client-locked.key'}) }}"
           error: option_invalid
           msg: >-
-            client_cert_file={{ certificates }}/client.crt and client_key_file={{ certificates }}/client-locked.key are not a certificate and key
-            in PEM form without a passphrase
+            client_cert_file={{ certificates }}/client.crt and client_key_file={{ certificates }}/client-locked.key cannot be loaded as a
+            certificate and key in PEM form without a passphrase
           remedy: "{{ check_option }}"
 
     - name: End the Sentinels that do not speak TLS

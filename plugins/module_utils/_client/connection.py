@@ -250,7 +250,7 @@ class Client:
         """
         if not self.is_connected:
             # On a new connection the commands would run one by one.
-            raise LinkError(str(self.address), "the connection of the transaction is closed", sent=False)
+            raise LinkError(str(self.address), "the connection closed after MULTI, so EXEC was not sent", sent=False)
         receive = self.send([*commands, ("EXEC",)], timeout_s, once=True)
         return lambda: _exec_results(receive())
 

@@ -105,8 +105,8 @@ def unusable_file(ca_certs: str | None, client_cert_file: str | None, client_key
         if getattr(error, "reason", None) == "KEY_VALUES_MISMATCH":
             return f"client_key_file={client_key_file} is not the key of client_cert_file={client_cert_file}"
         return (
-            f"client_cert_file={client_cert_file} and client_key_file={client_key_file} are not a certificate and key "
-            "in PEM form without a passphrase"
+            f"client_cert_file={client_cert_file} and client_key_file={client_key_file} cannot be loaded as a "
+            "certificate and key in PEM form without a passphrase"
         )
     return ""
 

@@ -236,7 +236,7 @@ def plan_notes(snapshot: Snapshot, changes: list[NodeChange], request: CordonReq
     last = [it.address for it in replicas if it.address in cordoned or is_cordoned(snapshot, it.address)]
     if last and all(it.address in last or not it.reachable for it in replicas):
         notes.append(
-            f"every reachable replica of {name} that could be promoted is cordoned ({joined(last)}): a switchover to a"
+            f"{name} has no reachable, uncordoned replica to promote (cordoned: {joined(last)}): a switchover to a"
             " cordoned replica is refused, but Sentinel can still promote one if the master dies"
         )
     return notes

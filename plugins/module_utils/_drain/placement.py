@@ -200,7 +200,7 @@ def _plan_master(snapshot: Snapshot, request: Request) -> Row:
     """Plan the switchover of one master on its own. A refusal is stored in the returned row instead of raised."""
     master = snapshot.master_address
     if not servers_on(snapshot, request.avoid):
-        note = f"no server of {request.master_name} is on a host to avoid"
+        note = f"no server of {request.master_name} is on a host to drain"
         if master is not None:
             return Row(request.master_name, request, Plan(Action.NOTHING, master, notes=(note,)))
     is_pinned = master is not None and snapshot.same(request.target, master) and snapshot.on_host(master, request.avoid)

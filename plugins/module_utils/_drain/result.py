@@ -132,7 +132,7 @@ def headline(counts: Mapping[str, int], hosts: Sequence[str], pinned: int, repai
 
 def _failure(msg: str, failed: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     first = " ".join(f"{master['name']}: {master['msg']}" for master in failed[:3])
-    more = f" And {len(failed) - 3} more: see the result key masters." if len(failed) > 3 else ""
+    more = f" The result key masters has these and {len(failed) - 3} more." if len(failed) > 3 else ""
     return {
         "failed": True,
         "msg": f"{msg} {first}{more}",

@@ -88,7 +88,7 @@ def _words(value: Any) -> Iterator[str]:
         fields = {trimmed(key).lower(): trimmed(part) for key, part in value.items()}
         host, port = fields.pop("host", "") or fields.pop("ip", ""), fields.pop("port", "")
         if not host or fields:
-            raise InputError("a mapping describes one server, and takes only the keys host and port")
+            raise InputError("a mapping describes one server: it needs a host, and takes only the keys host and port")
         yield f"[{host}]:{port}" if port and _is_ipv6(host) else f"{host}:{port}" if port else host
     elif is_sequence(value):
         for part in value:

@@ -84,7 +84,7 @@ def _assess_setting(pair: Pair, name: str, master: str, replica: str) -> tuple[W
         back = setting.harms(replica, master)
         return (
             Weight.SLIGHT,
-            f"harmless now, but after a failback {setting.consequence}" if back else setting.consequence,
+            f"with the master's value, {setting.consequence}" if back else setting.consequence,
         )
     if evidence := _evidence(pair, name):
         return Weight.CRITICAL, f"{setting.consequence}, and {evidence}"
@@ -126,7 +126,7 @@ def _evidence(pair: Pair, name: str) -> str:
 def _remedy(pair: Pair, name: str) -> str:
     """Explain how to make a setting equal on both nodes, by changing the node that has the worse value."""
     if name in ("port", "tls-port"):
-        return f"Give both nodes a {name}, or neither."
+        return f"Enable {name} on both nodes, or set it to 0 on both."
     master, replica = (_unfenced(name, it) for it in pair.values(name))
     if _may_be_wrong_on_either(pair, name):
         return (

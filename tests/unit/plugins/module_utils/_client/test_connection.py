@@ -588,7 +588,7 @@ def test_immediate_close_of_plaintext_connection_suggests_enabling_tls() -> None
         ({"client_key_file": "server.key"}, "client_key_file=server.key is not the key of client_cert_file=client.crt"),
         (
             {"client_cert_file": "client.key"},
-            "client_cert_file=client.key and client_key_file=client.key are not a certificate and key in PEM form without a passphrase",
+            "client_cert_file=client.key and client_key_file=client.key cannot be loaded as a certificate and key in PEM form without a passphrase",
         ),
     ],
 )

@@ -269,7 +269,7 @@ def test_cordoning_every_replica_is_noted_and_blocks_switchover() -> None:
     world = World()
     assert set_state(world, R)["notes"] == []
     assert set_state(world, S)["notes"][0].startswith(
-        f"every reachable replica of {NAME} that could be promoted is cordoned ({R}, {S})"
+        f"{NAME} has no reachable, uncordoned replica to promote (cordoned: {R}, {S})"
     )
     result = run(world)
     assert (result["outcome"], result["error"]) == ("refused", "no_suitable_replica")
