@@ -61,7 +61,7 @@ def deadline_s(value: object, now_s: float) -> float | None:
     except (OverflowError, OSError, ValueError) as error:
         if isinstance(error, InputError):
             raise
-        raise InputError(f"it is neither a time with its date nor a duration: {FORMS}") from error
+        raise InputError(f"it can be read as neither a time with its date nor a duration: {FORMS}") from error
     return moment_s
 
 

@@ -137,8 +137,11 @@ def _require_login(job: Job, node: NodeView, master: NodeView) -> None:
     if not by_certificate(node, master):
         raise failure(
             "replication_login",
-            f"{node.address} cannot log in to the master {master.address}: {why}",
-            remedy=f"Set masterauth on {node.address}, and masteruser if the other replicas have one.",
+            f"{node.address} cannot log in to the master {master.address} as a replica: {why}",
+            remedy=(
+                f"Set masterauth on {node.address}, and masteruser if the other replicas have one. The master must"
+                " allow that user PSYNC and REPLCONF."
+            ),
         )
 
 

@@ -39,7 +39,8 @@ def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) 
 
     plans = plan()
     if not plans:
-        return f"No replica was found at {joined(sorted(selection.hosts or map(str, selection.servers)))}."
+        of_master = f" of {master_name}" if master_name else ""
+        return f"No replica{of_master} was found at {joined(sorted(selection.hosts or map(str, selection.servers)))}."
     leaving = [node for it in plans for node in map(it.snapshot.node, it.leaving) if node is not None]
     for node in leaving:
         require_commands(job, node, COMMANDS)

@@ -71,7 +71,8 @@ def require_quorum_without(snapshot: Snapshot, host: str) -> None:
         raise failure(
             "too_few_sentinels",
             f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {staying} of the"
-            f" {max(quorum, majority)} Sentinels that a failover needs for quorum and majority",
+            f" {max(quorum, majority)} Sentinels that a failover needs for quorum and majority (counting only those"
+            " that answer)",
         )
 
 
@@ -90,7 +91,7 @@ def require_majority_despite_silent(snapshot: Snapshot, host: str) -> None:
         raise failure(
             "server_away",
             f"without {joined(view.address for view in leaving)}, {snapshot.master_name} would have {len(staying)} of"
-            f" the {majority} Sentinels that a majority needs. The total still includes"
+            f" the {majority} Sentinels that a majority needs. The Sentinels' list of voters still includes"
             f" {joined(silent) or 'another Sentinel'}, which could not be queried or did not know this master",
         )
 

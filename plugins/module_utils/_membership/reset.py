@@ -128,7 +128,7 @@ def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Ma
         views = _poll(job, plans)
         incomplete = _why_rediscovery_incomplete(views, plans)
         if not info_age_ms and not incomplete:
-            job.say("forget", f"Sentinel {sentinel} has rediscovered all running replicas and Sentinels")
+            job.say("forget", f"Sentinel {sentinel} has rediscovered all remaining replicas and Sentinels")
             return
         if others := _why_rediscovery_incomplete({it: view for it, view in views.items() if it != sentinel}, plans):
             incomplete = others
@@ -139,7 +139,7 @@ def _reset_sentinel(job: Job, sentinel: Address, names: Sequence[str], plans: Ma
             # If the age has dropped, INFO is sent more often than expected or we missed the moment, so reset now.
             if (age_ms >= INFO_IS_DUE_MS or age_ms < before_ms) and _reset(job, sentinel, plans[name]):
                 del info_age_ms[name]
-    raise failure("reset_timeout", f"timed out: {incomplete or f'Sentinel {sentinel} is not reset yet'}")
+    raise failure("reset_timeout", f"timed out: {incomplete or f'the reset of Sentinel {sentinel} is not complete'}")
 
 
 def _reset(job: Job, sentinel: Address, plan: ResetPlan) -> bool:

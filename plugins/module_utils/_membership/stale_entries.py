@@ -295,8 +295,8 @@ def _refuse_to_forget_more(plan: ResetPlan) -> None:
     if away:
         raise failure(
             "server_away",
-            f"{with_verb(sorted(away), 'is', 'are')} down or disconnected from {snapshot.master_name}, and would be"
-            " forgotten too by SENTINEL RESET",
+            f"{with_verb(sorted(away), 'is', 'are')} down or not directly connected to the master of"
+            f" {snapshot.master_name}, and would be forgotten too by SENTINEL RESET",
         )
     for row in peers:
         view = _view_of(snapshot, row)
