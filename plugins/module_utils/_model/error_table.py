@@ -350,8 +350,7 @@ SECTIONS = (
             "target_not_catching_up": Row(
                 "The replica is too slow to catch up within `catch_up_timeout`.",
                 "Wait, or raise that option.",
-                "Wait until the replica has caught up, or raise catch_up_timeout: the write pause may then last that "
-                "long.",
+                "Wait until the replica has caught up, or raise catch_up_timeout, which can lengthen the write pause.",
                 code="target_lagging",
             ),
             "target_not_steerable": Row(
@@ -480,7 +479,7 @@ SECTIONS = (
                 "The replicas did not catch up in time.",
                 "Find what slows them, or raise `catch_up_timeout` up to half of `down-after-milliseconds`.",
                 "Nothing was moved; writes were paused for {stood_ms} ms. Check the replicas' network and load, or "
-                "raise catch_up_timeout. Values above half of down-after-milliseconds have no further effect.",
+                "raise catch_up_timeout. Values above half of down-after-milliseconds do not lengthen the pause.",
             ),
             "late_writes": Row(
                 "A replica that Sentinel could promote lacked some writes, for example because the write pause ended "
@@ -574,11 +573,11 @@ SECTIONS = (
                 "The new master [may have lost its "
                 "data](../internals/protocol.md#if-the-new-master-has-lost-its-data) in a restart.",
                 "At once, before another run: `SAVE` on the old master, and copy its dump file. Then follow `remedy`.",
-                "Act at once: expect {old_master} to resync from {master} within failover-timeout, three minutes by "
-                "default. Then every write that only {old_master} has is lost. Send SAVE to {old_master}, and copy "
-                "its dump file to another folder. Do not run again before you have that copy. Then check the data of "
-                "{master}. If nothing is missing, make {old_master} follow it with REPLICAOF. Otherwise look for the "
-                "missing data in the dump file.",
+                "Act at once: expect Sentinel to make {old_master} resync from {master} within failover-timeout, "
+                "three minutes by default. Then every write that only {old_master} has is lost. Send SAVE to "
+                "{old_master}, and copy its dump file to another folder. Do not run again before you have that copy. "
+                "Then check the data of {master}. If nothing is missing, make {old_master} follow it with REPLICAOF. "
+                "Otherwise look for the missing data in the dump file.",
             ),
             "new_master_restarted_and_copied": Row(
                 "The new master has restarted, and the old one may already have done a full resync from it.",
