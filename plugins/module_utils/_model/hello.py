@@ -107,7 +107,9 @@ def route_to(
         return NoRoute(f"Sentinel {view.address} does not list {candidate}")
     peers = [peer for peer in view.peers if peer.run_id and peer.run_id != view.run_id]
     if not peers:
-        return NoRoute(f"Sentinel {view.address} knows no other Sentinel in whose name to announce the new master")
+        return NoRoute(
+            f"Sentinel {view.address} knows no other Sentinel, and an announcement must name one as its sender"
+        )
     speakers = [peer for peer in peers if not peer.down] or peers
     if leader is not None and leader != view.address:
         speakers = [peer for peer in peers if snapshot.same(peer.address, leader)]

@@ -127,4 +127,5 @@ def clients_in_words(rows: Collection[ClientRow]) -> str:
     """
     places = Counter(row.host + (f" ({row.name[:60]})" if row.name else "") for row in rows)
     named = [f"{count} connection{'s' * (count > 1)} from {place}" for place, count in places.most_common(5)]
-    return ", ".join(named) + (f" and from {len(places) - 5} more" if len(places) > 5 else "")
+    rest = sum(count for _place, count in places.most_common()[5:])
+    return ", ".join(named) + (f" and {rest} more connection{'s' * (rest > 1)}" if rest else "")

@@ -58,14 +58,14 @@ class Setting(NamedTuple):
 
 MATTERS: Mapping[str, Setting] = {
     "appendonly": Setting(_switched_off, "a crash would lose what was written since the last snapshot, or all data"),
-    "appendfsync": Setting(_syncs_less, "a power failure could lose more writes"),
+    "appendfsync": Setting(_syncs_less, "a power failure could lose more writes if appendonly is on"),
     "save": Setting(_switched_off, "no periodic snapshots would be saved"),
     "stop-writes-on-bgsave-error": Setting(_switched_on, "a failed snapshot would stop writes"),
     "databases": Setting(_lower, "the higher databases would be missing"),
     "maxclients": Setting(_lower, "fewer clients could connect"),
     "maxmemory": Setting(_lower, "keys would be evicted, or writes refused, sooner"),
     "maxmemory-policy": Setting(_always, "other keys could be evicted, or writes refused, when memory is full"),
-    "maxmemory-clients": Setting(_lower, "clients with large buffers would be disconnected sooner"),
+    "maxmemory-clients": Setting(_lower, "clients with large buffers would be disconnected"),
     "client-query-buffer-limit": Setting(_lower, "clients with large requests would be disconnected"),
     "client-output-buffer-limit": Setting(
         _never, "slow clients and replicas would be disconnected at different limits"
@@ -90,7 +90,10 @@ MATTERS: Mapping[str, Setting] = {
     "repl-timeout": Setting(_never, "replication links would have a different timeout"),
     "masteruser": Setting(_never, "the two nodes log in to a master as different users"),
     "masterauth": Setting(_never, "the two nodes log in to a master with different passwords"),
-    "protected-mode": Setting(_switched_on, "clients on other hosts would be refused unless there is a password"),
+    "protected-mode": Setting(
+        _switched_on,
+        "clients on other hosts would be refused unless there is a password or, before Redis 7.0, a bind address",
+    ),
     "port": Setting(_switched_off, "clients without TLS could not connect"),
     "tls-port": Setting(_switched_off, "clients with TLS could not connect"),
     "tls-replication": Setting(_never, "only one of the two nodes follows a master over TLS"),
@@ -99,7 +102,9 @@ MATTERS: Mapping[str, Setting] = {
     "tls-protocols": Setting(_always, "clients might find no common version of TLS"),
     "tls-ciphers": Setting(_always, "clients might find no common cipher"),
     "tls-ciphersuites": Setting(_always, "clients might find no common cipher"),
-    "extended-redis-compatibility": Setting(_switched_off, "clients that look for the name Redis would not find it"),
+    "extended-redis-compatibility": Setting(
+        _switched_off, "the server would identify itself to clients as Valkey instead of Redis"
+    ),
     "import-mode": Setting(_always, "keys would expire and be evicted on only one of the two nodes"),
     "locale-collate": Setting(_always, "SORT ALPHA and scripts could order text differently"),
     "hash-seed": Setting(_never, "SCAN cursors would become invalid"),

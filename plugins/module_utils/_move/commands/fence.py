@@ -453,7 +453,7 @@ def _replication(info: str) -> Replication:
 def _master_position(address: Address, info: str) -> Position:
     replication = _replication(info)
     if not replication.is_master:
-        raise ReplyError(str(address), "READONLY", "it stopped being a master before writes were paused")
+        raise ReplyError(str(address), "READONLY", "it stopped being a master before this run could demote it")
     return replication.position
 
 

@@ -123,7 +123,9 @@ def accepted_by(
             run.timeline.add(EntryKind.ANNOUNCE_FAILED, sentinel, reply.message)
         elif run.same_now(reply.reported, master) and not reply.entry.failover_in_progress:
             run.timeline.add(
-                EntryKind.ANNOUNCED, sentinel, f"Sentinel {sentinel} reports {reply.reported} since epoch {epoch}"
+                EntryKind.ANNOUNCED,
+                sentinel,
+                f"Sentinel {sentinel} reports {reply.reported} as the master, with config-epoch {reply.entry.config_epoch}",
             )
             accepted.append(sentinel)
         else:
