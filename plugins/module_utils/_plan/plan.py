@@ -246,7 +246,7 @@ def steps(plan: Plan) -> list[str]:
     if plan.action in (Action.NOTHING, Action.REPAIR) or plan.new_master is None:
         return repairs
     raised = [
-        f"raise replica-priority on {it.address} from {it.priority} to {it.raised}, so that Sentinel ranks it last"
+        f"raise replica-priority on {it.address} from {it.priority} to {it.raised}, so that Sentinel ranks it lower"
         for it in plan.priority_overrides
     ]
     lowered = ["restore the priorities"] if plan.priority_overrides else []

@@ -474,7 +474,8 @@ def _require_acceptance(move: Move) -> None:
     snapshot, request = move.snapshot, move.request
     if not request.accept_loss and (why := why_replicas_may_be_older(snapshot, request)):
         remedy = Remedy(
-            "Set accept_loss to give those writes up. To keep every node's data, run:", recover_command(snapshot)
+            "Set accept_loss to give up writes that the replicas lack. To keep every node's data, run:",
+            recover_command(snapshot),
         )
         raise refuse([refusal("loss_not_accepted", why, remedy)])
     # A master that loads a snapshot acknowledges nothing, and waiting would lose more.

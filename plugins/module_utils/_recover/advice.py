@@ -239,7 +239,8 @@ class Advice:
         options = {**self._options_required_to_promote(best), "keep_diverged": True, "accept_loss": True}
         return failure(
             "loss_not_accepted",
-            f"the master {master} was last seen loading its data, and has started {starts} times during this run",
+            f"the master {master} was last seen loading, and has restarted at least {counted(starts - 1, 'time')}"
+            " during this run",
             remedy=Remedy(
                 "Read its log; it may lack memory. If you cannot fix that, keep it stopped.",
                 f"Then, to promote {best.address}, giving up writes that only {master} has:",
@@ -316,7 +317,8 @@ class Advice:
         if better := self._choice_without_loss(choice):
             first = self._command_to_promote(better.master, better, [better.master])
             second = self._command_to_promote(choice.master, choice, [choice.master])
-            return [f"{better.master.address} has every write of the nodes that answer.", *first, *second]
+            nodes = "the reachable, non-diverged nodes" if better.lacking else "the nodes that answer"
+            return [f"{better.master.address} has every write of {nodes}.", *first, *second]
         offered = self._targets_to_offer(choice)
         verdict = [f"{choice.master.address} is likely the best."] * bool(choice.likely and not self.request.target)
         verdict += ["Choose one; the others' data remain."] * (len(offered) > 1)
@@ -353,7 +355,7 @@ class Advice:
             # With consent the refusal does not mention the gap, and the command must not hide it.
             gap = _known_gap(self.outage) if self.outage and self.request.has_consent else ""
             return f"writes that only {with_verb([node.address for node in self.members.silent], 'has', 'have')}{gap}"
-        return "any master that missing Sentinels report" * self._lacks_sentinel_majority
+        return "writes to any master promoted elsewhere" * self._lacks_sentinel_majority
 
     def _options_required_to_promote(self, master: NodeView) -> dict[str, object]:
         """Return the ``accept_loss`` and ``min_sentinels`` options that a rerun needs to promote ``master``."""
