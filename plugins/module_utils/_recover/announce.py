@@ -144,7 +144,7 @@ def _wait_for_reconfig_scripts(job: Job, sentinels: list[Address]) -> None:
     job.note(
         warning(
             f"a script of Sentinel {joined(sentinels)} was still running or queued after {SCRIPTS_WAIT_S:.0f} s, so"
-            " the script's calls may end in the wrong order. Check that what client-reconfig-script moves, such as a"
-            " virtual address, leads to the new master"
+            " its call with the temporary address may finish last. Check that what client-reconfig-script moves,"
+            " such as a virtual address, leads to the new master"
         )
     )

@@ -42,7 +42,9 @@ Info = Mapping[str, str]
 _RDB_SAVE_INFO_FIELDS = ("rdb_last_save_time", "rdb_saves")
 _DATA_CHANGE_INFO_FIELDS = ("run_id", "loading", "rdb_changes_since_last_save", "evicted_keys", *_RDB_SAVE_INFO_FIELDS)
 _EXPLANATION_BY_ERROR_REGEX = {
-    "NOPERM|ACL|user executing": "the collection's user may not read its keys (docs/reference/permissions.md)",
+    "NOPERM|ACL|user executing": (
+        "the collection's user is denied scripts, or reading keys, on that node (docs/reference/permissions.md)"
+    ),
     "MASTERDOWN": "it serves no data without its master (replica-serve-stale-data no)",
     "[Uu]nknown .*command": "scripts, or a command that reads keys, are disabled or renamed",
 }

@@ -239,7 +239,7 @@ class Evidence:
             return ""
         return (
             f"it has {counted(found.only_here, 'key')} that {other.address} lacks or has deleted, while {against}"
-            " of that node's compared keys are extra, different or unreadable"
+            " of that node's compared keys exist only there, differ or are unreadable"
         )
 
     def _has_client_writes(self, node: NodeView) -> bool:

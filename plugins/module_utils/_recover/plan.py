@@ -255,7 +255,10 @@ def why_not_lossless(snapshot: Snapshot, members: Members, choice: Choice, outag
         silent = [node.address for node in members.silent]
         owner = "it has" if len(silent) == 1 else "they have"
         lag = _how_current(master, outage) if outage else ""
-        return f"{with_verb(silent, 'does', 'do')} not answer, and any writes that only {owner} are lost{lag}"
+        return (
+            f"{with_verb(silent, 'does', 'do')} not answer, and any writes that only {owner} are lost"
+            f" unless you rescue them before a resync{lag}"
+        )
     if len(snapshot.monitoring_sentinels) <= len(snapshot.present_sentinels) // 2:
         return "at least half of the Sentinels did not report on this master, and may know a different one"
     if _was_clean_switchover(snapshot, choice):

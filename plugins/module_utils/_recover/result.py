@@ -115,6 +115,7 @@ def silent_rows(members: Members, master: NodeView) -> list[dict[str, str]]:
     advice = (
         f"Before it starts, put `replicaof {master.address.host} {master.address.port}` into its configuration file,"
         " or it may return as a second master."
-        f" To keep writes that only it has, also append {hold_config_lines(master)}."
+        " To keep writes that only it has, block its resync with a deliberately invalid login:"
+        f" also append {hold_config_lines(master)}."
     )
     return [{"address": str(node.address), "advice": advice} for node in members.silent]

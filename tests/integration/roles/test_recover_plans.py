@@ -197,7 +197,7 @@ def test_recover_plan_warns_of_growing_data_loss_and_real_run_recounts_keys(depl
             lambda: second.command("INCR", "count") and running.process.poll() is not None, 60, "the plan"
         )
         planned = running.result()
-    assert (planned["growing"], "grows" in planned["lossless_reason"]) == ([second.address], True), planned
+    assert (planned["growing"], "may grow" in planned["lossless_reason"]) == ([second.address], True), planned
     write_keys(deployment, second, "more", count=62)
     result = run_module("recover", **options, _approved=[master.address, second.address])
     assert result["discarded"] == [second.address]
