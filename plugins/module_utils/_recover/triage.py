@@ -536,7 +536,11 @@ class Triage:
         if not heals:
             self._fence_restarted_masters()
         return "; ".join(
-            f"{node.address} has loaded {node.info.get('loading_loaded_perc', '0')} % of its data" for node in loading
+            # A replica that loads straight from its master's socket does not know the total.
+            f"{node.address} is loading its data"
+            if node.info.get("loading_total_bytes") == "0"
+            else f"{node.address} has loaded {node.info.get('loading_loaded_perc', '0')} % of its data"
+            for node in loading
         )
 
     def _fence_restarted_masters(self) -> None:

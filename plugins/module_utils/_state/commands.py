@@ -120,8 +120,8 @@ def out_of_memory(node: NodeView, part: str) -> Check:
         "node_out_of_memory",
         f"{node.address} ({part}) is above its maxmemory, so it refuses the transactions (MULTI)"
         " that a switchover needs",
-        f"Delete keys, or raise the limit: CONFIG SET maxmemory {enough}. The master and the replica to promote both"
-        " need that much.",
+        f"Delete keys, or raise the limit: CONFIG SET maxmemory {enough}. The master and the replica to promote must"
+        " both be below their maxmemory.",
     )
 
 

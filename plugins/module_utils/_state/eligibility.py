@@ -180,6 +180,8 @@ def _assess(snapshot: Snapshot, address: Address, max_lag_bytes: int) -> Eligibi
     if is_cordoned(snapshot, address):
         own.insert(0, (CORDONED, "it is cordoned"))
     priority = node.replication.priority if node and node.replication and node.replication.priority >= 0 else None
+    if priority and "target_never_promoted" in by_sentinel:
+        by_sentinel["target_never_promoted"] = "a Sentinel still shows its earlier replica-priority 0"
     return Eligibility(
         address=address,
         priority=without_override(entries[0][1].priority if priority is None else priority),

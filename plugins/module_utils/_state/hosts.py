@@ -39,12 +39,13 @@ def require_known_hosts(snapshots: Collection[Snapshot], hosts: Sequence[str], o
     if not snapshots or not hosts or len(unknown) < len(hosts):
         return unknown
     known = sorted({address.host for snapshot in snapshots for address in snapshot.servers})
+    masters = next(iter(snapshots)).master_name if len(snapshots) == 1 else f"the {len(snapshots)} masters"
     raise refuse(
         [
             Check(
                 "hosts_unknown",
                 CRITICAL,
-                f"{option}: no server is on {', '.join(hosts)}; the servers are on {', '.join(known)}",
+                f"{option}: no server of {masters} is on {', '.join(hosts)}; the servers are on {', '.join(known)}",
                 NAME_THE_HOST,
             )
         ]

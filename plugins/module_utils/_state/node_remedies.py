@@ -171,7 +171,7 @@ def full_resync_advice(master: Replication | None) -> str:
     )
     if master is not None and master.backlog_active and master.backlog_first_offset <= master.second_offset:
         return f"{causes}. The backlog still has everything since the promotion"
-    return f"{causes}. Otherwise raise repl-backlog-size on every node: it should hold some seconds of writes"
+    return f"{causes}. If none applies, raise repl-backlog-size on every node: it should hold some seconds of writes"
 
 
 def when_repointed(snapshot: Snapshot) -> str:

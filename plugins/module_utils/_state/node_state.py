@@ -352,7 +352,9 @@ def _reported_master_state(node: NodeView, replication: Replication) -> NodeStat
 def _second_master(snapshot: Snapshot, node: NodeView, replication: Replication) -> NodeState:
     master = snapshot.node(snapshot.master_address)
     if master is None or not master.is_master:
-        return NodeState(node.address, Condition.SECOND_MASTER, "is a master, but not every Sentinel reports it as one")
+        is_reported = any(snapshot.same(view.current, node.address) for view in snapshot.monitoring_sentinels)
+        who = "not every Sentinel" if is_reported else "no Sentinel that answers"
+        return NodeState(node.address, Condition.SECOND_MASTER, f"is a master, but {who} reports it as one")
     apart = written_apart(master.replication, replication)
     since = f", with {apart:,} bytes of replication history that {master.address} lacks" if apart else ""
     return NodeState(node.address, Condition.SECOND_MASTER, f"is a second master{since}")

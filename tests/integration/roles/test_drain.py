@@ -78,7 +78,7 @@ def test_drain_playbook_fails_when_masters_remain_on_host(two_hosts: Deployment,
 def test_drain_playbook_fails_for_unknown_host(two_hosts: Deployment, workspace: Workspace) -> None:
     run = workspace.run("drain.yml", {"sentinels": two_hosts.sentinel_addresses[0], "drain_hosts": "127.0.0.77"})
     assert run.status == "failed"
-    assert "no server is on 127.0.0.77" in run.message
+    assert "is on 127.0.0.77; the servers are on" in run.message
 
 
 @pytest.mark.exhaustive

@@ -90,8 +90,8 @@ FURTHER_REFUSALS = [
     ("failover", *UNKNOWN),
     ("failover", {"failover_precheck": False, **UNKNOWN[0]}, *UNKNOWN[1:]),
     ("failover", {"target": "127.0.0.9:1", "confirm": True}, "127.0.0.9:1", "target_unknown"),
-    ("drain", {"drain_hosts": "127.0.0.9"}, "no server is on 127.0.0.9", "hosts_unknown"),
-    ("cordon", {"cordon_hosts": "127.0.0.9"}, "no server is on 127.0.0.9", "hosts_unknown"),
+    ("drain", {"drain_hosts": "127.0.0.9"}, "is on 127.0.0.9; the servers are on", "hosts_unknown"),
+    ("cordon", {"cordon_hosts": "127.0.0.9"}, "is on 127.0.0.9; the servers are on", "hosts_unknown"),
     ("recover", *UNKNOWN),
 ]
 

@@ -225,7 +225,7 @@ def test_cordon_changes_nothing_while_interrupted_switchover_leaves_no_master() 
 
 
 def test_hosts_without_a_server_are_refused() -> None:
-    with pytest.raises(RefusedError, match="hosts: no server is on typo"):
+    with pytest.raises(RefusedError, match=r"hosts: no server of .+ is on typo"):
         set_state(World(), Address("typo", 1))
 
 

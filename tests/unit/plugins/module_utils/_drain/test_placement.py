@@ -404,7 +404,7 @@ def test_a_master_without_an_eligible_preferred_replica_goes_elsewhere() -> None
 
 
 def test_a_drain_is_refused_if_no_preferred_host_has_a_server() -> None:
-    with pytest.raises(RefusedError, match="prefer: no server is on typo"):
+    with pytest.raises(RefusedError, match=r"prefer: no server of .+ is on typo"):
         preferring([deployment("cache-1", H1, H2)], "typo")
 
 

@@ -85,7 +85,9 @@ def test_note_lists_preferred_hosts_without_replica() -> None:
 
 
 def test_switchover_is_refused_if_no_preferred_host_has_server() -> None:
-    with pytest.raises(RefusedError, match=r"prefer: no server is on typo; the servers are on 10\.0\.0\.1") as caught:
+    with pytest.raises(
+        RefusedError, match=r"prefer: no server of \S+ is on typo; the servers are on 10\.0\.0\.1"
+    ) as caught:
         plan(prefer=("typo",))
     assert caught.value.code == "hosts_unknown"
 
