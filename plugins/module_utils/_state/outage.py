@@ -184,10 +184,7 @@ def _why_in_doubt(snapshot: Snapshot, master: NodeView, nodes: Sequence[NodeView
         since = " since starting" if all(map(has_had_no_link, nodes)) else ""
         return f"{who} had no link to the master{since}, so newer data may be on {master.address}"
     if any(presumed_gap_s(snapshot, master.address, node) == seconds for node in nodes):
-        return (
-            f"{who} lost the link after the master's last answer; if repl-timeout closed it, {seconds} s of writes may"
-            " be missing"
-        )
+        return f"{who} lost the link, possibly by repl-timeout, and may lack the master's last {seconds} s of writes"
     if was_last_seen_loading(snapshot, master.address):
         lacking = with_verb([node.address for node in nodes], "lacks", "lack")
         return f"the master was last seen loading, and may have writes that {lacking}"

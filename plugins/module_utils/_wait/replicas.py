@@ -174,7 +174,10 @@ def _sentinel_row(snapshot: Snapshot, view: SentinelView) -> dict[str, Any]:
         state, detail, remedy = NAMES_ANOTHER, "does not know this master", MONITOR_REMEDY
     elif view.master.failover_in_progress:
         state, detail = FAILOVER_IN_PROGRESS, f"its failover has not finished ({view.master.failover_state})"
-        remedy = "Wait: a failover ends when every replica is reconfigured, or when failover-timeout expires."
+        remedy = (
+            "Wait: a failover ends when every replica is reconfigured, or when failover-timeout expires."
+            " It does not end while the new master is down."
+        )
     elif snapshot.master_address is None or not snapshot.same(view.current, snapshot.master_address):
         state = NAMES_ANOTHER
         remedy = "Sentinels normally agree within seconds when they can reach each other and the master."

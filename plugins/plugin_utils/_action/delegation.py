@@ -354,8 +354,8 @@ def _connection_lost_result(host: str, cause: str) -> dict[str, Any]:
         "failed": True,
         "error": "delegate_lost",
         "msg": (
-            f"The connection to {host} was lost during the task ({cause}). The module may have finished, "
-            "or may still be running."
+            f"The connection to {host} was lost during the task ({cause}). The module may have finished or been "
+            "interrupted, or may still be running."
         ),
         "remedy": "Run it again if work is left. The status playbook shows where the master is.",
     }

@@ -330,7 +330,7 @@ ADVICE = {
     "behind": (remembering(outage(), cached(1234)), f"{R} is at least 1,234 bytes behind the master. Start"),
     "behind, and cut off": (remembering(CUT_OFF, cached(7)), "7 bytes behind the master, and may lack its last 10 s"),
     "cut off, and a malformed cache": (remembering(CUT_OFF, malformed="garbled"), "may lack its last 10 s"),
-    "a guess at repl-timeout": (TIMED_OUT, "if repl-timeout closed it, 45 s of writes may be missing"),
+    "a guess at repl-timeout": (TIMED_OUT, "by repl-timeout, and may lack the master's last 45 s of writes"),
     "last seen loading": (DIED_LOADING, f"may have writes that {R} lacks. If you can make loading succeed"),
     "only the master has the file": (remembering(outage(), cached(has_aof=True)), f"start {OM} as it is"),
     "it was rewriting the file": (
