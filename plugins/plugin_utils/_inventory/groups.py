@@ -61,5 +61,5 @@ class Groups:
     def _reserve_name(self, wanted: str, thing: str) -> str:
         group = re.sub(r"[^A-Za-z0-9_]", "_", self._prefix + wanted)
         if self._taken.setdefault(group, thing) != thing:
-            raise GroupNameTakenError(f"The group {group} would be for {self._taken[group]} and for {thing}")
+            raise GroupNameTakenError(f"The group {group} would stand for both {self._taken[group]} and {thing}")
         return group

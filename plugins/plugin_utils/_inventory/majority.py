@@ -43,7 +43,7 @@ class Agreement:
     @property
     def _summary(self) -> str:
         if not self.answered:
-            return f"No Sentinel can be asked for the master of {self.master_name}"
+            return f"Every Sentinel query failed for the master {self.master_name}"
         if not self.knowing:
             return f"No reachable Sentinel knows a master called {self.master_name}"
         return (

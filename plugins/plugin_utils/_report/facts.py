@@ -45,7 +45,7 @@ def _writes_lost(run: ParsedRun, traced: Trace | None) -> Fact | None:
         return Fact(label, "none", run.lossless_reason, GOOD)
     if run.moved or run.lossless is False:
         both_ms = traced.two_masters_ms if traced is not None else 0.0
-        value = f"any that the old master took in {duration(both_ms)}" if both_ms else "not ruled out"
+        value = f"any that the old master accepted during {duration(both_ms)}" if both_ms else "not ruled out"
         return Fact(label, value, run.lossless_reason, loss_sentence(run, traced)[0])
     if run.outcome == Outcome.UNKNOWN:
         return Fact(label, "not known", run.lossless_reason if run.lossless else "", ATTENTION)
@@ -87,7 +87,7 @@ def _write_pause_by_events(run: ParsedRun, traced: Trace) -> Fact:
     lengths = [stop.end_ms - stop.start_ms for stop in traced.stops if stop.end_ms is not None]
     if len(lengths) < len(traced.stops):
         return Fact("Write pause", "not known", "the events do not show when writes resumed", ATTENTION)
-    then = "then writes resumed at the new master" if run.moved else "then writes resumed at the same master"
+    then = "until the Sentinels reported the new master" if run.moved else "then writes resumed at the same master"
     times = f", {count(len(lengths), 'time')}" if len(lengths) > 1 else ""
     return Fact("Write pause", f"{duration(sum(lengths))}{times}", then, NEUTRAL)
 

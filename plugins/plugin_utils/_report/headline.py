@@ -169,7 +169,7 @@ def _refused(run: ParsedRun) -> tuple[str, str]:
     if run.repaired:
         return (
             ATTENTION,
-            f"{_subject(run)} was not moved. Only repairs were made.",
+            f"{_subject(run)} was not moved; the run was refused after it had made repairs.",
         )
     said = f"{_subject(run)} was not moved; the run was refused"
     if len(run.seen.reasons) > 1:

@@ -59,8 +59,8 @@ def client_lines(clients: Iterable[Mapping[str, Any]]) -> list[str]:
 def arrival_line(clients: Sequence[Mapping[str, Any]]) -> str:
     """Report how many client hosts have fully reconnected to the new master, and name the others.
 
-    A host that still writes to the old master is "not yet" there. One that was seen on neither may be idle, or wait for
-    a proxy. Return an empty string if there were no clients.
+    A host that was seen on neither master may be idle, or wait for a proxy.
+    Return an empty string if there were no clients.
     """
     hosts: dict[str, list[object]] = {}
     for row in clients:
@@ -70,7 +70,7 @@ def arrival_line(clients: Sequence[Mapping[str, Any]]) -> str:
     unseen = [host for host, groups in hosts.items() if host not in missing and not all(groups)]
     named = "".join(
         f"; {label}: {', '.join(found[:5])}{', ...' * (len(found) > 5)}"
-        for label, found in (("not yet", missing), ("not seen there yet", unseen))
+        for label, found in (("still writing to the old master", missing), ("not seen on the new master yet", unseen))
         if found
     )
     return f"{arrived} of {len(hosts)} hosts have reached the new master{named}" if hosts else ""

@@ -77,7 +77,10 @@ def _plan_lines(result: Switchover) -> Sequence[str]:
     if result.outcome != "planned":
         return ()
     longest_ms = result.plan.worst_case_write_stop_ms
-    return [*result.plan.steps, *([f"writes pause for {longest_ms:g} ms at most"] if longest_ms else [])]
+    return [
+        *result.plan.steps,
+        *([f"writes pause for {longest_ms:g} ms at most, unless the run is killed"] if longest_ms else []),
+    ]
 
 
 # ---- a drain ---------------------------------------------------------------------------------------------------------
@@ -100,7 +103,7 @@ def drain_lines(result: Drain) -> list[str]:
     lines += [_host_master_count_line(host, masters) for host in result.hosts]
     lines += client_lines(row for master in result.moves_with_outcome("planned") for row in master.clients)
     unknown = result.unknown_hosts
-    return lines + ([f"No server was found on {', '.join(unknown)}."] if unknown else [])
+    return lines + ([f"No server of the selected masters was found on {', '.join(unknown)}."] if unknown else [])
 
 
 def _drain_headline(result: Drain) -> str:

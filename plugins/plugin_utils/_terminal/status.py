@@ -36,7 +36,7 @@ def status_lines(masters: Mapping[str, Mapping[str, Any]], is_verbose: bool = Fa
         if row["details"]:
             lines += ["", *_topology_and_check_lines(name, row["details"], is_verbose)]
     if more := sum(bool(row["findings"]) and not row["details"] for row in masters.values()):
-        lines += ["", f"Unhealthy masters without details here: {more} more. Name one with master_name."]
+        lines += ["", f"Unhealthy masters not shown in detail: {more}. To see one, add -e master_name=NAME."]
     return lines
 
 

@@ -130,7 +130,7 @@ def test_lookup_error_lists_answers_of_disagreeing_sentinels(shared: Deployment,
     [
         ("'gamma'", {}, "No reachable Sentinel knows a master called gamma"),
         ("'  '", {}, "Give the name under which Sentinel monitors"),
-        ("'alpha', sentinels=['127.0.0.1:1']", {}, "No Sentinel can be asked for the master of alpha"),
+        ("'alpha', sentinels=['127.0.0.1:1']", {}, "Every Sentinel query failed for the master alpha"),
         ("'alpha'", {"REDIS_SENTINEL_PASSWORD": "wrong"}, "refuses the login"),
         ("'alpha', sentinels=['127.0.0.1:0']", {}, "the port must be from 1 to 65535"),
         ("'alpha', client_key_file='/dev/null'", {}, "client_cert_file"),

@@ -167,7 +167,7 @@ def test_plan_mentions_proxy_delay_and_summary_lists_clients_not_yet_reconnected
                 assert connection.recv(100)
                 result = ask(deployment)
     (line,) = (line for line in result_lines(result, "failover", "mymaster") if line.startswith("clients"))
-    assert line.endswith("not seen there yet: 127.0.0.1")
+    assert line.endswith("not seen on the new master yet: 127.0.0.1")
 
 
 def wait_until_heard_on_the_master(deployment: Deployment, channel: str) -> None:

@@ -74,7 +74,7 @@ def test_failover_and_drain_accept_host_lists_with_mixed_separators(three_hosts,
     run = workspace.run("drain.yml", {"sentinels": " ".join(three_hosts.sentinel_addresses), "drain_hosts": hosts})
     assert run.succeeded, run.stdout
     assert host(three_hosts.master()) == second
-    assert "No server was found on 127.0.0.9" in run.stdout
+    assert "No server of the selected masters was found on 127.0.0.9" in run.stdout
 
 
 @pytest.mark.exhaustive

@@ -88,5 +88,5 @@ def test_message_says_when_no_sentinel_knows_master_name() -> None:
 
 def test_message_says_when_all_sentinels_are_unreachable() -> None:
     assert vote(dead(L0), dead(L1)).reason == (
-        f"No Sentinel can be asked for the master of {NAME}. Sentinel {L0}: Connection refused; Sentinel {L1}: Connection refused."
+        f"Every Sentinel query failed for the master {NAME}. Sentinel {L0}: Connection refused; Sentinel {L1}: Connection refused."
     )

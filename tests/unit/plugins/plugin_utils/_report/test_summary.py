@@ -207,7 +207,7 @@ def test_dry_run_headline_says_when_only_roles_would_be_saved() -> None:
 
 def test_refusal_headline_mentions_settings_restored_beforehand() -> None:
     said = summary({**REFUSED, "repaired": ["put back on x: replica-priority 100"]})
-    assert said.headline == "orders was not moved. Only repairs were made."
+    assert said.headline == "orders was not moved; the run was refused after it had made repairs."
 
 
 def test_headline_of_skipped_failover_gives_precheck_or_task_failure_as_reason() -> None:
@@ -290,7 +290,9 @@ def test_switchover_summary_lists_data_loss_write_pause_replicas_and_checks() ->
 
 def test_lost_writes_are_quantified_by_split_brain_duration() -> None:
     for result in (PLAIN, JOINED):
-        assert fact(summary(result), "Acknowledged writes lost").value == "any that the old master took in 10.1 s"
+        assert (
+            fact(summary(result), "Acknowledged writes lost").value == "any that the old master accepted during 10.1 s"
+        )
 
 
 def test_report_step_descriptions_match_step_definitions() -> None:

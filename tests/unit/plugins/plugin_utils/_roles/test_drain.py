@@ -60,7 +60,7 @@ def test_drain_output_lists_switched_and_refused_masters() -> None:
         "  What to do: Wait.",
         f"{A}: 2 -> 1 masters, 0 were planned",
         f"{B}: 0 -> 1 masters, 2 were planned",
-        "No server was found on db-9.",
+        "No server of the selected masters was found on db-9.",
     ]
 
 

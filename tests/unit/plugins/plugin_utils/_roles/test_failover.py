@@ -558,5 +558,5 @@ def test_plan_output_shows_steps_and_worst_case_write_pause() -> None:
         "A plan.",
         "plan      fence",
         "plan      demote the old master",
-        "plan      writes pause for 1100 ms at most",
+        "plan      writes pause for 1100 ms at most, unless the run is killed",
     ]

@@ -44,7 +44,9 @@ def test_plan_and_precheck_show_table_of_connected_clients() -> None:
 def test_switchover_output_says_how_many_client_hosts_reached_new_master() -> None:
     clients = [group(reached_new_master=True), group("10.7.0.2", reached_new_master=False)]
     lines = failover_lines(parse(Switchover, {"outcome": "switched", "clients": clients}), "m")
-    assert lines[1:] == ["clients   1 of 2 hosts have reached the new master; not yet: 10.7.0.2"]
+    assert lines[1:] == [
+        "clients   1 of 2 hosts have reached the new master; still writing to the old master: 10.7.0.2"
+    ]
     assert [row[-1] for row in client_table(clients)] == ["On the new master", "yes", "not yet"]
     assert arrival_line([]) == ""
     for outcome, count in (("switched", 1), ("refused", 0)):
@@ -56,11 +58,14 @@ def test_switchover_output_says_how_many_client_hosts_reached_new_master() -> No
             "clients": [group()],
         }
         lines = failover_lines(parse(Switchover, unseen), "m")
-        assert lines[1:] == ["clients   0 of 1 hosts have reached the new master; not seen there yet: 10.7.0.1"] * count
+        assert (
+            lines[1:]
+            == ["clients   0 of 1 hosts have reached the new master; not seen on the new master yet: 10.7.0.1"] * count
+        )
     mixed = [group(reached_new_master=False), group(reached_new_master=True), group("10.7.0.2")]
     assert (
-        arrival_line(mixed)
-        == "0 of 2 hosts have reached the new master; not yet: 10.7.0.1; not seen there yet: 10.7.0.2"
+        arrival_line(mixed) == "0 of 2 hosts have reached the new master; still writing to the old master: 10.7.0.1; "
+        "not seen on the new master yet: 10.7.0.2"
     )
 
 
