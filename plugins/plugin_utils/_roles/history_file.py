@@ -40,7 +40,7 @@ def read_text(given: str) -> str:
     except FileNotFoundError as error:
         raise ValueError(f"there is no file {path}. The first switchover with this history_file creates it.") from error
     except OSError as error:
-        raise ValueError(f"{path} cannot be read: {error.strerror}. Name the file of the history.") from error
+        raise ValueError(f"{path} cannot be read: {error.strerror}. Set history_file to a readable file.") from error
     if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
         raise ValueError(f"{path} is in UTF-16, and new records are added to it in UTF-8. Save it as UTF-8.")
     return content.decode(errors="replace")

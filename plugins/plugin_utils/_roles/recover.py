@@ -165,7 +165,7 @@ def _missing_master_name_error(options: Result, masters: Result, examined: Seque
         return "The option target needs master_name, because the Sentinels monitor several masters."
     if names := ", ".join(row["name"] for row in examined if row.get("outcome") != "unchanged"):
         return (
-            f"The option nodes needs master_name: every master looks healthy, but a named node may belong to {names}. "
+            f"Set master_name: every master looks healthy, but the nodes you named suggest a problem with {names}. "
             "Nothing was changed, and no node was protected from a resync."
         )
     return ""

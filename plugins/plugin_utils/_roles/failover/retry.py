@@ -131,7 +131,10 @@ def _result_keys_if_config_rewrite_failed(retry: Switchover) -> dict[str, Any]:
     return {
         "outcome": "incomplete",
         "error": "left_to_do",
-        "msg": f"{retry.msg} CONFIG REWRITE failed on {', '.join(retry.seen.unwritable)}. {UNWRITABLE_REMEDY}",
+        "msg": (
+            f"{retry.msg} CONFIG REWRITE failed or got no reply on {', '.join(retry.seen.unwritable)}. "
+            f"{UNWRITABLE_REMEDY}"
+        ),
         "remedy": UNWRITABLE_REMEDY,
     }
 

@@ -118,7 +118,7 @@ def _findings(answer: Answer) -> Iterator[str]:
             )
     if answer.failure or answer.files("unreachable"):
         files = answer.files("unreachable")
-        why = answer.failure or f"{', '.join(files)} may be in a container, missing, or not writable"
+        why = answer.failure or f"{', '.join(files)} may be in a container, missing, another user's, or not writable"
         yield f"cannot keep pending edits of its configuration, so a switchover may erase them: {why}"
 
 

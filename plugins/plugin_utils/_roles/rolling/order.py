@@ -261,7 +261,8 @@ def wanted_hosts(asked: Any, named: Sequence[str], inventory: Sequence[str], fou
     )
     how = "Hosts are matched by inventory name, ansible_host or redis_ha_address"
     if not chosen:
-        raise RefusalError(f"No host of the inventory matches a server that the Sentinels know. {how}.")
+        source = "rolling_hosts" if listed(asked) else "the inventory"
+        raise RefusalError(f"No host of {source} matches a server that the Sentinels know. {how}.")
     for host in chosen:
         if not any(group.touched_by([host]) for group in found):
             raise RefusalError(f"{host} matches no server that the Sentinels know. {how}.")
