@@ -121,9 +121,9 @@ def _demote_stray(run: Run, address: Address, master: Address) -> None:
         # A master without replicas does not count its writes, so its offset proves nothing after a restart.
         run.record.deny_lossless(why_two_masters(address))
     elif written_bytes > 0:
+        grew = f", and its offset grew by {written_bytes} bytes" if own.second_offset >= 0 else ""
         run.record.deny_lossless(
-            f"{address} was a second master, and its offset grew by {written_bytes} bytes: any writes that it accepted"
-            " in that time are lost"
+            f"{address} was a second master{grew}: any writes that it accepted in that time are lost"
         )
 
 

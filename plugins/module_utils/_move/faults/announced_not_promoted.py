@@ -66,8 +66,7 @@ def after_late_hello(run: Run, plan: Plan, demotion: Demotion, led: LedFailover,
     ordered = _ordered_by(run, led)
     if ordered is None:
         run.record.explain_promotion(
-            f"Sentinel {led.leader} did not confirm the announcement of the new master in time, and was not seen to"
-            " promote a replica"
+            f"this run announced the new master to Sentinel {led.leader}, which was not seen to promote a replica"
         )
     return promote_announced(run, plan, demotion, led.leader, epoch, ordered)
 

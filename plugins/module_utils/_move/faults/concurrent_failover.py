@@ -144,7 +144,7 @@ def _wait_until_not_reported(run: Run, demoted: Address) -> None:
     for wait in run.polling_loop(DECISION_POLL_S, HELLO_WAIT_S, strict=True):
         if not is_reported(run, poll_sentinels(run), demoted):
             return
-        wait.pending = f"a Sentinel still reports {demoted} as the master, so that node's clients stay connected"
+        wait.pending = f"a Sentinel still reports {demoted} as the master, so this run waits to disconnect clients"
 
 
 def yield_if_replaced(run: Run, master: Address) -> None:

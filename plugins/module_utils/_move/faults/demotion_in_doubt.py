@@ -52,8 +52,8 @@ def position_after_doubt(run: Run, plan: Plan, fence: Fence, poll: SentinelPoll,
     if not run.same_now(found.master, plan.replica_to_promote):
         raise demotion_in_doubt(
             plan,
-            f"the connection to {plan.old_master} was lost during its demotion,"
-            f" and {plan.old_master} now follows {found.master}",
+            f"{plan.old_master} did not confirm its demotion, and now follows {found.master}"
+            f" instead of {plan.replica_to_promote}",
         ) from doubt
     fence.forget()
     if has_restarted(run, plan.old_master):
@@ -79,7 +79,7 @@ def _role_after_doubt(run: Run, plan: Plan, fence: Fence, doubt: LinkError) -> R
         wait.pending = f"{plan.old_master} did not report whether it is still a master"
     raise demotion_in_doubt(
         plan,
-        f"the connection to {plan.old_master} was lost during its demotion ({doubt.message});"
+        f"{plan.old_master} did not confirm its demotion ({doubt.message});"
         f" it is not known whether {plan.old_master} is "
         "still a master, or will stay one",
     ) from doubt

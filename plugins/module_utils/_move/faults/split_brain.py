@@ -169,7 +169,7 @@ def _why_unsafe_to_resolve(split: SplitBrain, poll: SentinelPoll) -> str:
     words += [f"Sentinel {it} leads a failover ({poll.replies[it].entry.failover_state})" for it in poll.undecided()]
     for sentinel, reply in poll.replies.items():
         if reply.entry.config_epoch > split.epoch:
-            words.append(f"Sentinel {sentinel} has epoch {reply.entry.config_epoch} by now")
+            words.append(f"Sentinel {sentinel} already has the newer epoch {reply.entry.config_epoch}")
     return "; ".join(words)
 
 

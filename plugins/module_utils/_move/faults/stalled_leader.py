@@ -76,7 +76,7 @@ def announce_for_leader(run: Run, plan: Plan, led: LedFailover) -> None:
         accepted = publish_hello(run, routes, epoch, master)
         run.note(
             f"Sentinel {led.leader} led the failover and then dropped it or stopped responding; this run announced the"
-            f" new master {master}, which {', '.join(map(str, accepted)) or 'no other Sentinel'} accepted"
+            f" new master {master}, which {', '.join(map(str, accepted)) or 'no other Sentinel'} confirmed"
         )
 
 

@@ -106,12 +106,12 @@ def refuse_if_too_far(run: Run, plan: Plan, planned_in_s: float) -> None:
         needed_s = 2 * master_s + replicas_s + sentinels_s
         if needed_s < has_s:
             return
+    replicas, sentinels = (f"{1000 * it:.0f} ms" if it else "not measured" for it in (replicas_s, sentinels_s))
     raise failure(
         "too_far",
         f"this host needs {1000 * needed_s:.0f} ms from pausing writes to the demotion,"
         f" and the write pause allows {1000 * has_s:.0f} ms"
-        f" (round trips: master {1000 * master_s:.0f} ms, replicas {1000 * replicas_s:.0f} ms,"
-        f" Sentinels {1000 * sentinels_s:.0f} ms;"
+        f" (round trips: master {1000 * master_s:.0f} ms, replicas {replicas}, Sentinels {sentinels};"
         f" down-after-milliseconds is {plan.down_after_ms})",
     )
 
