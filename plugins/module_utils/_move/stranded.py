@@ -238,7 +238,7 @@ class Stranded:
             )
         effect, missed = "could not write", ""
         if self._accepted_at_s:
-            effect = "were seen there"
+            effect = "kept using it"
             missed = (
                 f" What they sent with {joined(sorted(self._accepted_at_s))} meanwhile did not reach the new master."
             )

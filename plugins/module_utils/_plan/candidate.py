@@ -271,7 +271,11 @@ def _more_harmful(
         warning(
             f"if the promotion is left to Sentinel, it may choose {it.address}, which {DIFFERS}"
             f" {described(compared[it.address].at_least(Weight.HARMFUL))}. The run cannot prevent that, because "
-            + ("no Sentinel lists that replica." if it.hidden else f"it cannot send CONFIG SET to {joined(fixed)}."),
+            + (
+                "no Sentinel lists that replica."
+                if it.hidden
+                else f"it lacks the access to change and save replica-priority on {joined(fixed)}."
+            ),
             f"Remove the difference, or give {it.address} a replica-priority above {target.priority}: Sentinel prefers"
             " lower numbers.",
         )

@@ -97,7 +97,7 @@ def announce_to_leader(
     with run.step(ANNOUNCE):
         if not led.ours:
             return led, (
-                f"Sentinel {led.leader} has confirmed no SENTINEL FAILOVER from this run; somebody else may have"
+                f"Sentinel {led.leader} did not confirm a SENTINEL FAILOVER from this run; somebody else may have"
                 " started a failover"
             )
         _wait_for_event(run, led, led.sent_at_s, lambda: _epoch(run, led))

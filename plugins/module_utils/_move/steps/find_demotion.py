@@ -183,7 +183,8 @@ def _roll_back_for_lagging(run: Run, plan: Plan, lacking: Address, final: Positi
         wait.pending = each(poll.unreachable, "Sentinel ")
     return failure(
         "writes_missing",
-        f"{missing}, and it is not known whether a Sentinel promotes {lacking}: {each(poll.unreachable, 'Sentinel ')}",
+        f"{missing}, and it is not known whether a Sentinel is promoting {lacking}:"
+        f" {each(poll.unreachable, 'Sentinel ')}",
         old_master=plan.old_master,
         if_left_alone=plan.if_left_alone,
     )

@@ -52,7 +52,11 @@ def _refuse_new_cordon(run: Run, plan: Plan) -> None:
     ]
     for address, reply in replications(run, replicas, FAST_ANSWER_S).items():
         if isinstance(reply, Replication) and is_cordon(reply.priority) and not is_cordoned(run.snapshot, address):
-            raise failure("target_cordoned", f"{address} was cordoned after the drain had begun")
+            raise failure(
+                "target_cordoned",
+                f"{address} was cordoned after the drain had begun",
+                remedy="Run the drain again, so that it plans with this cordon.",
+            )
 
 
 def _note_pause(run: Run, master: Address, rows: Sequence[ClientRow]) -> None:

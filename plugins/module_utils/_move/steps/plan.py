@@ -80,7 +80,7 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
         return plan
     why = (
         f"this host's latency is too high: a round trip takes {run.round_trips.trigger_ms:.0f} ms,"
-        f" and the module promotes only up to {farthest_ms(plan):g} ms"
+        f" and the module promotes the replica itself only up to {farthest_ms(plan):g} ms"
         + (" if it cannot use replica-priority to make Sentinel choose the same replica" if plan.any_candidate else "")
     )
     try:

@@ -90,14 +90,14 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
                     return watch.promotion
             answered = now is not None
             wait.pending = (
-                f"the failover is left to Sentinel {led.leader}, and no Sentinel reports a new master yet"
+                f"the failover is left to Sentinel {led.leader}, and no new master is confirmed yet"
                 if is_heard
                 else "no Sentinel answers this host"
             )
     raise_if_cut_off(run, plan, is_demoted=demotion is not None)
     raise failure(
         "promotion_timeout",
-        f"no Sentinel reported a new master within {run.request.timeout_s:g} s, and Sentinel {led.leader} was not seen"
+        f"no new master was confirmed within {run.request.timeout_s:g} s, and Sentinel {led.leader} was not seen"
         " to abort its failover",
     )
 

@@ -65,7 +65,7 @@ def _finish_failed_failover(run: Run, plan: Plan) -> None:
         # An interrupted run may have left a fence on the old master. Without it the old master takes writes again.
         repair(run, plan.repairs)
         raise failure("joined_failover_failed", ended)
-    no_master = f"{ended}, which {'is a replica' if now else 'does not answer'}"
+    no_master = f"{ended}, which {'is a replica' if now else 'did not report its role'}"
     run.shared = replace(run.shared, snapshot=None)
     try:
         left = prepare(run, listen=True)
