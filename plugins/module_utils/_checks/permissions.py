@@ -83,7 +83,7 @@ def check_node_permissions(context: CheckContext) -> list[Check]:
             checks.append(
                 finding(
                     CRITICAL if is_master else WARNING,
-                    f"{'the master' if is_master else 'replica'} {node.address} refuses {joined(refused)} ({why})",
+                    f"{'the master' if is_master else 'node' if node.is_master else 'replica'} {node.address} refuses {joined(refused)} ({why})",
                     "Give the collection's user these permissions (docs/reference/permissions.md)."
                     if denied
                     else RENAMED_REMEDY,

@@ -54,7 +54,7 @@ def detach(job: Job, master_name: str, selection: Selection, min_replicas: int) 
         _close_connections(job, () if job.check_mode else leaving)
     removed = {entry.address for it in plans for entry in it.entries} | {node.address for node in leaving}
     subject = f"{joined(sorted(removed))} would be" if job.check_mode else with_verb(sorted(removed), "is", "are")
-    return f"{subject} removed from the master and the Sentinels."
+    return f"{subject} removed from the deployment."
 
 
 def _plan(job: Job, snapshot: Snapshot, selection: Selection, min_replicas: int) -> ResetPlan | None:

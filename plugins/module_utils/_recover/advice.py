@@ -409,7 +409,8 @@ class Advice:
             return None
         return failure(
             "recovery_unfinished",
-            f"{master.address} refuses writes: {MIN_REPLICAS} is {needed}, with {counted(count, 'usable replica')}",
+            f"{master.address} refuses writes as master:"
+            f" {MIN_REPLICAS} is {needed}, with {counted(count, 'usable replica')}",
             remedy=Remedy(
                 f"If {master.address} stays the master, lower that setting temporarily:",
                 self.redis_cli(master.address, "CONFIG", "SET", MIN_REPLICAS, count),

@@ -143,7 +143,7 @@ def steps_without_hellos(snapshot: Snapshot, ignoring: Collection[Address], mast
 def _steps_to_monitor_anew(name: str, entries: Mapping[Address, MasterEntry], master: Address) -> Iterator[str]:
     """Yield the commands that replace a monitored master. No command shows a login, so the operator must copy that."""
     yield f"From each sentinel.conf, copy any auth-user, auth-pass, rename-command and master-reboot lines of {name}."
-    yield f"Send `SENTINEL REMOVE {name}` to all of {joined(entries)}; applications find no master until the next step."
+    yield f"Send `SENTINEL REMOVE {name}` to all of {joined(entries)}; they give applications no master until the next step."
     by_commands: dict[str, list[Address]] = {}
     for address, entry in entries.items():
         commands = (

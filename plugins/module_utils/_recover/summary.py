@@ -42,7 +42,7 @@ def fate_of_silent_master(snapshot: Snapshot, master: NodeView) -> str:
         return f"The master {master.address} is back."
     lost = (
         f"The master has changed from {silent.address} to {master.address}; any writes that were not replicated are"
-        " lost."
+        " missing there."
     )
     gap = missing_bytes(snapshot, silent.address, master)
     return f"{lost} {master.address} was at least {gap:,} bytes behind." if gap else lost

@@ -49,7 +49,9 @@ def flow(
         "stop": must_stop(plan, stop_on_failure),
         "failure": drain_failure(plan, moved, after) or cause,
         "summary": drain_summary(moved or plan, stay),
-        "postscript": f"These masters were not selected, and stay on the hosts: {', '.join(stay)}." if stay else "",
+        "postscript": f"These masters were not selected, and may still be on the hosts: {', '.join(stay)}."
+        if stay
+        else "",
     }
 
 

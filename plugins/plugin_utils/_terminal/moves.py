@@ -139,14 +139,15 @@ def _write_pause_and_loss_text(master: Move) -> str:
 
 def _host_master_count_line(host: Result, masters: Iterable[Move]) -> str:
     now = host["masters"] + sum(_master_count_change_on_host(master, str(host["host"]).lower()) for master in masters)
-    if now == host["masters_planned"] or not any(master.outcome in ("switched", "incomplete") for master in masters):
+    outcomes = {master.outcome for master in masters}
+    if now == host["masters_planned"] or ("planned" in outcomes and outcomes.isdisjoint(("switched", "incomplete"))):
         return f"{host['host']}: {host['masters']} -> {host['masters_planned']} masters"
     return f"{host['host']}: {host['masters']} -> {now} masters, {host['masters_planned']} were planned"
 
 
 def _master_count_change_on_host(master: Move, host: str) -> int:
     """Return 1 if the master moved to ``host``, -1 if it moved away from it, and 0 otherwise."""
-    return int(host_part(master.new_master) == host) - int(host_part(master.old_master) == host)
+    return int(host_part(master.new_master or master.old_master) == host) - int(host_part(master.old_master) == host)
 
 
 # ---- a drill ---------------------------------------------------------------------------------------------------------

@@ -104,7 +104,7 @@ def test_drain_honors_avoid_option_and_takes_master_name_only_from_extra_vars(tw
     run = workspace.run("drain.yml", {**answers, "master_name": second}, inventory=named)
     assert run.succeeded, run.stdout
     assert (places(two_masters)[first], host_of(places(two_masters)[second])) == (before[first], wanted)
-    assert f"These masters were not selected, and stay on the hosts: {first}." in run.stdout
+    assert f"These masters were not selected, and may still be on the hosts: {first}." in run.stdout
 
 
 def asking_for_a_change(playbook, deployment, tmp_path):

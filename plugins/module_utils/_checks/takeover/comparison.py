@@ -166,7 +166,7 @@ def compare(snapshot: Snapshot, address: Address) -> Comparison:
 def _unread(pair: Pair) -> Iterable[tuple[str, str]]:
     for name, (part, command) in ((name, it.needs) for name, it in ASPECTS.items() if it.needs):
         if getattr(pair.of_master, part) is None or getattr(pair.of_replica, part) is None:
-            yield name, f"the {part} were not compared, because {command} is refused (docs/reference/permissions.md)"
+            yield name, f"not all {part} were compared, because {command} is refused (docs/reference/permissions.md)"
 
 
 @once_per_context

@@ -87,8 +87,11 @@ def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
         other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.unsubscribed or ())
     except RefusedError as refused:
         run.note(
-            f"{why}. The module tries to promote anyway, because the promotion cannot be left to Sentinel:"
-            f" {refused.message}"
+            warning(
+                f"{why}. The module tries to promote anyway, because the promotion cannot be left to Sentinel:"
+                f" {refused.message}.",
+                "If this host's link fails just then, writes can be lost: run the module on a host near the servers.",
+            )
         )
         return plan
     return replace(_within_deadline(run, other), promotion_reason=why) if other.strategy == plan.strategy else plan

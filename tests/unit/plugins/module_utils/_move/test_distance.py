@@ -89,6 +89,11 @@ def test_far_module_leaves_the_promotion_to_a_sentinel_that_it_cannot_steer() ->
     assert run(world, check_mode=True)["promotion"] == "sentinel"
 
 
+def test_far_module_warns_if_it_must_promote_without_steering() -> None:
+    notes = run(unsteered(), check_mode=True, target=R)["notes"]
+    assert [it.startswith("warning: ") for it in notes if "writes can be lost" in it] == [True]
+
+
 def test_far_module_promotes_when_it_resumes() -> None:
     world = at_distance(0.08)
     world.faults.append(Fault("kill_after", DEMOTE, OM))

@@ -64,6 +64,11 @@ def test_drain_output_lists_switched_and_refused_masters() -> None:
     ]
 
 
+def test_drain_that_moved_no_master_does_not_show_the_host_as_empty() -> None:
+    lines = drain_lines(parse(Drain, result(REFUSED, master("a", "unknown", new_master=None))))
+    assert lines[-2:] == [f"{A}: 2 -> 2 masters, 0 were planned", f"{B}: 0 -> 0 masters, 2 were planned"]
+
+
 def test_drain_output_counts_masters_on_ipv6_hosts() -> None:
     moved = master("a", "switched", old_master="[FD00::1]:6379", new_master="[fd00::2]:6379")
     hosts = [

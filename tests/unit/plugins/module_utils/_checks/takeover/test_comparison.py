@@ -147,7 +147,7 @@ CASES = [
         "takeover_users",
         context({"users": DENIED}, {}, {}),
         "ok",
-        ("not known: the users were not compared, because ACL LIST is refused (docs/reference/permissions.md)",),
+        ("not known: not all users were compared, because ACL LIST is refused (docs/reference/permissions.md)",),
     ),
     Case(
         "no replica answers",
