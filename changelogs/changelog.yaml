@@ -920,15 +920,18 @@ releases:
   1.5.0:
     changes:
       breaking_changes:
-        - roles - a fact that a hook sets with ``delegate_facts`` no longer replaces
-          another host's value, and ``true`` is not copied to other hosts. A boolean
-          such as ``is_master`` could become true on a replica. Set such a fact for
-          every host.
+        - roles - if a hook sets a fact with ``delegate_facts`` for only some hosts,
+          the others keep their value, and never get the first host's ``true``. Set
+          such a fact for every host.
       bugfixes:
         - AWX - errors name the execution environment or the credential, and ``collections/requirements.yml``
           no longer asks for a tag that does not exist.
         - Remedies that lead to ``CONFIG REWRITE`` include the step for ``--loadmodule``,
           and none copies a replica's refused ``masterauth`` to the master.
+        - drain - if every switchover failed, the summary showed the planned number
+          of masters on each host.
+        - failover - a replica is no longer passed over for a routine rewrite of its
+          append-only file.
         - failover, drain - a chosen replica that restarts as an empty master is demoted.
           If it stops answering for 3 s just before its promotion, the switchover
           is rolled back.
@@ -942,8 +945,6 @@ releases:
         - failover, drain - if the controller stalls, Sentinel is kept from a replica
           that does more harm than the chosen one, such as one without persistence.
           After a long stall, ``lossless`` accounts for a further failover.
-        - failover, rolling role - a routine rewrite of an append-only file no longer
-          makes the run choose another replica, or wait until its timeout.
         - recover - keep Sentinel from promoting a stale replica while a master that
           was started as advised loads its data.
         - recover role - without an approval, wait for an unreachable master as the
@@ -955,8 +956,12 @@ releases:
           IPv6 address.
         - roles - ``failover``, ``precheck``, ``postcheck`` and the ``status`` playbook
           run on ansible-core 2.14 and 2.15.
+        - roles - a fact that a hook sets host by host no longer replaces a host's
+          value. ``is_master`` could become true on a replica.
         - rolling role - a ``restart`` goes on if the only eligible replica shares
           the master's ``ansible_host``.
+        - rolling role - the wait for an append-only file goes on once one rewrite
+          has succeeded.
       minor_changes:
         - Many messages are reworded to say what was seen, and to name a possible
           cause as such. Error codes and the names of checks are unchanged.
