@@ -83,12 +83,14 @@ class Forecast(NamedTuple):
         reasons: Why it would refuse. Each has ``name``, ``detail``, ``remedy`` and ``servers``.
         stopped_by_probes: Whether it would plan that switchover, and then refuse it because a test login failed or
             Sentinel's user lacks a permission.
+        is_preliminary: Whether it would only repair, wait or resume, so that a new switchover was not examined.
     """
 
     would: str = ""
     strategy: Strategy | None = None
     reasons: Sequence[Mapping[str, Any]] = ()
     stopped_by_probes: bool = False
+    is_preliminary: bool = False
 
 
 @dataclass(frozen=True)

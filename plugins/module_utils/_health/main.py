@@ -104,7 +104,8 @@ def _forecast(context: CheckContext) -> Forecast:
         is_stopped = isinstance(after_probes(plan, context), RefusedError)
         would = f"move the master to {plan.new_master}, with strategy {plan.strategy}"
         return Forecast(would, plan.strategy, stopped_by_probes=is_stopped)
-    return Forecast(f"{_FIRST_STEPS.get(plan.action, 'make repairs')} first: {'; '.join(plan.notes)}", plan.strategy)
+    would = f"{_FIRST_STEPS.get(plan.action, 'make repairs')} first: {'; '.join(plan.notes)}"
+    return Forecast(would, plan.strategy, is_preliminary=True)
 
 
 def _downgrade_if_harmless(check: Check, context: CheckContext) -> Check:
@@ -115,7 +116,8 @@ def _downgrade_if_harmless(check: Check, context: CheckContext) -> Check:
     """
     spec = CHECKS[check.name]
     if check.status == CRITICAL and spec.only_for_fence and context.forecast.would:
-        return replace(check, status=WARNING, detail=f"{check.detail} (this does not prevent a switchover)")
+        effect = "may prevent a later" if context.forecast.is_preliminary else "does not prevent a"
+        return replace(check, status=WARNING, detail=f"{check.detail} (this {effect} switchover)")
     if check.status == CRITICAL and spec.disturbed_by_failover and context.failover_leaders:
         return replace(check, status=WARNING, detail=f"{check.detail} (a failover is in progress)")
     return check

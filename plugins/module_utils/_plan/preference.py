@@ -54,7 +54,7 @@ def preference_notes(
     notes = [f"prefer: no replica of {snapshot.master_name} is on {', '.join(empty)}"] if empty else []
     is_met = snapshot.on_host(target, request.prefer)
     named = request.target is not None and not request.is_proposal
-    otherwise = "" if is_met else f"the target is {target}" if named else "a switchover to it would be refused"
+    otherwise = "" if is_met else f"the target is {target}" if named else f"the plan has chosen {target}"
     for it in replicas:
         if it.address != target and snapshot.on_host(it.address, request.prefer):
             why = _ineligible(snapshot, request, it) or _worse(snapshot, compared[it.address], compared[target])

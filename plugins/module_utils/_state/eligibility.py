@@ -274,7 +274,9 @@ def _refusal_reasons(node: NodeView, master: NodeView | None) -> list[tuple[str,
     found = [why] if (why := why_cannot_save(node)) else []
     limit, used = node.number("maxmemory"), master.info.get("used_memory", "")
     if limit and used.isdigit() and int(used) > NEARLY_FULL * limit and evicts_less(node, master):
-        found.append("its maxmemory-policy is noeviction, and the master's data nearly fill this replica's maxmemory")
+        found.append(
+            "its maxmemory-policy is noeviction, and the master's data exceed or nearly fill this replica's maxmemory"
+        )
     return [(REFUSES_WRITES, f"as a master it could refuse writes: {text}") for text in found]
 
 

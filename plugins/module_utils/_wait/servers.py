@@ -137,7 +137,7 @@ def _sentinel_problem(snapshot: Snapshot, expected: Expected, address: Address) 
     if view.master is None:
         return "is a Sentinel that does not know this master", MONITOR_REMEDY
     if view.master.failover_in_progress:
-        return "is a Sentinel that leads a failover", AGREEMENT_REMEDY
+        return "is a Sentinel that is still running a failover", AGREEMENT_REMEDY
     if refusing := [node.address for node in snapshot.nodes if view.address in locked_out(snapshot, node.address)]:
         return f"is a Sentinel that cannot log in to {', '.join(map(str, refusing))}", login_remedy(snapshot)
     return _sentinel_link_problem(snapshot, expected, view, view.master)

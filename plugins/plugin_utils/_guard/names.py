@@ -52,9 +52,7 @@ NOT_SET_BY_HAND = INVENTORY_VARIABLES | ARTIFACTS
 """Variables that the collection sets itself. They are valid, but never suggested as the correction of a typo."""
 
 RESERVED_BY_ANSIBLE = {
-    name: (
-        f"failover_{name}, or drain_{name} for a drain; likewise move_back_{name}, and ROLE_move_{name} in other roles"
-    )
+    name: (f"failover_{name}, or the variable of this playbook's role, such as drain_{name} or rolling_move_{name}")
     for name in ("strategy", "timeout")
 }
 """Option -> the name to give it by. Ansible reserves the option's own name, and would ignore it."""

@@ -104,7 +104,7 @@ def refusal(run: DrillRun) -> str:
         )
     if not run.host and len(names := hosts_of(expected, run.hosts)) > 1:
         return (
-            f"In the inventory {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. "
+            f"The inventory hosts {' and '.join(names)} have the address of {expected}. Name the right one in drill_host. "
             "Nothing was done."
         )
     if not run.host_to_stop:

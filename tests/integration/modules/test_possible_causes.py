@@ -8,7 +8,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import FENCE_MAX_LAG, FENCE_MIN_REPLICAS
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.markers import (
+    FENCE_MAX_LAG,
+    FENCE_MIN_REPLICAS,
+    OVERRIDE_PRIORITY,
+)
 
 from lab import Deployment, find_server
 from lab.faults.interrupted_run import run_failover_with_hooks
@@ -72,6 +76,15 @@ def test_remedy_for_a_sentinel_that_has_dropped_the_master_works_if_the_others_l
         forgotten = ask(deployment, "forget", sentinels=[first.address], servers=[third.address])
         assert not forgotten.get("failed"), forgotten
         assert ask(deployment, "failover", sentinels=[first.address])["outcome"] == "switched"
+
+
+def test_pending_repair_does_not_make_an_obstacle_look_harmless() -> None:
+    with Deployment("redis-7.0", sentinels=1) as deployment:
+        master, replica, _other = deployment.nodes()
+        master.command("CONFIG", "SET", "replica-read-only", "no")
+        replica.command("CONFIG", "SET", "replica-priority", OVERRIDE_PRIORITY + 100)
+        details = " ".join(it["detail"] for it in findings(deployment))
+    assert ("may prevent a later switchover" in details, "does not prevent" in details) == (True, False)
 
 
 def test_status_with_a_short_down_after_has_one_limit_for_the_pause() -> None:

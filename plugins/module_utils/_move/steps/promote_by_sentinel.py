@@ -97,8 +97,8 @@ def wait_for_promotion(run: Run, plan: Plan, led: LedFailover, demotion: Demotio
     raise_if_cut_off(run, plan, is_demoted=demotion is not None)
     raise failure(
         "promotion_timeout",
-        f"no new master was confirmed within {run.request.timeout_s:g} s, and Sentinel {led.leader} was not seen"
-        " to abort its failover",
+        f"no new master was confirmed within {run.request.timeout_s:g} s, and the failover of Sentinel {led.leader}"
+        " or another one may still be running",
     )
 
 

@@ -91,9 +91,10 @@ def _warn_of_postponed_failovers(run: Run, poll: SentinelPoll) -> None:
     remedy = "A successful switchover allows automatic failovers again."
     if usual_ms > SHORT_TIMEOUT_MS:
         remedy += (
-            f" To cut the time without them to {2 * SHORT_TIMEOUT_MS // 1000} s,"
+            f" To allow them after {2 * SHORT_TIMEOUT_MS // 1000} s,"
             f" send every Sentinel SENTINEL SET {run.request.master_name}"
-            f" failover-timeout {SHORT_TIMEOUT_MS}, and set it back to {usual_ms} after {blocked_s} s."
+            f" failover-timeout {SHORT_TIMEOUT_MS}. Wait {blocked_s} s before you set it back to {usual_ms},"
+            " or they are blocked again."
         )
     text = f"after a failed handover, Sentinel may start no automatic failover of {run.request.master_name}"
     run.note(warning(f"{text} for {blocked_s} s (twice failover-timeout), even if the master dies.", remedy))

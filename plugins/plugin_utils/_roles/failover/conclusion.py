@@ -118,7 +118,9 @@ def _failure_overrides(stage: str, results: TaskResults, result: Switchover) -> 
         "before": _refusal_result(
             "before",
             _missing_hook_error(results) or "vetoed",
-            "Check the output of failover_before_tasks, and run it again.",
+            "Correct the path of the missing task file, and run again."
+            if _missing_hook_error(results)
+            else "Check the output of failover_before_tasks, and run again.",
         ),
         "failover": {} if result.outcome else CRASH,
         "postcheck": {

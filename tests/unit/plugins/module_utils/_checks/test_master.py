@@ -64,7 +64,7 @@ CASES = [
         "master_role",
         before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(OM))),
         "warning",
-        ("node 10.0.0.1:6379: Connection refused (this does not prevent a switchover)",),
+        ("node 10.0.0.1:6379: Connection refused (this may prevent a later switchover)",),
     ),
     Case(
         "two masters",

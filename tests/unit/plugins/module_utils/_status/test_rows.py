@@ -79,7 +79,7 @@ def test_status_shows_details_only_for_five_least_healthy_masters() -> None:
     assert result["msg"] == (
         "10.0.0.1:6379 is a master, but some Sentinels report 10.0.0.2:6379. 8 masters: 1 critical, 6 warning, 1 ok; the worst is split."
     )
-    assert "2 more" in status_lines(result["masters"])[-1]
+    assert "not shown in detail: 2." in status_lines(result["masters"])[-1]
     assert set(OF_STATUS.of(result, {"brief": True})["masters"]) == set(masters) - {"well"}
 
 

@@ -133,7 +133,7 @@ CASES: dict[str, tuple[Snapshot, str]] = {
     "a Sentinel forgot the master": (with_sentinel(master=None, current=None), "does not know this master"),
     "a Sentinel leads a failover": (
         with_sentinel(master=master_entry(flags=frozenset({"master", "failover_in_progress"}))),
-        "leads a failover",
+        "still running a failover",
     ),
     "a Sentinel sees the master down": (
         with_sentinel(master=master_entry(flags=frozenset({"master", "s_down"}))),

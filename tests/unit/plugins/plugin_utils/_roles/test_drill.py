@@ -220,7 +220,7 @@ def test_failed_drill_names_current_master_if_failback_was_skipped(more: dict[st
 def test_drill_host_is_required_if_two_inventory_hosts_share_master_address() -> None:
     hosts = {"redis-1": ["192.0.2.21", "redis-1"], "cache-1": ["192.0.2.21", "cache-1"]}
     assert refusal(parse(DrillRun, seen(hosts=hosts))) == (
-        f"In the inventory redis-1 and cache-1 have the address of {OLD}. Name the right one in drill_host. Nothing was done."
+        f"The inventory hosts redis-1 and cache-1 have the address of {OLD}. Name the right one in drill_host. Nothing was done."
     )
     assert refusal(parse(DrillRun, seen(hosts=hosts, host="cache-1"))) == ""
 
