@@ -169,6 +169,9 @@ def full_resync_advice(master: Replication | None) -> str:
         "Possible causes: the old master's offset ended ahead of the new master's, or a replica restarted or was far"
         " behind"
     )
+    if master is not None and master.second_offset <= 0:
+        # It does not continue the old master's history, so no backlog would have been large enough.
+        return causes
     if master is not None and master.backlog_active and master.backlog_first_offset <= master.second_offset:
         return f"{causes}. The backlog still has everything since the promotion"
     return f"{causes}. If none applies, raise repl-backlog-size on every node: it should hold some seconds of writes"

@@ -226,3 +226,9 @@ def test_larger_backlog_is_advised_only_if_it_has_overflowed_since_the_promotion
     info = {"role": "master", "repl_backlog_active": "1", "second_repl_offset": "1000"}
     master = parse_replication({**info, "repl_backlog_first_byte_offset": first_offset})
     assert ("repl-backlog-size" in full_resync_advice(master)) == is_advised
+
+
+def test_larger_backlog_is_not_advised_if_the_master_has_dropped_the_old_history() -> None:
+    info = {"role": "master", "repl_backlog_active": "1", "second_repl_offset": "-1"}
+    master = parse_replication({**info, "repl_backlog_first_byte_offset": "63"})
+    assert "repl-backlog-size" not in full_resync_advice(master)

@@ -42,6 +42,15 @@ def unsteered(seed: int = 1) -> World:
     return world
 
 
+def delay_hello_and_drop_link(world: World) -> None:
+    world.faults.append(Fault("split", HELLO, L0, delay_s=0.5))
+    world.faults.append(
+        Fault(
+            "run", TRIGGER, action=lambda: world.at(world.now_s + 0.4, lambda: world.cut_off.update(world.distance_s))
+        )
+    )
+
+
 def assert_unharmed(world: World) -> None:
     assert_never_split(world)
     assert world.lost() == 0
@@ -71,12 +80,7 @@ def test_fence_by_settings_keeps_its_connections_at_a_distance() -> None:
 @pytest.mark.parametrize("round_trip_s", [0.03, 0.08])
 def test_link_that_delays_the_hello_and_then_drops_loses_nothing(round_trip_s: float) -> None:
     world = at_distance(round_trip_s)
-    world.faults.append(Fault("split", HELLO, L0, delay_s=0.5))
-    world.faults.append(
-        Fault(
-            "run", TRIGGER, action=lambda: world.at(world.now_s + 0.4, lambda: world.cut_off.update(world.distance_s))
-        )
-    )
+    delay_hello_and_drop_link(world)
     assert run(world, target=R, timeout_s=5.0)["failed"]
     world.advance(45.0)
     assert_unharmed(world)
@@ -113,12 +117,7 @@ def test_spare_epoch_is_not_used_if_sentinel_can_choose_another_replica(is_resum
         world.advance(3.0)
     else:
         world.sentinels[L0].current_epoch += 1
-    world.faults.append(Fault("split", HELLO, L0, delay_s=0.5))
-    world.faults.append(
-        Fault(
-            "run", TRIGGER, action=lambda: world.at(world.now_s + 0.4, lambda: world.cut_off.update(world.distance_s))
-        )
-    )
+    delay_hello_and_drop_link(world)
     assert run(world, target=R, timeout_s=5.0)["failed"]
     world.advance(45.0)
     assert (masters(world), world.sent(HELLO)) == ([S], [])
