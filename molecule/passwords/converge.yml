@@ -102,7 +102,8 @@
         servers: "{{ sentinels if item.who == 'sentinel' else nodes }}"
         each: "{{ noun ~ servers | join(said ~ '; ' ~ noun) ~ said }}"
         option: "{{ 'sentinel_password' if item.who == 'sentinel' else 'redis_password' }}"
-        hint: " redis_ha_{{ option }} is set, but a module reads no variables. Pass the variable in the option {{ option }}, or use a playbook of the collection."
+        hint: " redis_ha_{{ option }} is set, but a module reads no variables.
+          Pass the variable in the option {{ option }}, or use a playbook of the collection."
         ending: >-
           {{ ('' if each.endswith('?') else '.') ~ ' ' ~ (set_sentinel if item.who == 'sentinel' else set_node) ~ ('' if option in item.given else hint) }}
 
