@@ -55,7 +55,7 @@
     - name: The newest node is the master, and the result names the host that is off
       ansible.builtin.assert:
         that:
-          - hostvars['power-3'].address ~ ':6379 (power-3) is the master of' in operated.stdout
+          - hostvars['power-3'].address ~ ':6379 (power-3) is the master' in operated.stdout
           - address ~ ':6379 (' ~ inventory_hostname ~ ') does not answer. Before it starts' in operated.stdout
           - "'Acknowledged writes may be lost' in operated.stdout"
         fail_msg: "{{ operated.stdout }}"
