@@ -317,7 +317,7 @@ def test_data_comparison_preserves_key_idle_times_or_warns(spec: str) -> None:
         make_split_brain(deployment)
         deployment.wait_for(lambda: a.command("OBJECT", "IDLETIME", "common:0") >= 4, 30, "the key to be idle")
         result = recover(deployment, check_mode=True)
-        is_noted = any("idle" in note for note in result["notes"])
+        is_noted = any("recently used" in note for note in result["notes"])
         assert (result["comparison"]["complete"], is_noted) == (True, spec == "redis-7.0")
         assert is_noted or a.command("OBJECT", "IDLETIME", "common:0") >= 4
 
