@@ -19,6 +19,7 @@ from .._model.snapshot import Snapshot
 
 ANSWER_S = 1.0
 SHORTEST_COUNT_S = 1.0
+"""Messages must be counted for this long before a publisher stands out among the hellos."""
 HELLO_PERIOD_S = 2
 """Each Sentinel publishes a hello on each node this often."""
 
@@ -53,7 +54,7 @@ def may_hide_publishers(snapshot: Snapshot, old_master: Address, counters: Refus
 
 
 class Publishers:
-    """Asks the new master about the publishers of the old one. Once it fails to answer, it is not asked again.
+    """Asks the new master about the publishers of the old one. It gives up once a query to either fails.
 
     Args:
         master: The new master.
@@ -72,10 +73,10 @@ class Publishers:
         """Forget the messages so far, because they are accounted for."""
         self._first_of_master = self._first_of_replica = None
 
-    def use_replica(self, replica: Client, master: Client, now_s: float) -> bool:
+    def are_at_replica(self, replica: Client, master: Client, now_s: float) -> bool:
         """Return whether ``replica`` has again got more messages than its master and Sentinel explain.
 
-        Once proves nothing, because a Sentinel repeats its hello ten times a second while a node stalls.
+        One excess proves nothing: a Sentinel repeats its hello ten times a second while a node stalls.
         """
         try:
             if self._has_failed or self._unexplained_messages(replica, master, now_s) <= 0:

@@ -205,7 +205,7 @@ class Stranded:
         if senders(listed, PUBLISHING):
             publishers.count_anew()
             return []
-        if not publishers.use_replica(node(self.address), node(publishers.master), self._polled_at_s):
+        if not publishers.are_at_replica(node(self.address), node(publishers.master), self._polled_at_s):
             return []
         self._accepted_at_s["PUBLISH"] = self._polled_at_s
         # This spares the Sentinels that may not name their connections.

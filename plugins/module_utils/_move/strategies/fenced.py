@@ -32,6 +32,7 @@ def fenced(run: Run, plan: Plan) -> None:
     with priority_overrides(run) as raised:
         plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
         with _write_pause(run, plan):
+            # The spare epoch lets a far host send its hello. If that is late, it must name the leader's own choice.
             if plan.promotion == PromotedBy.MODULE and not plan.any_candidate:
                 run.spare_epoch = spare_epoch(run, leaders[0])
             poll = recheck(run, plan, leaders[0])
