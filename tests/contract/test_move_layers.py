@@ -71,7 +71,7 @@ def test_every_switchover_source_file_belongs_to_declared_layer() -> None:
 
 
 def test_import_scanner_finds_known_imports() -> None:
-    assert {"context", "steps.probe", "strategies.promotion"} <= imports("strategies.fenced")
+    assert {"context", "steps.probe", "strategies.trigger_and_promote"} <= imports("strategies.fenced")
 
 
 def test_no_switchover_module_imports_from_higher_layer() -> None:

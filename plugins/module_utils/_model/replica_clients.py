@@ -4,8 +4,8 @@
 """Decides which connections of a replica are closed when it is promoted, or pointed to another master.
 
 Sentinel closes all of them, and libraries rely on that: StackExchange.Redis asks a node for its role when it connects,
-and then only once a minute. ``_client/promotion.py`` carries it out. Pure. This module is private to the collection
-redis_ha.sentinel.
+and then only once a minute. ``_client/promotion_order.py`` carries it out. Pure. This module is private to the
+collection redis_ha.sentinel.
 """
 
 from __future__ import annotations

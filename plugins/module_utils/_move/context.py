@@ -17,7 +17,7 @@ from typing import Callable
 from .._client.clock import Clock
 from .._client.polling import polling_loop
 from .._client.pool import ConnectionPool
-from .._client.promotion import PromotionOrder
+from .._client.promotion_order import PromotionOrder
 from .._client.timeline import Timeline
 from .._model.address import Address
 from .._model.entry_kinds import EntryKind

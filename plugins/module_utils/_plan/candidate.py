@@ -34,8 +34,8 @@ from .._state.hosts import require_known_hosts
 from .leader import eligible_leaders
 from .plan import PriorityOverride
 from .preference import preference_notes, shared_zone
-from .promoter import find_promoter
 from .ranking import best_suited, may_lack_aof, obstacles
+from .who_promotes import find_promoter
 
 HARMS_AS_MASTER = ("target_too_small", REFUSES_WRITES)
 """Reason codes for replicas that can be promoted, but would then evict keys or reject writes."""

@@ -22,7 +22,7 @@ from .._model.strategy import PromotedBy, Strategy
 from .._state.markers import fenced_nodes, overridden_nodes
 from .leader import eligible_leaders
 from .plan import Action, Plan, Repair, self_recovery_within_ms
-from .promoter import choose_promoter, find_promoter, scripted_sentinels
+from .who_promotes import choose_promoter, find_promoter, scripted_sentinels
 
 BEFORE_THE_PROMOTION = ("wait_start", "select_slave", "send_slaveof_noone", "wait_promotion")
 """The states of a failover whose leader has not yet seen the promoted replica become a master."""

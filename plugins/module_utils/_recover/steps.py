@@ -19,7 +19,7 @@ from .._client.clients import kill_blocked_commands
 from .._client.connection import KILL_CLIENTS, NO_FILE, raise_first_error
 from .._client.job import Job
 from .._client.polling import polling_loop
-from .._client.promotion import PromotionOrder, prepare_promotion
+from .._client.promotion_order import PromotionOrder, prepare_promotion
 from .._model.address import CLOSED_PORT, Address
 from .._model.errors import FailoverError, ReplyError, ServerError, failure
 from .._model.hold import is_held, is_held_as_diverged

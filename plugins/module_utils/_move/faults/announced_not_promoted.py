@@ -21,7 +21,7 @@ from ..._model.replies import Replication
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..commands.hello import announce_anew, publish_hello
-from ..commands.promotion import make_master
+from ..commands.make_master import make_master
 from ..context import Run
 from ..queries.crashes import has_crashed, has_restarted, has_sentinel_crashed
 from ..queries.nodes import FAST_ANSWER_S, replica_roles, replications, role

@@ -13,7 +13,7 @@ from ..._model.entry_kinds import EntryKind
 from ..._model.errors import ServerError
 from ..._state.commands import is_reachable
 from ..commands.config_files import save_role
-from ..commands.promotion import make_master
+from ..commands.make_master import make_master
 from ..context import Run
 from ..queries.crashes import has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replication, roles_of_all

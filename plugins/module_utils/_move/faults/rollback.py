@@ -13,7 +13,7 @@ from ..._model.errors import FailoverError, LinkError, ServerError, failure
 from ..._model.replies import Position, Replication
 from ..._plan.plan import Plan
 from ..commands.config_files import save_role
-from ..commands.promotion import close_the_rest, order_for, send
+from ..commands.make_master import close_the_rest, order_for, send
 from ..context import Run
 from ..queries.crashes import has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replication, replications

@@ -14,7 +14,7 @@ from ..._model.errors import ServerError
 from ..._model.hello import NoRoute, epoch_of, routes_to
 from ..._plan.plan import Plan
 from ..commands.hello import other_sentinels, poll_objections, publish_hello, reserve_epoch, reserve_on_all
-from ..commands.promotion import make_master
+from ..commands.make_master import make_master
 from ..context import Run
 from ..queries.crashes import has_crashed, has_restarted, has_sentinel_crashed, refuses_connection
 from ..queries.nodes import replica_roles, role

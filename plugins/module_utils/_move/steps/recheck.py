@@ -15,7 +15,7 @@ from ..._model.replies import parse_role
 from ..._model.steps import RECHECK
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
-from ..commands.promotion import order_for
+from ..commands.make_master import order_for
 from ..context import Run
 from ..queries.crashes import checked_master
 from ..queries.nodes import FAST_ANSWER_S, replications

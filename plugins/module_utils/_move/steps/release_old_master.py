@@ -15,7 +15,7 @@ from ..._model.steps import DISCONNECT
 from ..._plan.plan import Plan
 from ..commands.config_files import save_role
 from ..commands.disconnect_clients import close_connections
-from ..commands.promotion import close_the_rest
+from ..commands.make_master import close_the_rest
 from ..commands.replicaof import reconnect_at_once, repoint_if_safe
 from ..context import Run
 from ..queries.nodes import replication

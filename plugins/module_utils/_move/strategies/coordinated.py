@@ -27,7 +27,7 @@ from ..steps.recheck import refuse_if_disturbed
 from ..steps.settle import settle
 from ..values import Promotion, SentinelPoll
 from .completion import establish
-from .promotion import by_sentinel
+from .trigger_and_promote import by_sentinel
 
 HEARD_WAIT_S = 3.0
 """A Sentinel that hears a master gets an answer every second (``SENTINEL_PING_PERIOD``)."""

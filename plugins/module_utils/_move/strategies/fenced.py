@@ -24,7 +24,7 @@ from ..steps.reserve_epoch import reserve_ahead, spare_epoch
 from ..values import ReservedEpoch, SentinelPoll
 from .completion import complete, establish
 from .demotion import stop_and_demote
-from .promotion import promote
+from .trigger_and_promote import promote
 
 
 def fenced(run: Run, plan: Plan) -> None:

@@ -14,7 +14,7 @@ from ..context import Run
 from ..steps.override_priorities import override_priorities
 from ..steps.recheck import refuse_if_disturbed
 from .completion import complete, establish
-from .promotion import by_sentinel
+from .trigger_and_promote import by_sentinel
 
 
 def plain(run: Run, plan: Plan) -> None:

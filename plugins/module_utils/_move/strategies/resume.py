@@ -18,12 +18,12 @@ from ..queries.sentinels import poll_sentinels
 from ..steps.announce import announce_to_the_rest
 from ..steps.find_demotion import find_demotion
 from ..steps.override_priorities import would_choose_acceptable_replica
-from ..steps.promote import resume_promotion
+from ..steps.promote_by_module import resume_promotion
 from ..steps.repair import repair
 from ..steps.reserve_epoch import spare_epoch
 from ..values import Demotion, Promotion
 from .completion import complete, establish
-from .promotion import by_hello, promote, recover_from_failed_promotion
+from .trigger_and_promote import by_hello, promote, recover_from_failed_promotion
 
 
 def finish(run: Run, plan: Plan) -> None:

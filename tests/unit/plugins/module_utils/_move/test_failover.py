@@ -1992,7 +1992,7 @@ def test_internal_exception_is_reported_and_rerun_completes_switchover(
 def test_internal_exception_after_plain_failover_started_gives_unknown_outcome(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(f"{MODULES}.strategies.promotion.wait_for_promotion", fault)
+    monkeypatch.setattr(f"{MODULES}.strategies.trigger_and_promote.wait_for_promotion", fault)
     result = attempt(World(0), strategy="plain", accept_loss=True)
     assert (result["outcome"], result["error"], result["changed"]) == ("unknown", "program_failed", True)
 

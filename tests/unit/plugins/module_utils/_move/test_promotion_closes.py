@@ -9,7 +9,7 @@ import ast
 from pathlib import Path
 
 import pytest
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._client import promotion
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._client import promotion_order
 from unit.builders import OM, R, S
 from unit.faults import Fault, text
 from unit.plugins.module_utils._move.test_release import client, switched
@@ -40,7 +40,7 @@ def left_open(world: World, node: object = R) -> list[int]:
 
 
 def test_replicaof_no_one_appears_only_in_promotion_and_permission_probe_code() -> None:
-    plugins = Path(promotion.__file__).parents[2]
+    plugins = Path(promotion_order.__file__).parents[2]
     naming = {
         path.name
         for path in plugins.rglob("*.py")
@@ -48,7 +48,7 @@ def test_replicaof_no_one_appears_only_in_promotion_and_permission_probe_code() 
         if isinstance(node, ast.Constant) and node.value == "ONE"
     }
     # The other two only test the permission, in a transaction that they discard.
-    assert naming == {"promotion.py", "commands.py", "probes.py"}
+    assert naming == {"promotion_order.py", "commands.py", "probes.py"}
 
 
 def test_promotion_disconnects_applications_but_not_sentinels_replication_or_new_clients() -> None:

@@ -24,7 +24,7 @@ from ..._model.replies import Replication
 from ..._model.strategy import PromotedBy, Strategy
 from ..._plan.plan import Plan
 from ..commands.hello import other_sentinels
-from ..commands.promotion import make_master
+from ..commands.make_master import make_master
 from ..context import Run
 from ..faults.crash import demote_if_restarted, has_certainly_crashed
 from ..faults.nobody_promotes import has_lost_data, roll_back_if_safe
@@ -33,7 +33,7 @@ from ..queries.crashes import has_crashed, has_restarted
 from ..queries.nodes import FAST_ANSWER_S, replications
 from ..steps.agree import wait_for_leaders_hello
 from ..steps.announce import TriggerChecks, announce_master, announce_to_leader, check_during_trigger, has_stalled
-from ..steps.promote import promote_after_checks, promote_candidate
+from ..steps.promote_by_module import promote_after_checks, promote_candidate
 from ..steps.promote_by_sentinel import wait_for_promotion
 from ..steps.reserve_epoch import reserve_next_epoch
 from ..steps.trigger import trigger_failover

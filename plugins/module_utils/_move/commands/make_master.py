@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Promotes a node and closes its old client connections. ``_client/promotion.py`` builds the commands.
+"""Promotes a node and closes its old client connections. ``_client/promotion_order.py`` builds the commands.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ..._client.promotion import PromotionOrder, prepare_promotion
+from ..._client.promotion_order import PromotionOrder, prepare_promotion
 from ..._model.address import Address
 from ..._model.move_options import LATE
 from ..._model.replies import ClientRow

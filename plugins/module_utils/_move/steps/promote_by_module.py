@@ -19,7 +19,7 @@ from ..._model.steps import PROMOTE
 from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..commands.hello import accepted_by, hellos
-from ..commands.promotion import order_for
+from ..commands.make_master import order_for
 from ..context import Run
 from ..faults.announced_not_promoted import promote_announced
 from ..queries.sentinels import SENTINEL_ANSWER_S
