@@ -23,7 +23,7 @@ from typing import Any
 
 from .context import Run
 from .move_to_target import move_to_target, needs_second_move
-from .single_move import result_of_move
+from .single_move import perform_move
 from .strategies.preparation import prepare
 
 
@@ -40,5 +40,5 @@ def fail_over(run: Run, check_mode: bool = False) -> dict[str, Any]:
     Returns:
         The result as the module returns it.
     """
-    result = result_of_move(run, lambda: prepare(run, listen=not check_mode), check_mode)
+    result = perform_move(run, lambda: prepare(run, listen=not check_mode), check_mode)
     return move_to_target(run, result) if needs_second_move(run, result) else result

@@ -26,7 +26,7 @@ from .faults.concurrent_failover import poll_until_decided
 from .faults.later_failover import moved_on_since
 from .record import Record
 from .result import result_of_both_moves
-from .single_move import failback_of, result_of_error, result_of_move, target_is_avoided
+from .single_move import failback_of, perform_move, result_of_error, target_is_avoided
 from .steps.discover import snapshot_when_reconnected, take_new_snapshot
 from .strategies.preparation import prepare
 
@@ -85,7 +85,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         run_ids={here: run.run_id_of(here)} if here is not None and run.run_id_of(here) else {},
         announced_not_promoted=None,
     )
-    second = result_of_move(further, lambda: _decided_anew(further))
+    second = perform_move(further, lambda: _decided_anew(further))
     if _was_too_slow(run.record):
         # The plan of the second move would say that the caller had asked for that.
         second["promotion_reason"] = "Sentinel promoted another replica first, so a second switchover was needed"

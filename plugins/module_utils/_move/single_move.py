@@ -34,7 +34,7 @@ from .strategies.plain import plain
 from .strategies.resume import finish
 
 
-def result_of_move(run: Run, planned: Callable[[], Plan], check_mode: bool = False) -> dict[str, Any]:
+def perform_move(run: Run, planned: Callable[[], Plan], check_mode: bool = False) -> dict[str, Any]:
     """Call ``planned`` to get a plan, carry it out, and return the module's result. Errors are returned, not raised."""
     run.record.start(run.timeline.utc_at(), understood(run.request))
     try:
