@@ -141,6 +141,8 @@ class Run:
     ) -> Iterator[Wait]:
         """Yield once per attempt, sleeping ``interval_s`` in between, until the timeout or deadline.
 
+        This can send ``CLIENT UNPAUSE``: before it sleeps, it ends a pause that is still held on the demoted master.
+
         Set ``pending`` on the yielded ``Wait`` to show the user what the run is waiting for. With ``strict``, no
         attempt begins once the time is up. See ``_client/polling.py`` for details.
         """
