@@ -6,6 +6,9 @@
 Every master and every replica is a server process of its own, on one of two loopback addresses that stand for hosts. Each master has a writer
 meanwhile. The whole command is measured, including the start of Python. With `--killed`, the module is killed at messages spread over its run, and
 run again. With `--loop`, SENTINEL FAILOVER moves the masters one after the other instead, as a loop in a shell does.
+
+With `--far-ms`, one Sentinel is that far away, and each master has a second replica, whose priority the drain has to raise. With `--baseline`, the
+drains alternate with those of another commit.
 """
 
 from __future__ import annotations
@@ -17,15 +20,19 @@ import statistics
 import sys
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from bench.light_writers import KEY, LightWriters, Written
+from bench.measure import collections_folder
 from bench.scale import LIGHT
+from bench.strategies import measured_run
 from lab import Deployment
 from lab.faults.command_proxy import CommandFaultProxy
+from lab.faults.latency import LatencyProxy
 from lab.machine_load import CpuUsage
 from lab.runners.modules import RunningModule, run_in_subprocess
 from lab.servers.process import Process
@@ -56,7 +63,8 @@ class Drained:
         reported = [it["write_gap_ms"] for it in self.result["masters"] if it["write_gap_ms"] is not None]
         said_ms = f"{statistics.median(reported):.0f}/{max(reported):.0f}" if reported else "-"
         return (
-            f"{self.seconds:6.2f} s  {self.result.get('counts')}  lost {self.lost} of {self.acknowledged}  gap median {statistics.median(gaps_ms):.0f} ms, "
+            f"{self.seconds:6.2f} s  {self.result['peak_mb']:.0f} MB  {self.result.get('counts')}  lost {self.lost} of {self.acknowledged}  "
+            f"gap median {statistics.median(gaps_ms):.0f} ms, "
             f"99 of 100 {percentile(gaps_ms, 99):.0f} ms, longest {gaps_ms[-1]:.0f} ms (by the module, median/longest: {said_ms} ms)  "
             f"{self.processors_during}; before it, by servers and writers alone: {self.processors_before}"
         )
@@ -68,11 +76,11 @@ def percentile(ordered: Sequence[float], percent: int) -> float:
 
 
 @contextmanager
-def deployment_of(server: str, masters: int) -> Iterator[Deployment]:
-    """Run masters with a replica each, on two hosts, until the `with` block ends."""
+def deployment_of(server: str, masters: int, replicas: int = 1) -> Iterator[Deployment]:
+    """Run masters on the first host, and their replicas on the others, until the `with` block ends."""
     names = [f"cache-{number:03}" for number in range(masters)]
     deployment = Deployment(
-        server, masters=names, replicas=1, sentinels=3, down_after_ms=30000, node_config=LIGHT, host=HOSTS
+        server, masters=names, replicas=replicas, sentinels=3, down_after_ms=30000, node_config=LIGHT, host=HOSTS
     )
     deployment.start(timeout_s=300.0)
     try:
@@ -96,25 +104,25 @@ def lost_writes(deployment: Deployment, written: Mapping[str, Written]) -> int:
     return lost
 
 
-def drained(deployment: Deployment, pause_ms: float, max_parallel: int) -> Drained:
+def drained(deployment: Deployment, collections: Path, far_ms: int, pause_ms: float, max_parallel: int) -> Drained:
     """Drain the host of the masters once, under write load."""
-    host = full_host(deployment)
-    with LightWriters(deployment.sentinel_addresses, deployment.master_names, pause_ms) as writers:
+    sentinels = deployment.sentinel_addresses
+    options = {"sentinels": sentinels, "hosts": [full_host(deployment)], "max_parallel": max_parallel}
+    with (
+        LightWriters(sentinels, deployment.master_names, pause_ms) as writers,
+        LatencyProxy(sentinels[-1:] if far_ms else [], far_ms) as proxy,
+    ):
         writers_began = CpuUsage.now()
         time.sleep(BEFORE_S)
         drain_began = CpuUsage.now()
-        began_s = time.monotonic()
-        result = run_in_subprocess(
-            "drain", sentinels=deployment.sentinel_addresses, hosts=[host], max_parallel=max_parallel, timeout_s=600.0
-        )
-        seconds = time.monotonic() - began_s
+        result = measured_run("drain", options | {"address_map": proxy.address_map}, collections, timeout_s=900.0)
         during = CpuUsage.now().since(drain_began)
         time.sleep(AFTER_S)
         written = writers.end()
     gaps = [it.longest_gap_s() for it in written.values()]
     acknowledged = sum(len(it.acknowledged) for it in written.values())
     before = drain_began.since(writers_began)
-    return Drained(seconds, result, gaps, acknowledged, lost_writes(deployment, written), before, during)
+    return Drained(result["took_s"], result, gaps, acknowledged, lost_writes(deployment, written), before, during)
 
 
 # ---- a drain that is killed ------------------------------------------------------------------------------------------
@@ -218,35 +226,57 @@ def main(words: Sequence[str]) -> int:
     options = _parser().parse_args(words)
     bad = 0
     for masters in options.masters:
+        if not options.killed and not options.loop:
+            bad += sum(_measure(masters, far_ms, options) for far_ms in options.far_ms)
+            continue
         with deployment_of(options.server, masters) as deployment:
             if options.killed:
                 bad += kill_often(deployment, options.killed, options.pause_ms)
-            elif options.loop:
+            else:
                 for until in ("named", "replica"):
                     print(loop(deployment, options.loop, until, options.pause_ms), flush=True)
-            else:
-                bad += _measure(deployment, options)
     return 1 if bad else 0
 
 
-def _measure(deployment: Deployment, options: argparse.Namespace) -> int:
-    runs = []
-    for _run in range(options.runs):
-        runs.append(drained(deployment, options.pause_ms, options.max_parallel))
-        print(f"{len(deployment.master_names)} masters, {options.max_parallel} at once: {runs[-1]}", flush=True)
-    gaps_ms = sorted(1000 * gap for run in runs for gap in run.gaps_s)
-    print(
-        f"{len(deployment.master_names)} masters, {len(runs)} runs: median {statistics.median(run.seconds for run in runs):.2f} s, "
-        f"lost {sum(run.lost for run in runs)}, gap median {statistics.median(gaps_ms):.0f} ms, 99 of 100 {percentile(gaps_ms, 99):.0f} ms",
-        flush=True,
-    )
-    return sum(bool(run.lost or run.result.get("failed")) for run in runs)
+def _measure(masters: int, far_ms: int, options: argparse.Namespace) -> int:
+    """Print each drain of one setting, and the medians. Return how many drains failed or lost a write."""
+    setting = f"{masters} masters, {options.max_parallel} at once" + f", a Sentinel at {far_ms} ms" * bool(far_ms)
+    commits = {"working tree": None} | ({options.baseline: options.baseline} if options.baseline else {})
+    runs: dict[str, list[Drained]] = {name: [] for name in commits}
+    with ExitStack() as copies, ExitStack() as servers:
+        folders = {name: copies.enter_context(collections_folder(commit))[0] for name, commit in commits.items()}
+        deployment = None
+        for number in range(options.runs):
+            for name in reversed(commits) if number % 2 else commits:
+                # A drain shifts the moments at which Sentinel reads the priorities, which would change the next one's waits.
+                if deployment is None or far_ms:
+                    servers.close()
+                    deployment = servers.enter_context(deployment_of(options.server, masters, 2 if far_ms else 1))
+                runs[name].append(drained(deployment, folders[name], far_ms, options.pause_ms, options.max_parallel))
+                print(f"{setting}, {name}: {runs[name][-1]}", flush=True)
+    ours, *baselines = map(_medians, runs.values())
+    print(f"{setting}, medians of {options.runs} runs:")
+    for figure, value in ours.items():
+        compared = "".join(f", baseline {it[figure]:.1f}, ratio {value / it[figure]:.2f}" for it in baselines)
+        print(f"  {figure}: {value:.1f}{compared}", flush=True)
+    return sum(bool(run.lost or run.result.get("failed")) for them in runs.values() for run in them)
+
+
+def _medians(runs: Sequence[Drained]) -> dict[str, float]:
+    return {
+        "time, s": statistics.median(run.seconds for run in runs),
+        "median pause, ms": 1000 * statistics.median(gap for run in runs for gap in run.gaps_s),
+        "longest pause, ms": 1000 * statistics.median(max(run.gaps_s) for run in runs),
+        "peak memory, MB": statistics.median(run.result["peak_mb"] for run in runs),
+    }
 
 
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="bench.drain", description="Moves all masters off a host.")
     parser.add_argument("--server", default="redis-7.0", help="as in `python -m lab servers` (%(default)s)")
-    parser.add_argument("--masters", type=_numbers, default=[50, 100], help="each with one replica (50,100)")
+    parser.add_argument("--masters", type=_numbers, default=[50, 100], help="(50,100)")
+    parser.add_argument("--far-ms", type=_numbers, default=[0], help="round trips to one Sentinel, such as 25,60 (0)")
+    parser.add_argument("--baseline", metavar="COMMIT", help="compare with this commit (no comparison)")
     parser.add_argument("--max-parallel", type=int, default=4, help="(%(default)s)")
     parser.add_argument("--runs", type=int, default=5, help="(%(default)s)")
     # With 10 ms, the writers of a hundred masters and the servers take half of two cores. Then their load would be measured, not the drain.

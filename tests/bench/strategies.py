@@ -129,23 +129,23 @@ def _by_the_module(deployment: Deployment, case: Case, collections: Path) -> Res
         result = run_ad_hoc("failover", options, collections=collections, timeout_s=_RUN_TIMEOUT_S)
         return result | {"took_s": time.monotonic() - began_s}
     if case.round_trip_ms is None:
-        return _measured_run(options, collections)
+        return measured_run("failover", options, collections)
     far = deployment.sentinel_addresses[-1:] if case.one_sentinel_far else None
     with LatencyProxy([process.address for process in deployment.processes], case.round_trip_ms, far) as proxy:
-        return _measured_run(options | {"address_map": proxy.address_map}, collections)
+        return measured_run("failover", options | {"address_map": proxy.address_map}, collections)
 
 
-def _measured_run(options: dict[str, Any], collections: Path) -> Result:
+def measured_run(module: str, options: dict[str, Any], collections: Path, timeout_s: float = _RUN_TIMEOUT_S) -> Result:
     """Run the module as a new process. Return its result, with the time and the peak memory of that process."""
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         json.dump({"ANSIBLE_MODULE_ARGS": options}, file)
         file.flush()
         done = subprocess.run(
-            [PYTHON, "-IS", str(Path(__file__).with_name("usage.py")), PYTHON, "-m", f"{MODULES}.failover", file.name],
+            [PYTHON, "-IS", str(Path(__file__).with_name("usage.py")), PYTHON, "-m", f"{MODULES}.{module}", file.name],
             env=environment_of_modules(collections),
             capture_output=True,
             text=True,
-            timeout=_RUN_TIMEOUT_S,
+            timeout=timeout_s,
             check=False,
         )
     try:
