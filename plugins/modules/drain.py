@@ -65,6 +65,8 @@ options:
     description:
       - Maximum number of masters to move in parallel. From 1 to 32. If any switchover has the strategy V(coordinated),
         one runs at a time.
+      - Unless this is 1, a master does not count while it waits for Sentinel to notice a raised C(replica-priority).
+        Up to 16 masters share that wait, during which their writes go on.
     type: int
     default: 4
   stop_on_failure:

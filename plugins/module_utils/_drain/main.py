@@ -11,9 +11,9 @@ from __future__ import annotations
 
 import queue
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any, Callable
 
@@ -24,12 +24,13 @@ from .._client.pool import ConnectionPool
 from .._client.snapshots import take_snapshots, watched_masters, with_hellos, with_settings
 from .._client.timeline import Timeline
 from .._model.address import Address
-from .._model.errors import LinkError
+from .._model.errors import LinkError, failure
 from .._model.identity import own_nodes, unexplained_watchers
+from .._model.outcome import Outcome
 from .._model.replies import Event
 from .._model.snapshot import Snapshot
 from .._model.strategy import Strategy
-from .._move.context import Run, Shared
+from .._move.context import Run, Shared, StepAside
 from .._move.main import fail_over
 from .._move.record import Record
 from .._move.result import tried_again
@@ -42,6 +43,12 @@ from .result import Ended
 
 MAX_SNAPSHOT_AGE_S = 20.0
 """The maximum age of a snapshot when a switchover begins. Vital checks are repeated just before writes pause."""
+
+MAX_PREPARED = 16
+"""How many masters may have raised priorities at once, unless ``max_parallel`` is 1 or more than this.
+
+Each costs about ten connections, and a killed drain leaves their priorities for the next run to restore.
+"""
 
 STALE_SNAPSHOT_ERRORS = ("master_changed", "failover_started", "target_cordoned")
 """Errors that show that the shared snapshot is out of date: the master was moved, or a replica cordoned.
@@ -146,6 +153,10 @@ def take_drain_snapshots(pool: ConnectionPool, request: DrainRequest) -> dict[st
     return {**snapshots, **concerned, **heard}
 
 
+def _was_called_off(result: Mapping[str, Any]) -> bool:
+    return (result["outcome"], result["error"]) == (Outcome.REFUSED, "interrupted")
+
+
 class Events:
     """Shares one event subscription per Sentinel among all switchovers, and routes each event by master name."""
 
@@ -196,6 +207,8 @@ class Events:
 class Moves:
     """Runs the switchovers of a drain, several at a time in worker threads.
 
+    The workers stand in a line, and the first few have their turn. One that waits for Sentinel leaves the line.
+
     Attributes:
         pool: The shared connections for Sentinel events. Each thread also opens its own connections.
         request: The options of the drain.
@@ -224,17 +237,21 @@ class Moves:
         self._write_pause = threading.Lock()
         self._failed = threading.Event()
         self._turn = threading.Condition()
-        self._under_way, self._at_once = 0, self.request.max_parallel
+        self._line: list[int] = []
+        self._at_once = most = self.request.max_parallel
+        self._network_ms = 0.0
         self._count = len(rows)
-        waiting: queue.SimpleQueue[Row] = queue.SimpleQueue()
+        self._waiting: queue.SimpleQueue[Row] = queue.SimpleQueue()
         for row in rows:
-            waiting.put(row)
-        workers = min(self.request.max_parallel, len(rows))
+            self._waiting.put(row)
         self._sending_away: list[tuple[str, Future[str]]] = []
         self._senders = ThreadPoolExecutor(max_workers=max(1, len(rows)), thread_name_prefix="sends away")
-        with self._senders, ThreadPoolExecutor(max_workers=max(1, workers), thread_name_prefix="moves") as executor:
-            for ended in [executor.submit(self._work, waiting) for _worker in range(workers)]:
-                ended.result()
+        self._movers = ThreadPoolExecutor(max(most, MAX_PREPARED) if most > 1 else 1, thread_name_prefix="moves")
+        self._workers: list[Future[None]] = []
+        with self._senders, self._movers:
+            self._workers += [self._movers.submit(self._work) for _row in rows[:most]]
+            for worker in self._workers:  # The list grows whenever a worker steps aside.
+                worker.result()
         for name, sending in self._sending_away:
             self.results[name]["notes"] += filter(None, [sending.result()])
         return self.results
@@ -247,37 +264,58 @@ class Moves:
         with closing(self.pool.another()) as pool:
             return stranded.wait(pool.node, self.stop_requested, lambda: None)
 
-    def _work(self, waiting: queue.SimpleQueue[Row]) -> None:
-        pool = self.pool.another()
-        try:
-            while self._work_on_next(pool, waiting):
+    def _work(self) -> None:
+        with closing(self.pool.another()) as pool:
+            while self._work_on_next(pool):
                 pass
-        finally:
-            pool.close()
 
-    def _work_on_next(self, pool: ConnectionPool, waiting: queue.SimpleQueue[Row]) -> bool:
-        """Wait for a free slot, and switch over the next queued master. Return whether the worker should continue."""
-        with self._turn:
-            self._turn.wait_for(lambda: self._under_way < self._at_once)
-            self._under_way += 1
-        recheck_ms: float | None = None
+    def _work_on_next(self, pool: ConnectionPool) -> bool:
+        """Wait for a turn, and switch over the next queued master. Return whether the worker should continue."""
+        self._take_turn()
+        busy_ms: float | None = None
         try:
-            if self.stop_requested() or (self.request.stop_on_failure and self._failed.is_set()):
+            if self._is_ending():
                 return False
-            row = waiting.get_nowait()
+            row = self._waiting.get_nowait()
             result = self._move(pool, row)
+            if row.moves and _was_called_off(result) and not result["changed"]:
+                return False  # It is reported as not begun.
             self._record(row, result)
-            recheck_ms = result["phases_ms"].get("recheck")
+            if "recheck" in result["phases_ms"]:
+                busy_ms = result["phases_ms"]["recheck"] - self._network_ms
             if result.get("failed"):
                 self._failed.set()
             return True
         except queue.Empty:
             return False
         finally:
-            with self._turn:
-                self._under_way -= 1
-                self._at_once = pace(self._at_once, self.request.max_parallel, recheck_ms)
-                self._turn.notify_all()
+            self._end_turn(busy_ms)
+
+    def _is_ending(self) -> bool:
+        return self.stop_requested() or (self.request.stop_on_failure and self._failed.is_set())
+
+    def _take_turn(self) -> None:
+        with self._turn:
+            if (worker := threading.get_ident()) not in self._line:
+                self._line.append(worker)
+                self._turn.wait_for(lambda: worker in self._line[: self._at_once])
+
+    def _end_turn(self, busy_ms: float | None = None) -> None:
+        with self._turn:
+            self._line = [worker for worker in self._line if worker != threading.get_ident()]
+            self._at_once = pace(self._at_once, self.request.max_parallel, busy_ms)
+            self._turn.notify_all()
+
+    @contextmanager
+    def _step_aside(self) -> Iterator[None]:
+        """Give the turn to another master for the ``with`` block. Call the move off if its next turn comes too late."""
+        self._workers.append(self._movers.submit(self._work))
+        self._end_turn()
+        yield
+        ready_s = self.clock.now_s()
+        self._take_turn()
+        if self._is_ending() or self.clock.now_s() - ready_s > MAX_SNAPSHOT_AGE_S:
+            raise failure("interrupted", "the drain called this switchover off before it paused writes")
 
     def _record(self, row: Row, result: dict[str, Any]) -> None:
         with self._turn:
@@ -287,12 +325,16 @@ class Moves:
 
     def _move(self, pool: ConnectionPool, row: Row) -> dict[str, Any]:
         is_good = row.moves and self.clock.now_s() - self.asked_at_s <= MAX_SNAPSHOT_AGE_S
-        result = self._fail_over(pool, row, self.snapshots[row.name] if is_good else None)
-        if is_good and result["error"] in STALE_SNAPSHOT_ERRORS:
-            result = tried_again(result, self._fail_over(pool, row, None))
+        result = self._fail_over(pool, row, self.snapshots[row.name] if is_good else None, self._step_aside)
+        is_stale = _was_called_off(result) and not self._is_ending()
+        if is_stale or (is_good and result["error"] in STALE_SNAPSHOT_ERRORS):
+            self._take_turn()
+            result = tried_again(result, self._fail_over(pool, row))
         return result
 
-    def _fail_over(self, pool: ConnectionPool, row: Row, snapshot: Snapshot | None) -> dict[str, Any]:
+    def _fail_over(
+        self, pool: ConnectionPool, row: Row, snapshot: Snapshot | None = None, step_aside: StepAside | None = None
+    ) -> dict[str, Any]:
         timeline = Timeline(self.clock)
         shared = Shared(
             snapshot=snapshot,
@@ -300,6 +342,7 @@ class Moves:
             write_pause=lambda: self._write_pause,
             take_over=lambda stranded: self._disconnect_clients_in_background(row.name, stranded),
             masters_left=self._count - len(self.results) - 1,
+            step_aside=step_aside,
         )
         run = Run(pool, row.request, self.clock, timeline, self.stop_requested, record=Record(), shared=shared)
         try:
@@ -308,3 +351,5 @@ class Moves:
             # This also releases the lock on the old master, which ends with its connection.
             pool.close_nodes()
             self._events.leave(row.name)
+            # Load slows the measurement too, so the lowest of the whole drain counts as the distance.
+            self._network_ms = min(filter(None, (self._network_ms, run.round_trips.in_recheck_ms)), default=0.0)

@@ -233,18 +233,18 @@ def _with_first_eligible_target(snapshot: Snapshot, row: Row, order: Sequence[Ad
     return replace(row, request=replace(row.request, target=row.plan.new_master, is_proposal=True))
 
 
-def pace(at_once: int, most: int, recheck_ms: float | None) -> int:
+def pace(at_once: int, most: int, busy_ms: float | None) -> int:
     """Return the new limit on parallel switchovers: halved if the servers answer slowly, one more if quickly.
 
     Args:
         at_once: How many may be moved at once now, at least 1.
         most: The highest number that is allowed.
-        recheck_ms: How long all Sentinels and nodes took to answer right before the last write pause; ``None`` if they
-            were not asked.
+        busy_ms: How long all Sentinels and nodes took to answer right before the last write pause, beyond their round
+            trips; ``None`` if they were not asked.
     """
-    if recheck_ms is None or QUICK_MS < recheck_ms <= SLOW_MS:
+    if busy_ms is None or QUICK_MS < busy_ms <= SLOW_MS:
         return at_once
-    return max(1, at_once // 2) if recheck_ms > SLOW_MS else min(most, at_once + 1)
+    return max(1, at_once // 2) if busy_ms > SLOW_MS else min(most, at_once + 1)
 
 
 # ---- hosts -----------------------------------------------------------------------------------------------------------

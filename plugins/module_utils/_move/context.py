@@ -37,6 +37,7 @@ REPORT_EVERY_S = 2.0
 
 
 Subscribe = Callable[[Address, Callable[[Address, float, Event], None]], None]
+StepAside = Callable[[], AbstractContextManager[None]]
 
 
 @dataclass(frozen=True)
@@ -51,6 +52,7 @@ class Shared:
         take_over: Hands the drain the job of disconnecting clients that reconnect to the old master. ``None`` if the
             run does that itself.
         masters_left: How many other masters the drain has yet to move.
+        step_aside: A context for a long wait before writes are first stopped. Other masters are moved meanwhile.
     """
 
     snapshot: Snapshot | None = None
@@ -58,6 +60,7 @@ class Shared:
     write_pause: Callable[[], AbstractContextManager[object]] = nullcontext
     take_over: Callable[[Stranded], None] | None = None
     masters_left: int = 0
+    step_aside: StepAside | None = None
 
     @property
     def is_alone(self) -> bool:

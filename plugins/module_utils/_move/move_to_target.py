@@ -80,7 +80,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         snapshot=Snapshot("", (), ()),
         record=Record(asked=run.record.asked),
         stranded=None,
-        shared=replace(run.shared, snapshot=None),
+        shared=replace(run.shared, snapshot=None, step_aside=None),
         # A restart between the two moves must not pass for the state in which the second one begins.
         run_ids={here: run.run_id_of(here)} if here is not None and run.run_id_of(here) else {},
         announced_not_promoted=None,

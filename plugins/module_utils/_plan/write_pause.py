@@ -74,6 +74,12 @@ class RoundTrips(NamedTuple):
         return self.trigger_ms >= LATEST_HELLO_MS / 4
 
     @property
+    def in_recheck_ms(self) -> float:
+        """Return the sum for the messages of the step ``recheck``."""
+        replicas_ms = self.new_master_ms + max(self.new_master_ms, self.candidates_ms)
+        return 4 * self.old_master_ms + replicas_ms + 2 * self.sentinels_ms
+
+    @property
     def in_pause_ms(self) -> int:
         """Return the sum for the six messages of the write pause (docs/internals/protocol.md)."""
         demote_ms = max(self.old_master_ms, self.new_master_ms)

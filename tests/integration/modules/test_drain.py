@@ -21,7 +21,9 @@ from ansible_collections.redis_ha.sentinel.plugins.modules.drain import drain_re
 
 from bench.light_writers import LightWriters
 from lab import Deployment
+from lab.faults.latency import LatencyProxy
 from lab.runners.modules import RunningModule, run_module
+from lab.servers.queries import config_get
 
 A, B, C = "127.0.0.2", "127.0.0.3", "127.0.0.4"
 NAMES = [f"cache-{number}" for number in range(5)]
@@ -115,6 +117,30 @@ def test_back_to_back_drains_can_promote_just_demoted_masters() -> None:
         for host in (A, B, A):
             result = drain(pair, host)
             assert result["counts"] == {"switched": 2}, str(result)
+
+
+def test_far_drain_raises_all_priorities_at_once_and_a_rerun_restores_them_after_a_kill() -> None:
+    with (
+        Deployment("redis-7.0", masters=NAMES, replicas=2, sentinels=3, host=(A, B, C)) as deployment,
+        LatencyProxy(deployment.sentinel_addresses[-1:], 40) as proxy,
+    ):
+        replicas = [node for name in NAMES for node in deployment.replicas(name)]
+        options = {"max_parallel": 2, "address_map": proxy.address_map}
+
+        def raised() -> int:
+            return sum(config_get(node, "replica-priority") != "100" for node in replicas)
+
+        for sentinel in deployment.sentinels:
+            sentinel.command("SENTINEL", "DEBUG", "INFO-PERIOD", 600_000)
+        with RunningModule("drain", sentinels=deployment.sentinel_addresses, hosts=[A], **options):
+            deployment.wait_for(lambda: raised() == len(NAMES), 30.0, "a raised priority for each master")
+        deployment.ask_every_second()
+        deployment.wait_ready(60.0)
+        with LightWriters(deployment.sentinel_addresses, NAMES, pause_ms=20.0) as writers:
+            result = drain(deployment, A, **options)
+            written = writers.end()
+        assert (result["counts"], raised()) == ({"switched": len(NAMES)}, 0), result["msg"]
+        assert not any(written[name].lost(deployment.master(name).client()) for name in NAMES)
 
 
 def test_draining_all_hosts_is_refused_for_every_master(three_hosts: Deployment) -> None:

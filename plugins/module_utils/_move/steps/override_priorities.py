@@ -20,7 +20,7 @@ from ..._model.strategy import Strategy
 from ..._plan.plan import Plan, PriorityOverride
 from ..._state.eligibility import sentinel_reasons
 from ..commands.replica_priority import PriorityOverrides
-from ..context import Run
+from ..context import Run, StepAside
 from ..queries.nodes import replications
 from ..queries.sentinels import poll_sentinels, replicas_shown, sentinels_missing
 
@@ -29,13 +29,15 @@ OVERRIDE_WAIT_S = 32.0
 OPTIONAL_WAIT_S = 12.0
 """One such period, after which the run goes on without the overrides that are optional."""
 OVERRIDE_POLL_S = 0.04
+ASIDE_POLL_S = 0.5
+"""Many runs of a drain poll at once, and must not slow down the one that has paused writes."""
 
 InSync = Callable[[Run, Plan], Plan]
 """Waits for the candidates of a plan, and returns the plan without those that lag."""
 
 
 def override_priorities(
-    run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync | None = None
+    run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync | None = None, step_aside: StepAside | None = None
 ) -> tuple[Plan, tuple[Address, ...]]:
     """Raise ``replica-priority`` on the replicas that must not be promoted, and wait until Sentinel has noticed.
 
@@ -45,6 +47,7 @@ def override_priorities(
         raised: Makes the priority changes, and remembers them so that they can be undone.
         in_sync: Called to wait until replicas that come back online meanwhile have caught up. Only the ``fenced``
             strategy, which stops writes first, needs this.
+        step_aside: Lets a drain go on with other masters, so that their waits overlap.
 
     Returns:
         The plan, extended by any replicas that have become electable since it was made, and those Sentinels in
@@ -59,23 +62,33 @@ def override_priorities(
         return plan, eligible
     with run.step(STEER):
         raised.raise_all(plan.priority_overrides)
-        wanted = plan.replica_to_promote
-        for wait in run.polling_loop(OVERRIDE_POLL_S, OVERRIDE_WAIT_S):
-            run.stop_if_requested()
-            plan = _without_optional_overrides(run, plan) if wait.waited_s > OPTIONAL_WAIT_S else plan
-            if eligible := _eligible_leaders(run, plan):
-                _reconnect_candidates(run, plan)
-                return plan, eligible
-            plan = plan if in_sync is None else _with_rejoined(run, plan, raised, in_sync)
-            wait.pending = f"the Sentinels do not all show yet that {wanted} is up and preferred"
-        poll = poll_sentinels(run)
-        if poll.unreachable:
-            raise sentinels_missing(poll)
-        raise failure(
-            "steering_not_shown",
-            f"the Sentinels did not all show within {OVERRIDE_WAIT_S:g} s that {wanted} is up and preferred to "
-            + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "every other replica"),
-        )
+        if step_aside is not None:
+            with step_aside():
+                plan, _leaders = _wait_until_shown(run, plan, raised, in_sync, ASIDE_POLL_S)
+        # A run that has waited for its turn asks again: another replica may have come back since.
+        return _wait_until_shown(run, plan, raised, in_sync, OVERRIDE_POLL_S)
+
+
+def _wait_until_shown(
+    run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync | None, poll_s: float
+) -> tuple[Plan, tuple[Address, ...]]:
+    wanted = plan.replica_to_promote
+    for wait in run.polling_loop(poll_s, OVERRIDE_WAIT_S):
+        run.stop_if_requested()
+        plan = _without_optional_overrides(run, plan) if wait.waited_s > OPTIONAL_WAIT_S else plan
+        if eligible := _eligible_leaders(run, plan):
+            _reconnect_candidates(run, plan)
+            return plan, eligible
+        plan = plan if in_sync is None else _with_rejoined(run, plan, raised, in_sync)
+        wait.pending = f"the Sentinels do not all show yet that {wanted} is up and preferred"
+    poll = poll_sentinels(run)
+    if poll.unreachable:
+        raise sentinels_missing(poll)
+    raise failure(
+        "steering_not_shown",
+        f"the Sentinels did not all show within {OVERRIDE_WAIT_S:g} s that {wanted} is up and preferred to "
+        + (", ".join(map(str, (*plan.other_candidates, *plan.lagging))) or "every other replica"),
+    )
 
 
 def _reconnect_candidates(run: Run, plan: Plan) -> None:

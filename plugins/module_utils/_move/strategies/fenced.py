@@ -30,7 +30,7 @@ from .trigger_and_promote import promote
 def fenced(run: Run, plan: Plan) -> None:
     """Run a ``fenced`` switchover: stop writes, let the replicas catch up, demote the master, and only then promote."""
     with priority_overrides(run) as raised:
-        plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
+        plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync, run.shared.step_aside)
         with _write_pause(run, plan):
             # The spare epoch lets a far host send its hello. If that is late, it must name the leader's own choice.
             if plan.promotion == PromotedBy.MODULE and not plan.any_candidate:

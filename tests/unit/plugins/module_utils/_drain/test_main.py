@@ -18,6 +18,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.options 
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.pool import ConnectionPool
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.snapshots import take_snapshot
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._client.timeline import Timeline
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain import main as drain_main
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._drain.main import (
     EVENTS_LOST_CHANNEL,
     Events,
@@ -35,7 +36,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context im
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._plan.plan import Action, Plan
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.commands import PROBED_COMMANDS
-from unit.builders import L0, NAME, OM, R, S
+from unit.builders import L0, L2, NAME, OM, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault
 from unit.runs import assert_never_split, late, masters, prefer, run
@@ -66,7 +67,12 @@ class ScriptedMoves(Moves):
         time.sleep(self.lasts_s)
         self.running.remove(row.name)
         outcome = self.outcomes.get(row.name, "switched")
-        return {"outcome": outcome, "failed": outcome != "switched", "phases_ms": {"recheck": self.recheck_ms}}
+        return {
+            "outcome": outcome,
+            "error": None,
+            "failed": outcome != "switched",
+            "phases_ms": {"recheck": self.recheck_ms},
+        }
 
 
 def moves(stop_requested: Callable[[], bool] = lambda: False, **request: Any) -> ScriptedMoves:
@@ -137,6 +143,34 @@ def test_stop_request_is_checked_before_each_switchover() -> None:
 
 def test_empty_drain_plan_returns_no_results() -> None:
     assert moves().make([]) == {}
+
+
+@pytest.mark.parametrize(("max_parallel", "prepared"), [(1, 1), (2, 16), (4, 16), (20, 20)])
+def test_waits_for_sentinel_overlap_and_switchovers_keep_to_max_parallel(
+    monkeypatch: pytest.MonkeyPatch, max_parallel: int, prepared: int
+) -> None:
+    all_wait = threading.Barrier(prepared, timeout=LONG_S)
+    begun, switching, counts = set(), set(), []
+
+    def waiting_move(run: Run) -> dict[str, Any]:
+        begun.add(name := run.request.master_name)
+        with run.shared.step_aside():
+            all_wait.wait()
+        switching.add(name)
+        time.sleep(0.001)
+        counts.append((len(begun), len(switching)))
+        switching.remove(name)
+        begun.remove(name)
+        return {"outcome": "switched", "error": None, "phases_ms": {}}
+
+    monkeypatch.setattr(drain_main, "fail_over", waiting_move)
+    monkeypatch.setattr(ScriptedMoves, "_move", Moves._move)
+    made, to_do = moves(max_parallel=max_parallel), rows(3 * prepared)
+    made.snapshots = dict.fromkeys(row.name for row in to_do)
+    assert len(made.make(to_do)) == len(to_do)
+    most_begun, most_switching = map(max, zip(*counts, strict=True))
+    assert most_begun == prepared
+    assert most_switching <= max_parallel
 
 
 # ---- one of the moves ------------------------------------------------------------------------------------------------
@@ -306,6 +340,73 @@ def test_drain_switches_again_to_planned_target_if_sentinel_promoted_another_rep
     assert (results[NAME]["lossless"], world.lost(), masters(world)) == (True, 0, [R])
     assert len(ended) == 1
     assert_never_split(world)
+
+
+def with_far_sentinel() -> World:
+    world = World(1)
+    world.distance_s = {L2: 0.06}
+    return world
+
+
+@pytest.mark.parametrize("far", [(L2,), (OM,), (R,), (S,), (L2, OM, R, S)])
+@pytest.mark.parametrize(("stall_s", "at_once"), [(0.0, 3), (0.1, 1)])
+def test_drain_slows_down_for_load_but_not_for_distance(
+    monkeypatch: pytest.MonkeyPatch, far: tuple[Address, ...], stall_s: float, at_once: int
+) -> None:
+    world, pace, paces = World(1), drain_main.pace, set()
+    world.distance_s = dict.fromkeys(far, 0.06)
+    world.faults.append(Fault("stall", "ROLE", OM, alone=True, delay_s=stall_s, times=9))
+    monkeypatch.setattr(drain_main, "pace", lambda _now, _most, busy_ms: paces.add(pace(2, 4, busy_ms)) or 1)
+    drained(world, (OM.host,))
+    assert paces - {2} == {at_once}
+
+
+def before_next_turn(monkeypatch: pytest.MonkeyPatch, world: World, action: Callable[[Moves], object]) -> None:
+    """Stand in for what other masters do while this one has raised a priority and waits for its turn."""
+    take_turn = Moves._take_turn
+
+    def delayed(self: Moves) -> None:
+        if world.nodes[S].settings["replica-priority"] != "100":
+            action(self)
+        take_turn(self)
+
+    monkeypatch.setattr(Moves, "_take_turn", delayed)
+
+
+def test_stop_on_failure_calls_off_a_waiting_switchover_and_restores_priorities(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    world = with_far_sentinel()
+    before_next_turn(monkeypatch, world, lambda made: made._failed.set())
+    _plan, results, ended = drained(world, (OM.host,), stop_on_failure=True)
+    assert (results, ended) == ({}, [])
+    assert_untouched(world)
+
+
+@pytest.mark.parametrize(("priority", "master"), [("100", R), ("0", None)])
+def test_switchover_is_checked_again_if_its_turn_comes_late(
+    monkeypatch: pytest.MonkeyPatch, priority: str, master: Address | None
+) -> None:
+    world = with_far_sentinel()
+
+    def long_wait(_made: Moves) -> None:
+        world.nodes[R].settings["replica-priority"] = priority
+        world.advance(60.0)
+
+    before_next_turn(monkeypatch, world, long_wait)
+    _plan, results, _ended = drained(world, (OM.host,), targets={NAME: R})
+    assert (results[NAME]["error"], masters(world)) == ((None, [R]) if master else ("target_never_promoted", [OM]))
+    assert (world.nodes[S].settings["replica-priority"], world.lost()) == ("100", 0)
+
+
+def test_switchover_keeps_its_turn_once_it_has_paused_writes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """It holds the shared write pause. The masters that took its turn would wait for that forever."""
+    world, turns = with_far_sentinel(), []
+    before_next_turn(monkeypatch, world, turns.append)
+    world.faults.append(Fault("stall", "REPLICAOF 10.", OM, delay_s=2.0))
+    _plan, results, _ended = drained(world, (OM.host,))
+    assert [it["kind"] for it in results[NAME]["timeline"]].count(EntryKind.FENCE_RAISED) == 2
+    assert (results[NAME]["outcome"], len(turns)) == ("switched", 1)
 
 
 def test_check_mode_plans_drain_without_changes() -> None:
