@@ -230,7 +230,7 @@ class Advice:
             f", so keep {self.outage.master.address} stopped until the recovery has run: if it returns with older data"
             " or none, the replicas can resync from it and lose theirs"
         )
-        return f"{unheld}{'' if self.outage.has_aof else stay}. {firewall_caution(self.outage)}".strip()
+        return f"{unheld}{stay}. {firewall_caution(self.outage)}".strip()
 
     def crash_loop_error(self, best: NodeView, starts: int) -> FailoverError:
         """Return the error for a master that restarts before it has loaded. Sentinel does not replace such a master."""

@@ -20,7 +20,7 @@ from .._client.clients import point_to
 from .._client.job import Job
 from .._client.polling import polling_loop
 from .._model.address import Address
-from .._model.errors import FailoverError, ServerError, failure
+from .._model.errors import ServerError, failure
 from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data
 from .._model.notes import warning
@@ -70,7 +70,8 @@ right afterwards.
 """
 IDLE_S = 1.0
 CRASH_LOOP_STARTS = 3
-"""A master that begins to load this often in one run is not waited for. One restart may be the operator's."""
+"""A master that begins to load this often in one run may keep crashing. One restart may be the operator's."""
+RESTARTED_WHILE_LOADING = "the master has restarted repeatedly while loading. If you did not restart it, read its log"
 UNREACHABLE_MASTER_WAIT_S = 3.5
 """How long to wait for a master that the module cannot reach while Sentinels or replicas still see it up.
 
@@ -104,12 +105,21 @@ class Triage:
         self.holds.track_held_nodes(self.evidence.nodes)
         self.detect_overwrites(self.evidence)
         self._track_outage(snapshot)
-        if (master := self.evidence.agreed_master) and is_loading(master):
-            self._loading_run_ids.add(master.run_id)
+        self._track_loading()
         for note in notes_on_info_cache(snapshot):
             self.job.note(note)
         for address, why in self.members.strangers.items():
             self.job.note(f"{address} is left alone, because {why}")
+
+    def _track_loading(self) -> None:
+        """Remember each start of the master since a master was last seen with its data loaded."""
+        master = self.evidence.agreed_master
+        if master and is_loading(master):
+            self._loading_run_ids.add(master.run_id)
+        elif master:
+            if self._keeps_restarting:
+                self.job.note(warning(RESTARTED_WHILE_LOADING))
+            self._loading_run_ids.clear()
 
     def _track_outage(self, snapshot: Snapshot) -> None:
         """Remember since when connections to the master fail at once, and which links are up but without traffic.
@@ -382,10 +392,9 @@ class Triage:
             )
             if not why:
                 break
-            if crash_loop := self._crash_loop_error(CRASH_LOOP_STARTS):
-                raise crash_loop
+            why += f"; {RESTARTED_WHILE_LOADING}" * self._keeps_restarting
             reporter.report(Wait(why, job.deadline_s - job.clock.now_s()))
-        self._warn_if_loading_began_again()
+        self._report_restarts()
         if moving := why_failing_over(self.evidence.snapshot):
             raise failure("failover_started", moving, remedy="Wait until it has finished, and rerun.")
         if stalled:
@@ -400,14 +409,19 @@ class Triage:
     def _is_master_loading(self) -> bool:
         return self.evidence.agreed_master is not None and is_loading(self.evidence.agreed_master)
 
-    def _crash_loop_error(self, starts: int) -> FailoverError | None:
-        """Return an error if the master is loading, and has begun to do so at least ``starts`` times in this run."""
-        count = len(self._loading_run_ids)
-        choice = self.choice() if count >= starts and self._is_master_loading else None
-        return None if choice is None else self.advice.crash_loop_error(choice.master, count)
+    @property
+    def _keeps_restarting(self) -> bool:
+        return len(self._loading_run_ids) >= CRASH_LOOP_STARTS
 
-    def _warn_if_loading_began_again(self) -> None:
-        if error := self._crash_loop_error(CRASH_LOOP_STARTS - 1):
+    def _report_restarts(self) -> None:
+        """Refuse if the master kept restarting until the timeout. Otherwise warn if it has begun to load again."""
+        starts = len(self._loading_run_ids)
+        if starts <= 1 or why_failing_over(self.evidence.snapshot) or (choice := self.choice()) is None:
+            return
+        error = self.advice.crash_loop_error(choice.master, starts)
+        if self._keeps_restarting and self.job.clock.now_s() >= self.job.deadline_s:
+            raise error
+        if self._is_master_loading:
             self.job.note(warning(f"{error.message}. If you did not restart it, it may keep crashing.", error.remedy))
 
     def wait_before(self, choice: Choice) -> Wait | None:

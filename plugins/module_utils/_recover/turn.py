@@ -3,8 +3,8 @@
 
 """Decides how long a run waits for an unreachable master to return, or for Sentinel to replace it.
 
-A master refuses connections while its host boots or its service restarts. It may then return with every write,
-including those that promoting a replica would have lost. Whether it may be replaced at all is decided in
+A master refuses connections while its host boots or its service restarts. It may then return with writes
+that promoting a replica would have lost. Whether it may be replaced at all is decided in
 ``_state/outage.py``.
 
 Pure. This module is private to the collection redis_ha.sentinel.
@@ -69,9 +69,10 @@ def wait_for(snapshot: Snapshot, outage: Outage, refused_s: float, time_left_s: 
 def may_copy_old_data_at_once(replica: NodeView, has_aof: bool | None) -> bool:
     """Return whether the master could restart with old data and overwrite ``replica`` before the run can react.
 
-    With an append-only file, the master returns with current data. With a delay before full resyncs, the run has time
-    to react. The master is assumed to have the replica's settings. ``has_aof``, which Sentinel remembers, can only add
-    doubt: a file that the master alone had may come from a ``CONFIG SET``, which a restart undoes.
+    With an append-only file, the master returns with recent data, and the resync costs what it would without the run.
+    With a delay before full resyncs, the run has time to react. The master is assumed to have the replica's settings.
+    ``has_aof``, which Sentinel remembers, can only add doubt: a file that the master alone had may come from a
+    ``CONFIG SET``, which a restart undoes.
     """
     is_delayed = replica.config.get(DISKLESS) == "yes" and (replica.number(SYNC_DELAY) or 0) >= REACTION_S
     return not (is_delayed or (has_append_only_file(replica) and has_aof is not False))

@@ -25,6 +25,7 @@ from .outage import Outage, Step
 DO_NOT_START = (
     "Do not start it yet, nor its host: the replicas could resync from it, and lose any write that it had not saved."
 )
+_KEEP_DOWN = "If it is down, do not start it yet, nor its host."
 REPAIR_NETWORK = "Repair the network, if it is broken. Replace the master only after making sure that it is down."
 
 
@@ -47,14 +48,8 @@ def outage_remedy(snapshot: Snapshot, outage: Outage) -> str:
         )
     if outage.step == Step.PROMOTE:
         return Remedy(_before_promotion(snapshot, outage), recover)
-    after = f"{snapshot.down_after_ms // 1000} s without an answer"
-    wait = f"Wait: the master may still take writes, because {outage.why_not_gone}." if outage.why_not_gone else ""
     return Remedy(
-        wait or _before_failover(snapshot, outage),
-        f"Sentinel should replace the master after {after}.",
-        outage.why_stale_successor and f"Sentinel may promote a stale replica: {outage.why_stale_successor}.",
-        "This command waits for the failover, and if none comes, promotes a replica or says why it cannot:",
-        recover,
+        _before_failover(snapshot, outage), "This command waits for Sentinel, and steps in if it does not act:", recover
     )
 
 
@@ -63,19 +58,26 @@ def _without_usable_aof(snapshot: Snapshot, outage: Outage) -> str:
     if not any(info.is_rewriting_aof for info in snapshot.cached_infos(outage.master.address)[:1]):
         return DO_NOT_START
     return (
-        "The master was last seen rewriting its append-only file, so that file may have every write or none. To keep"
+        "The master was last seen rewriting its append-only file, so that file may be recent or unusable. To keep"
         f" the newest data either way: {how_to_start_master(snapshot, outage)}."
     )
 
 
 def _before_failover(snapshot: Snapshot, outage: Outage) -> str:
-    """Say whether to start a stopped master that Sentinel is going to replace."""
+    """Say what to do about a master that Sentinel is going to replace.
+
+    Sentinel takes ``-LOADING`` for an answer, so a start calls off the failover, and the replicas then resync from the
+    master's files. That is worth it only if Sentinel would promote a stale replica.
+    """
+    due = f"Sentinel should replace the master after {snapshot.down_after_ms // 1000} s without an answer."
+    stale = outage.why_stale_successor and f" Sentinel may promote a stale replica: {outage.why_stale_successor}."
+    if outage.why_not_gone:
+        return f"Wait: {due} The master may still take writes, because {outage.why_not_gone}. {_KEEP_DOWN}{stale}"
+    if not stale:
+        return f"Wait: {due} {DO_NOT_START}"
     if not outage.has_aof:
-        return _without_usable_aof(snapshot, outage)
-    return (
-        "You can try to save the master's unreplicated writes, but only while Sentinel has promoted no replica."
-        f" {_start_as_it_is(outage)}."
-    )
+        return f"{_without_usable_aof(snapshot, outage)} {due}{stale}"
+    return f"{due}{stale} Starting the master prevents that, but only until then. {_start_as_it_is(outage)}."
 
 
 def _before_promotion(snapshot: Snapshot, outage: Outage) -> str:
@@ -83,7 +85,8 @@ def _before_promotion(snapshot: Snapshot, outage: Outage) -> str:
     first = _without_usable_aof(snapshot, outage)
     if outage.has_aof or _can_start_as_it_is(snapshot, outage):
         first = (
-            "Before you promote a replica, try to save the master's unreplicated writes."
+            "If the master's host has crashed, leave the master down: its file may lack writes that the replicas have."
+            " Otherwise, if you can wait for it to load, try to save its unreplicated writes."
             f" {how_to_start_master(snapshot, outage)}."
         )
     last = "To promote the most up-to-date node that answers, and give up the master's unreplicated writes, run:"
@@ -99,8 +102,8 @@ def firewall_caution(outage: Outage) -> str:
 def how_to_start_master(snapshot: Snapshot, outage: Outage) -> str:
     """Say how to start a master that may have writes which no replica has, as a sentence without a full stop.
 
-    With an append-only file it returns with every write, so it may start as a master. It then needs a hold only if a
-    replica may be promoted first.
+    An append-only file usually lacks at most the last second or two, so the node may start as a master. It then needs
+    a hold only if a replica may be promoted first.
     """
     nodes = own_nodes(snapshot)
     answering = [node for node in nodes if node.reachable]

@@ -119,9 +119,9 @@ def why_restart_lost_writes(snapshot: Snapshot, master: NodeView) -> str:
     """
     age_s, (full_syncs, _partial) = restart_age_s(snapshot, master), master.sync_counters
     has_empty_file = master.info.get("aof_base_size") == "0" and has_loaded_nothing(master)
-    has_its_writes = has_append_only_file(master) and not has_empty_file
+    has_recent_data = has_append_only_file(master) and not has_empty_file
     is_copied = full_syncs and any(replica.state == "online" for replica in replication_of(master).attached)
-    if age_s is None or has_its_writes or not is_copied:
+    if age_s is None or has_recent_data or not is_copied:
         return ""
     return (
         f"{master.address} restarted {age_s} s ago, and a replica has resynced from it: the master lacks any write"

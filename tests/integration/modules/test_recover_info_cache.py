@@ -14,10 +14,17 @@ from bench.outages.reading import orders_in
 from lab import Deployment, Process
 from lab.checkout import CHECKOUT
 from lab.faults.broken_deployments import write_keys
-from lab.faults.node_faults import fill_with_keys, make_bgsave_fail, restart_and_load_slowly, save_snapshot
+from lab.faults.node_faults import (
+    fill_with_keys,
+    finish_loading,
+    make_bgsave_fail,
+    restart_and_load_slowly,
+    save_snapshot,
+)
 from lab.faults.outages import (
     APPEND_ONLY,
     assert_fully_recovered,
+    crashing_before_fsync,
     deployment_with_default_timers,
     exhaustive,
     kill_master_of_lagging_replicas,
@@ -36,7 +43,7 @@ from lab.faults.outages import (
 from lab.runners.modules import RunningModule, run_module
 from lab.servers.binaries import known_specs
 from lab.servers.files import edit_config_file
-from lab.servers.queries import info, keys_of
+from lab.servers.queries import NAME, info, keys_of
 
 BEHIND = r"at least 12,\d{3},\d{3} bytes behind"
 PATIENT = {"down_after_ms": 300_000}
@@ -81,11 +88,29 @@ def test_status_advises_starting_master_before_sentinel_promotes_lagging_replica
         assert_fully_recovered(deployment, a, keys)
 
 
-@pytest.mark.parametrize("quorum", [2, pytest.param(3, marks=exhaustive)])
+@pytest.mark.parametrize("quorum", [2, 3])
+def test_following_status_after_host_crash_keeps_writes_that_append_only_file_lacks(quorum: int) -> None:
+    with deployment_with_default_timers(quorum=quorum, node_config=APPEND_ONLY, **PATIENT) as deployment:
+        a, b, c = deployment.nodes()
+        keys = write_keys(deployment, a, "synced", [b, c])
+        with crashing_before_fsync(deployment, a):
+            keys |= write_keys(deployment, a, "unsynced")
+        deployment.sentinels[0].kill()
+        wait_until_sentinels_cannot_reach_master(deployment)
+        advice = master_status(deployment)["state"]["remedy"]
+        assert advice.startswith("Wait" if quorum == 2 else "If the master's host has crashed, leave the master down")
+        # With equal timers, both Sentinels could vote for themselves.
+        for sentinel, after_ms in zip(deployment.sentinels[1:], (2000, 8000), strict=True):
+            sentinel.command("SENTINEL", "SET", NAME, "down-after-milliseconds", after_ms)
+        result = run_printed_recover(advice)
+        assert not result["error"], result
+        assert_fully_recovered(deployment, deployment.master(), keys)
+
+
 @pytest.mark.parametrize("has_aof", [True, False])
-def test_advice_rests_on_append_only_file_of_master_not_of_replicas(has_aof: bool, quorum: int) -> None:
+def test_advice_rests_on_append_only_file_of_master_not_of_replicas(has_aof: bool) -> None:
     with deployment_with_default_timers(
-        quorum=quorum, node_config=lambda place: APPEND_ONLY * (has_aof == (place.index == 0)), **PATIENT
+        quorum=3, node_config=lambda place: APPEND_ONLY * (has_aof == (place.index == 0)), **PATIENT
     ) as deployment:
         a, b, c = deployment.nodes()
         keys = write_keys(deployment, a, "key", [b, c])
@@ -96,7 +121,7 @@ def test_advice_rests_on_append_only_file_of_master_not_of_replicas(has_aof: boo
         assert orders_in(advice).start_with == (() if has_aof else None), advice
         planned = recover(deployment, _plan_only=True)
         assert (planned["held"], "No node is protected from a resync" in planned["msg"]) == ([], True), planned
-        assert (f"keep {a.address} stopped" in planned["msg"]) != has_aof
+        assert f"keep {a.address} stopped" in planned["msg"]
         if has_aof:
             a.start()
             assert_fully_recovered(deployment, a, keys)
@@ -240,7 +265,7 @@ def test_recover_names_crash_loop_and_prints_command_that_goes_on(has_aof: bool)
         keys = keys_of(a)
         crash_and_load(deployment, a, 13)
         crash_and_load(deployment, a, 1)
-        with RunningModule("recover", **module_arguments(deployment)) as running:
+        with RunningModule("recover", **module_arguments(deployment, timeout=60)) as running:
             while running.process.poll() is None:
                 crash_and_load(deployment, a, 4)
             refused = running.result()
@@ -249,6 +274,26 @@ def test_recover_names_crash_loop_and_prints_command_that_goes_on(has_aof: bool)
         result = run_printed_recover(refused["remedy"])
         assert result["outcome"] == "switched", result
         assert_fully_recovered(deployment, deployment.master(), keys)
+
+
+def test_recover_waits_for_master_that_loads_after_two_restarts() -> None:
+    with deployment_with_default_timers("redis-7.0", node_config=APPEND_ONLY, **PATIENT) as deployment:
+        a = deployment.nodes()[0]
+        fill_with_keys(deployment)
+        a.command("CONFIG", "SET", "rdbcompression", "no")
+        a.command("BGREWRITEAOF")
+        wait_for_aof_rewrites(deployment)
+        keys = keys_of(a)
+        restart_and_load_slowly(deployment, a)
+        with RunningModule("recover", **module_arguments(deployment)) as running:
+            for _restart in range(2):
+                wait_until_module_polls(deployment, running)
+                restart_and_load_slowly(deployment, a)
+            wait_until_module_polls(deployment, running)
+            finish_loading(a)
+            result = running.result()
+        assert (result["error"], "restarted repeatedly" in str(result["notes"])) == (None, True), result
+        assert_fully_recovered(deployment, a, keys)
 
 
 @on_every_version

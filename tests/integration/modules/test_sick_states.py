@@ -142,7 +142,8 @@ def host_is_dead(deployment: Deployment) -> Iterator[Sickness]:
     unheard(deployment, deployment.sentinels[2])
 
     def cure(remedy: str) -> None:
-        assert remedy.startswith("Do not start it yet, nor its host")
+        assert remedy.startswith("Wait")
+        assert "Do not start it yet, nor its host" in remedy
         # The first command waits for Sentinel, which takes minutes here.
         assert first_printed_command(remedy)[0] == "recover"
         assert run_printed(remedy.partition("Only if the master will stay down")[2])["outcome"] == "switched"

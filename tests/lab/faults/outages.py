@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
@@ -147,6 +148,18 @@ def kill_master_of_lagging_replicas(deployment: Deployment) -> set[str]:
     deployment.wait_for(lambda: all(info(it)["master_link_status"] == "down" for it in replicas), 30, "the links")
     wait_until_sentinels_cannot_reach_master(deployment)
     return keys
+
+
+@contextmanager
+def crashing_before_fsync(deployment: Deployment, master: Process) -> Iterator[None]:
+    """Kill the master as a crash of its host would: the block's writes have reached its replicas, but not its disk."""
+    synced = {path: path.stat().st_size for path in data_folder(master).rglob("*.aof")}
+    yield
+    offset, replicas = info(master)["master_repl_offset"], deployment.replicas()
+    deployment.wait_for(lambda: all(info(it)["slave_repl_offset"] >= offset for it in replicas), 30, "the replicas")
+    master.kill()
+    for path, size in synced.items():
+        os.truncate(path, size)
 
 
 def slow_down_saving(node: Process, seconds: float) -> None:

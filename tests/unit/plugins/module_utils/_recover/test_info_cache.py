@@ -109,13 +109,35 @@ def test_malformed_cache_is_named_once_and_refuses_only_without_another(garbling
     assert str([result["msg"], result["notes"]]).count("unexpected format") == 1
 
 
-@pytest.mark.parametrize(
-    ("restarts_s", "loading_s", "is_loop"), [((3, 6), 5, True), ((3,), 600, False), ((3,), 5, False)]
-)
-def test_recover_refuses_crash_loop_but_waits_out_one_restart(restarts_s, loading_s, is_loop):
+def restarting_master(restarts_s, loading_s):
     model = dead_master()
     model.start(0, True, "append-only", loading_s)
     model.events = [(model.time_s + it, lambda: model.start(0, True, "append-only", loading_s)) for it in restarts_s]
+    return model
+
+
+@pytest.mark.parametrize("restarts_s", [(3,), (3, 6), (3, 6, 9)])
+def test_recover_waits_for_master_that_loads_in_the_end_and_warns_of_repeated_restarts(restarts_s):
+    result = restarting_master(restarts_s, 5).recover()
+    assert (result["outcome"], result["error"], result["held"]) == ("unchanged", None, [])
+    assert ["restarted repeatedly" in str(result[it]) for it in ("notes", "progress")] == [len(restarts_s) > 1] * 2
+    assert "accept_loss" not in str(result)
+
+
+@pytest.mark.parametrize("left_s", [0, 1])
+def test_recover_refuses_crash_loop_if_timeout_comes_between_two_starts(left_s):
+    model = restarting_master((3, 6), 600)
+    model.events.append((model.time_s + model.timeout_s - left_s, lambda: model.kill(0, replicas_wait=True)))
+    result = model.recover()
+    assert (result["error"], len(printed_commands(result["msg"]))) == ("loss_not_accepted", 1), result
+    assert left_s or "2 times during this run" in result["msg"]
+
+
+@pytest.mark.parametrize(
+    ("restarts_s", "loading_s", "is_loop"), [(range(3, 600, 3), 5, True), ((3,), 600, False), ((3,), 5, False)]
+)
+def test_recover_refuses_crash_loop_but_waits_out_one_restart(restarts_s, loading_s, is_loop):
+    model = restarting_master(restarts_s, loading_s)
     result = model.recover()
     assert ("times during this run" in result["msg"], len(printed_commands(result["msg"]))) == (is_loop, is_loop)
     assert bool(result.get("failed")) == is_loop

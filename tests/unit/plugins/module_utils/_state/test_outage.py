@@ -414,11 +414,30 @@ def test_status_remedy_fits_outage_and_never_suggests_lossy_options(name):
     assert not [option for option in ("strategy=plain", "target=", "accept_loss") if option in remedy]
 
 
-@pytest.mark.parametrize("quorum", [2, 3])
-@pytest.mark.parametrize("behind_bytes", [0, 7])
+@pytest.mark.parametrize("kind", [ErrorKind.REFUSED, TIMEOUT])
+@pytest.mark.parametrize("file", [{}, {"has_aof": True}, {"has_aof": False, "is_rewriting_aof": True}])
+def test_advice_is_to_wait_if_sentinel_will_promote_a_current_replica(kind, file):
+    seen = outage(kind, [replica(info=APPEND_ONLY)], quorum=2, entry={"flags": NOT_DOWN})
+    remedy = state_result(remembering(seen, cached(**file)))["remedy"]
+    assert remedy.startswith("Wait: Sentinel should replace the master")
+    assert ("do not start it yet" in remedy.lower(), f"start {OM}" in remedy.lower()) == (True, False)
+
+
+def test_advice_is_to_start_master_if_sentinel_prefers_a_stale_replica():
+    seen = remembering(ADVICE["Sentinel prefers the stale one"][0], cached(has_aof=True))
+    assert f"start {OM} as it is" in state_result(seen)["remedy"]
+
+
+def test_advice_names_both_costs_before_starting_master_of_current_replica():
+    remedy = state_result(remembering(outage(), cached(has_aof=True)))["remedy"]
+    before = remedy[: remedy.index("CHECK FIRST")]
+    assert ("host has crashed, leave the master down" in before, "wait for it to load" in before) == (True, True)
+
+
+@pytest.mark.parametrize(("quorum", "behind_bytes"), [(2, 7), (3, 0), (3, 7)])
 def test_advice_checks_appendonly_before_allowing_start_as_master(quorum, behind_bytes):
     remedy = state_result(remembering(outage(quorum=quorum), cached(behind_bytes, has_aof=True)))["remedy"]
-    risky_step = "omit replicaof" if behind_bytes and quorum == 2 else f"start {OM} as it is"
+    risky_step = "omit replicaof" if quorum == 2 else f"start {OM} as it is"
     before = remedy[: remedy.index(risky_step)]
     assert [it for it in ("appendonly yes", "redis.conf", "append-only file") if it not in before] == []
 
