@@ -132,7 +132,7 @@ chaos: setup  ## Fire the faults of 300 seeds into real switchovers, then play t
 	@$(if $(CHAOS_ARGS),,python -m bench.outages)
 
 .PHONY: outages
-outages: setup  ## Play the outages of 130 seeds with and without recover; OUTAGES_ARGS="--seeds 7" goes to the program
+outages: setup  ## Play the outages of 150 seeds with and without recover; OUTAGES_ARGS="--seeds 7" goes to the program
 	@python -m bench.outages $(OUTAGES_ARGS)
 
 .PHONY: killed

@@ -156,7 +156,7 @@ PARTS: Mapping[str, Sequence[Step]] = {
     "killed": [Program("python -m bench.chaos --kills")],
     "outages-1": [Program("python -m bench.outages --seeds 1-50")],
     "outages-2": [Program("python -m bench.outages --seeds 51-100")],
-    "outages-3": [Program("python -m bench.outages --seeds 101-130")],
+    "outages-3": [Program("python -m bench.outages --seeds 101-150")],
     **_matrix(),
 }
 

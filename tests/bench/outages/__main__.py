@@ -17,7 +17,7 @@ from pathlib import Path
 from bench.campaign import add_options, in_parallel
 from bench.measure import collections_folder
 from bench.outages.network import require_namespaces
-from bench.outages.oracle import KINDS, SLACK_WRITES, Verdict, beside_control, loses_more
+from bench.outages.oracle import KINDS, SLACK_WRITES, Verdict, beside_control, loses_more, waits_longer
 from bench.outages.plans import ARRIVAL, OPERATORS, SERVERS, Plan, plan_of
 from bench.outages.trial import try_plan
 from bench.tables import markdown, seconds
@@ -26,7 +26,7 @@ from lab import LabError, find_server
 
 def main(words: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="bench.outages", description=__doc__)
-    add_options(parser, seeds="1-130", servers=SERVERS, jobs=24, out=Path(".cache/outages"))
+    add_options(parser, seeds="1-150", servers=SERVERS, jobs=24, out=Path(".cache/outages"))
     parser.add_argument("--against", metavar="COMMIT", help="try the recover and the status of this commit")
     parser.add_argument("--in-doubt", action="store_true", help="only the seeds with lost links or a living master")
     options = parser.parse_args(words)
@@ -60,6 +60,7 @@ def main(words: Sequence[str]) -> int:
     print("", *markdown(("the operator", *columns), rows, left=1), sep="\n")
     print(f"\n{green_losses(verdicts[False], verdicts[True])}")
     print(extra_losses(verdicts[False], verdicts[True]))
+    print(worse_than_nothing(verdicts[False], verdicts[True]))
     print(f"\nResults and logs: {options.out}")
     return int(any(verdict.findings for group in verdicts.values() for verdict in group.values()))
 
@@ -93,6 +94,18 @@ def extra_losses(verdicts: Mapping[Plan, Verdict], controls: Mapping[Plan, Verdi
         f"Runs that lose more than their control: {len(unnamed)} of {len(counted)}\n"
         f"    With lost links or a living master: {in_doubt}{listed(unnamed)}\n"
         f"    Not counted, because a pasted command had named the loss: {len(named)}{listed(named)}"
+    )
+
+
+def worse_than_nothing(verdicts: Mapping[Plan, Verdict], controls: Mapping[Plan, Verdict]) -> str:
+    """State how often following the status did harm where Sentinel needed no help. A single lost write counts."""
+    pairs = [(it, controls[plan]) for plan, it in verdicts.items() if plan.needs_no_help]
+    harms = [
+        (it.lost > control.lost, waits_longer(it, control)) for it, control in pairs if not _is_broken(it, control)
+    ]
+    return (
+        f"Runs that are worse than doing nothing, where Sentinel needs no help: {sum(map(any, harms))} of {len(harms)}\n"
+        f"    They lose more: {sum(loses for loses, _ in harms)}; they wait longer: {sum(waits for _, waits in harms)}"
     )
 
 

@@ -175,6 +175,10 @@ def loses_more(verdict: Verdict, control: Verdict) -> bool:
     return verdict.lost > control.lost + SLACK_WRITES
 
 
+def waits_longer(verdict: Verdict, control: Verdict) -> bool:
+    return verdict.downtime_s > control.downtime_s + SLACK_S
+
+
 def beside_control(verdict: Verdict, control: Verdict, *, is_in_doubt: bool = False) -> Iterator[tuple[str, str]]:
     """The findings that only the same outage without `recover` shows."""
     if is_in_doubt and loses_more(verdict, control) and not verdict.is_loss_named:
@@ -206,7 +210,7 @@ def why_worse(verdict: Verdict, control: Verdict) -> str:
         return ""
     if control.is_restored and loses_more(verdict, control):
         return f"{verdict.lost} writes are lost, and {control.lost} in the control"
-    if verdict.downtime_s > control.downtime_s + SLACK_S:
+    if waits_longer(verdict, control):
         return f"{verdict.downtime_s:.0f} s without writes, and {control.downtime_s:.0f} s in the control"
     return ""
 

@@ -47,6 +47,7 @@ class Plan:
         repair: What the control does on arrival. So does every operator at the end, if there is still no master.
         hosts: "addresses" or "names" if the hosts need a network of their own, and are known by these.
         master_loads_s: How long the first master needs for its files, if `loads_slowly`.
+        needs_no_help: Whether Sentinel can act and the replicas are current: see `CRASHES`.
         options: Further options of `recover` in the operator's inventory.
     """
 
@@ -69,6 +70,7 @@ class Plan:
     repair: tuple[Step, ...] = ()
     hosts: str = ""
     master_loads_s: float = LOADS_S
+    needs_no_help: bool = False
     options: tuple[tuple[str, int], ...] = ()
 
     @property
@@ -292,6 +294,15 @@ def master_crashes_while_loading(random: Random) -> list[Step]:
     return [Step("save", 0), Step("kill_node", 0), *attempt * random.randint(1, 2)]
 
 
+def master_crashes(random: Random) -> list[Step]:
+    """Only the process dies, so the kernel still writes its files out."""
+    return [Step("write", 20), Step("kill_node", 0), _between(random, 1, 12), ARRIVAL]
+
+
+def host_crashes(random: Random) -> list[Step]:
+    return [Step("crash_host", random.randint(20, 60)), _between(random, 1, 12), ARRIVAL]
+
+
 HEALING = (master_stalls, master_restarts, replica_restarts, old_master_returns, master_is_cut_off)
 RESTARTING = (host_reboots, master_restarts_soon, master_boots_last, cache_restarts, one_of_two_restarts)
 """The master returns before Sentinels with the default `down-after-milliseconds` replace it."""
@@ -364,6 +375,18 @@ SLOW_DATA: tuple[tuple[Kind, dict[str, Any]], ...] = tuple(
 """The outages in which saving, loading or replicating takes time. Each has its fields of `Plan`."""
 SLOW_SEEDS = range(101, 101 + 2 * len(SLOW_DATA))
 
+_CRASH = {"operator": "reads status", "needs_no_help": True, "down_after_ms": 30_000, "loads_slowly": False}
+_SLOW_START = {"loads_slowly": True, "master_loads_s": 50.0, "watch_s": 70.0}
+CRASHES: tuple[tuple[Kind, dict[str, Any]], ...] = (
+    (master_crashes, _CRASH | _APPEND_ONLY),
+    (master_crashes, _CRASH | _APPEND_ONLY | _SLOW_START),
+    (host_crashes, _CRASH | _APPEND_ONLY),
+    (host_crashes, _CRASH | _APPEND_ONLY | _SLOW_START),
+    (host_crashes, _CRASH | _SNAPSHOTS),
+)
+"""The outages that Sentinel ends without a loss. Their control does nothing, and each is played on every server."""
+CRASH_SEEDS = range(SLOW_SEEDS.stop, SLOW_SEEDS.stop + len(SERVERS) * len(CRASHES))
+
 
 def _usual_kind(seed: int) -> Kind | None:
     return KINDS[seed % len(KINDS)] if (seed - 1) % 100 < ROUNDS * len(KINDS) else None
@@ -372,6 +395,8 @@ def _usual_kind(seed: int) -> Kind | None:
 def _kind_and_settings(seed: int) -> tuple[Kind, dict[str, Any]]:
     if seed in SLOW_SEEDS:
         return SLOW_DATA[SLOW_SEEDS.index(seed) % len(SLOW_DATA)]
+    if seed in CRASH_SEEDS:
+        return CRASHES[CRASH_SEEDS.index(seed) % len(CRASHES)]
     if kind := _usual_kind(seed):
         return kind, SETTINGS_BY_KIND.get(kind.__name__, {})
     return DOUBTS[sum(_usual_kind(earlier) is None for earlier in range(1, seed)) % len(DOUBTS)]

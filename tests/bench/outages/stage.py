@@ -22,7 +22,7 @@ import redis
 from bench.outages.network import ADDRESSES, NAMES, resolve, set_firewall
 from bench.outages.plans import LOADS_S, Plan, Step
 from lab import Deployment, Process, find_server
-from lab.faults.outages import clog_replication, slow_down_saving
+from lab.faults.outages import clog_replication, crashing_before_fsync, slow_down_saving
 from lab.servers.deployment import ServerPlacement
 from lab.servers.files import edit_config_file
 from lab.servers.queries import NAME, reported_master
@@ -243,6 +243,12 @@ class Stage:
     def cut_power(self, host: int) -> None:
         self.kill_sentinel(host)
         self.kill_node(host)
+
+    def crash_host(self, unsynced_writes: int) -> None:
+        """The master's host dies after a burst of writes, which `appendfsync everysec` has not yet brought to disk."""
+        with crashing_before_fsync(self.deployment, self.nodes[0]):
+            self.write(unsynced_writes)
+        self.kill_sentinel(0)
 
     def shut_down(self, host: int) -> None:
         self._sentinels[host].stop()

@@ -64,8 +64,10 @@ def _observe(stage: Stage, plan: Plan, operator: Operator | None) -> Record:
         is_abandoned = _attend(stage, plan, operator, first, arrived_s)
         time.sleep(max(min(REJOIN_S, plan.watch_s), arrived_s + plan.watch_s - time.time()))
         died_s = time.time() - arrived_s
-        stage.kill_master()
-        time.sleep(FAILOVER_S)
+        # A control that leaves a host down would meet a second death with fewer servers than the operator.
+        if not plan.needs_no_help:
+            stage.kill_master()
+            time.sleep(FAILOVER_S)
     running = [node for node in stage.nodes if node.alive]
     (last,) = stage.deployment.wait_for(
         lambda: len(found := stage.readable()) == len(running) and [found], 60, "the nodes to load"
@@ -82,12 +84,18 @@ def _observe(stage: Stage, plan: Plan, operator: Operator | None) -> Record:
     runs = operator.runs if operator else []
     if plan.operator != "reads status":
         runs[:1] = [replace(run, before=first) for run in runs[:1]]
-    serving, periods_s = stage.serving(), [(0.0, plan.watch_s), (died_s, died_s + FAILOVER_S)]
-    if plan.repair:
-        # The control knows the cure without looking, so no operator can be as quick.
-        del periods_s[0]
+    serving, periods_s = stage.serving(), _periods_s(plan, died_s)
     address = serving.address if serving else None
     return Record(first, doomed, last, acknowledged_s, address, periods_s, runs, is_abandoned)
+
+
+def _periods_s(plan: Plan, died_s: float) -> list[tuple[float, float]]:
+    """When the time without writes is counted."""
+    first, second = (0.0, plan.watch_s), (died_s, died_s + FAILOVER_S)
+    if plan.needs_no_help:
+        return [first]
+    # A control that repairs knows the cure without looking, so no operator can be as quick.
+    return [second] if plan.repair else [first, second]
 
 
 def _attend(stage: Stage, plan: Plan, operator: Operator | None, first: dict[str, Writes], arrived_s: float) -> bool:

@@ -10,10 +10,20 @@ from typing import Any
 
 import pytest
 
-from bench.outages.__main__ import extra_losses, green_losses, main
+from bench.outages.__main__ import extra_losses, green_losses, main, worse_than_nothing
 from bench.outages.network import resolve, set_firewall
 from bench.outages.oracle import Record, Run, Verdict, beside_control, judge, why_worse
-from bench.outages.plans import DOUBTS, HEALING, KINDS, OPERATORS, OPERATORS_OF_RECOVER, RESTARTING, TRAITS, plan_of
+from bench.outages.plans import (
+    CRASH_SEEDS,
+    DOUBTS,
+    HEALING,
+    KINDS,
+    OPERATORS,
+    OPERATORS_OF_RECOVER,
+    RESTARTING,
+    TRAITS,
+    plan_of,
+)
 from bench.outages.reading import Orders, orders_in, remedies_of
 from bench.outages.stage import Stage
 from lab import LabError
@@ -151,6 +161,20 @@ def test_trials_cover_each_uncertain_master_scenario_once_and_all_operator_behav
     assert len(IN_DOUBT) >= 20
     assert {plan.operator for plan in IN_DOUBT} == set(OPERATORS)
     assert all(hasattr(Stage, step.action) for it in CAMPAIGN for step in (*it.steps, *it.meanwhile, *it.repair))
+
+
+def test_crash_trials_differ_and_have_a_control_that_does_nothing() -> None:
+    plans = [plan_of(seed) for seed in CRASH_SEEDS]
+    assert len({(it.kind, it.server, it.persistence, it.loads_slowly) for it in plans}) == 20
+    assert {(it.operator, it.quorum, it.repair, it.meanwhile) for it in plans} == {("reads status", 2, (), ())}
+    assert all(hasattr(Stage, step.action) for it in plans for step in it.steps)
+
+
+def test_summary_counts_crashes_with_a_lost_write_or_a_longer_wait() -> None:
+    found = [Verdict(lost=1), Verdict(downtime_s=36), Verdict(downtime_s=35), Verdict(findings=[("broken trial", "")])]
+    verdicts = {plan_of(1): Verdict(lost=9), **dict(zip(map(plan_of, CRASH_SEEDS), found, strict=False))}
+    text = worse_than_nothing(verdicts, dict.fromkeys(verdicts, Verdict(downtime_s=30)))
+    assert text.endswith("2 of 3\n    They lose more: 1; they wait longer: 1")
 
 
 def test_link_loss_trials_cover_short_and_long_outages_with_and_without_aof() -> None:
