@@ -99,6 +99,7 @@ class Run:
             ``+switch-master`` event for it does not mean that it was a master.
         restart_fences: The replicas that restarted during Sentinel's failover, each with the ``min-replicas-*`` values
             to restore. The values are empty if writes to that replica could not be blocked.
+        demoted_after_restart: The replicas that this run demoted because they were masters after a restart.
     """
 
     pool: ConnectionPool
@@ -122,6 +123,7 @@ class Run:
     run_ids: dict[Address, str] = field(default_factory=dict)
     announced_not_promoted: Address | None = None
     restart_fences: dict[Address, FenceSettings] = field(default_factory=dict)
+    demoted_after_restart: tuple[Address, ...] = ()
 
     @contextmanager
     def step(self, step: Step) -> Iterator[None]:

@@ -84,6 +84,7 @@ def move_to_target(run: Run, ended: dict[str, Any]) -> dict[str, Any]:
         # A restart between the two moves must not pass for the state in which the second one begins.
         run_ids={here: run.run_id_of(here)} if here is not None and run.run_id_of(here) else {},
         announced_not_promoted=None,
+        demoted_after_restart=(),
     )
     second = perform_move(further, lambda: _decided_anew(further))
     if _was_too_slow(run.record):

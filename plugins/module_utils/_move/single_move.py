@@ -186,6 +186,8 @@ def _result(run: Run, outcome: Outcome, changed: bool) -> dict[str, Any]:
 
 
 def result_of_error(run: Run, error: FailoverError) -> dict[str, Any]:
+    if not run.record.moved and any(run.same_now(run.record.new_master, it) for it in run.demoted_after_restart):
+        run.record.master_is(None)
     # In a failback, the old master would first copy a new one that has restarted.
     timeline = _end(run, may_fail_back=error.code != "new_master_restarted")
     if run.record.plan is None:

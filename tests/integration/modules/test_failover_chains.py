@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 import redis
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.faults import crash
 
 from lab import Deployment, Process
 from lab.faults.interrupted_run import run_failover_with_hooks
@@ -285,6 +286,44 @@ def test_replica_promoted_after_empty_restart_does_not_overwrite_old_master(
     assert (result["error"], result["lossless"]) == ("new_master_restarted", False), str(result)
     assert (away.command("ROLE")[0], away.command("EXISTS", "early")) == ("master", 0)
     assert old.command("GET", "early") == "acknowledged"
+
+
+def test_run_rolls_back_if_sentinel_accepts_the_restarted_target_that_the_run_demotes(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """The leader must see the promotion after the run has noticed the restart, so the test delivers the leader's order."""
+    with Deployment("redis-7.0", down_after_ms=30_000) as deployment:
+        deployment.ask_every_second()
+        old, target, other = deployment.nodes()
+        old.command("SET", "early", "acknowledged")
+        lower_timeout = crash.lowered_failover_timeout
+
+        def is_found_again() -> bool:
+            run_id = target.client().info("server")["run_id"]
+            return all(run_id in str(it.command("SENTINEL", "REPLICAS", "mymaster")) for it in deployment.sentinels)
+
+        def restart(_run: Run) -> None:
+            target.come_back_empty()
+            target.command("ACL", "SETUSER", "default", "-slaveof")
+            deployment.wait_for(is_found_again, 30, "the Sentinels to find the replica again")
+
+        def stall_until_promoted(*arguments: Any) -> Any:
+            target.command("REPLICAOF", "NO", "ONE")
+            target.command("ACL", "SETUSER", "default", "+slaveof")
+            wait_for_a_promotion(deployment, old)
+            return lower_timeout(*arguments)
+
+        monkeypatch.setattr(crash, "lowered_failover_timeout", stall_until_promoted)
+        asked = options(deployment, target=target.address)
+        result = run_failover_with_hooks({"trigger": restart}, {**asked, "promotion": "sentinel", "timeout": 30})
+        assert (result["outcome"], result["error"]) == ("aborted", "trigger_refused"), str(result)
+        assert f"pointed the Sentinels back to {old.address}" in result["msg"]
+        assert old.command("ROLE")[0] == "master"
+        assert [it.command("ROLE")[2] for it in (target, other)] == [old.port] * 2
+        deployment.wait_ready(60)
+        assert deployment.master() is old
+        assert run_failover_with_hooks({}, asked)["outcome"] == "switched"
+        assert target.command("GET", "early") == "acknowledged"
 
 
 def test_second_master_appearing_after_promotion_is_demoted(deployment: Deployment) -> None:

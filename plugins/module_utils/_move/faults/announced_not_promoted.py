@@ -11,7 +11,7 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..._model.address import Address
 from ..._model.entry_kinds import EntryKind
@@ -22,6 +22,7 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..commands.hello import announce_anew, publish_hello
 from ..commands.make_master import make_master
+from ..commands.replicaof import repoint_if_safe
 from ..context import Run
 from ..queries.crashes import has_crashed, has_restarted, has_sentinel_crashed
 from ..queries.nodes import FAST_ANSWER_S, replica_roles, replications, role
@@ -311,6 +312,21 @@ def _give_up(run: Run, plan: Plan, attempts: _Attempts, epoch: int, crashed: boo
     _withdraw(run, plan, epoch, why)
     if crashed and attempts.may_have_arrived:
         run.record.may_have_lost(f"{why}: if it took writes as a master, they may be lost")
+
+
+def withdraw_demoted(run: Run, plan: Plan, winner: Address) -> None:
+    """Point Sentinels and replicas back to the old master, after a failover to a replica that this run has demoted.
+
+    A leader that saw the restarted replica as a master completes its failover, and does not notice the demotion.
+    """
+    poll = poll_sentinels(run)
+    epoch = max((it.entry.config_epoch for it in poll.replies.values() if run.same_now(it.reported, winner)), default=0)
+    if poll.in_progress():
+        # A hello that names the old master would not end the failover, and the leader would use its epoch for winner.
+        epoch, _accepted = announce_anew(run, winner, epoch)
+    _withdraw(run, replace(plan, new_master=winner), epoch, f"{winner} restarted while Sentinel promoted it")
+    for replica in (plan.replica_to_promote, *plan.others):
+        repoint_if_safe(run, plan, replica, plan.old_master)
 
 
 def _withdraw(run: Run, plan: Plan, epoch: int, why: str) -> None:

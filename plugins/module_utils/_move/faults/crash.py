@@ -175,10 +175,16 @@ def demote_if_restarted(run: Run, replica: Address, master: Address) -> None:
             f"{replica} has restarted and was seen as a master: any writes that it accepted in that role are lost when"
             " it resyncs"
         )
+        run.demoted_after_restart += (replica,)
         try:
             run.pool.node(replica).execute_once("REPLICAOF", master.host, master.port)
         except ServerError as error:
             run.note(f"{replica} did not confirm that it follows {master}: {error.message}")
+
+
+def stays_demoted(run: Run, replica: Address) -> bool:
+    """Return whether this run has demoted ``replica`` after a restart, and does not see it as a master again."""
+    return any(run.same_now(replica, it) for it in run.demoted_after_restart) and role(run, replica) != "master"
 
 
 def has_certainly_crashed(run: Run, plan: Plan) -> bool:

@@ -18,7 +18,7 @@ from ..._model.strategy import PromotedBy
 from ..._plan.plan import Plan
 from ..context import Run
 from ..faults.announced_not_promoted import after_late_hello, has_ended_by_hello
-from ..faults.crash import demote_if_restarted, keep_data_if_crashed
+from ..faults.crash import demote_if_restarted, keep_data_if_crashed, stays_demoted
 from ..faults.cut_off import raise_if_cut_off
 from ..faults.restart_fence import fence_if_restarted
 from ..faults.stalled_leader import (
@@ -151,7 +151,8 @@ def _poll_during_promotion(run: Run, plan: Plan, guard: bool) -> SentinelPoll:
 
 
 def _promoted(run: Run, master: Address, led: LedFailover, for_leader: bool) -> Promotion:
-    run.timeline.add(EntryKind.PROMOTED, master, f"{master} is a master")
+    if not stays_demoted(run, master):
+        run.timeline.add(EntryKind.PROMOTED, master, f"{master} is a master")
     return Promotion(master, PromotedBy.SENTINEL, led.leader, for_leader=for_leader)
 
 

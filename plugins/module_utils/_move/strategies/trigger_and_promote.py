@@ -26,7 +26,8 @@ from ..._plan.plan import Plan
 from ..commands.hello import other_sentinels
 from ..commands.make_master import make_master
 from ..context import Run
-from ..faults.crash import demote_if_restarted, has_certainly_crashed
+from ..faults.announced_not_promoted import withdraw_demoted
+from ..faults.crash import demote_if_restarted, has_certainly_crashed, stays_demoted
 from ..faults.nobody_promotes import has_lost_data, roll_back_if_safe
 from ..faults.restart_fence import restart_fences_lifted_afterwards
 from ..queries.crashes import has_crashed, has_restarted
@@ -134,6 +135,9 @@ def by_sentinel(
             triggered.append(led.leader)
             promotion = wait_for_promotion(run, plan, led, demotion)
             if promotion is not None and wait_for_leaders_hello(run, plan, led, promotion, demotion):
+                if stays_demoted(run, promotion.master):
+                    withdraw_demoted(run, plan, promotion.master)
+                    break
                 second_master = candidate_is_master and not run.same_now(promotion.master, plan.replica_to_promote)
                 return replace(promotion, second_master=plan.replica_to_promote) if second_master else promotion
             if plan.strategy != Strategy.FENCED or any(has_crashed(run, replica) for replica in caught_up):
