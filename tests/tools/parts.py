@@ -34,7 +34,7 @@ INTEGRATION = {
     "playbooks": ("roles/test_failover*", "roles/test_dr*", "roles/test_fleet.py", "roles/test_window.py"),
     "roles": ("roles/*",),
     "awx-setup": ("awx/test_setup.py",),
-    "commands": ("ad_hoc/*", "awx/*", "inventory/*", "lookup/*"),
+    "commands": ("ad_hoc/*", "awx/*", "inventory/*", "lookup/*", "transcripts/*"),
     "pages": ("pages/*", "report/*"),
     "releases": ("releases/*",),
     "lab": ("lab/*", "bench/*"),

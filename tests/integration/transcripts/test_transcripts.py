@@ -1,0 +1,52 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compares the whole screen of a run with a text file, so that a review shows a message as its user will see it.
+
+To update the files, run `pytest tests/integration/transcripts --snapshot-update`. Add `-k NAME` for only some.
+"""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+
+import pytest
+from syrupy.extensions.single_file import SingleFileSnapshotExtension, WriteMode
+
+from lab.runners.playbooks import Workspace
+from lab.transcripts.screen import transcript
+from lab.transcripts.situations import SITUATIONS
+
+pytestmark = pytest.mark.ci
+
+
+class TextFile(SingleFileSnapshotExtension):
+    _write_mode = WriteMode.TEXT
+    file_extension = "txt"
+
+
+class Sites(ExitStack):
+    """Keeps the last site running for the next situation, as long as no run has changed it."""
+
+    kept = None
+
+    def of(self, situation):
+        if self.kept is not situation.site:
+            self.kept = None
+            self.close()
+            self.site = self.enter_context(situation.site(self.enter_context(Workspace())))
+        self.kept = None if situation.changes else situation.site
+        return self.site
+
+
+@pytest.fixture(scope="module")
+def sites():
+    with Sites() as made:
+        yield made
+
+
+@pytest.mark.parametrize("name", SITUATIONS)
+def test_screen(name, sites, snapshot):
+    situation = SITUATIONS[name]
+    status, output = sites.of(situation).type(situation.command)
+    assert transcript(situation.command, status, output) == snapshot(extension_class=TextFile)

@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Turns the output of a run into a transcript, which depends on neither the machine's load nor Ansible's version."""
+
+from __future__ import annotations
+
+import json
+import re
+
+_OF_ANSIBLE = (
+    # From 2.19 on, Ansible prints each failure twice. The transcript has the copy that all versions print.
+    r"\[ERROR\]: Task failed(.*\n)+?(?=fatal: |\S+ \| FAILED)",
+    r"\[WARNING\]: (No inventory was parsed|provided hosts list is empty).*\n",
+    r"(PLAY|TASK) .*\n",
+    r"(ok|changed|skipping|included): .*\n",
+    r"\S+ +: ok=\d+ .*\n",
+    r" *\n",
+)
+_PROGRESS = r" +\d+\.\d+ s  .*\n"
+"""Live progress. Which of these lines appear depends on how long a step takes."""
+_WRAPPED = r"^( +ansible.*\n)|\n {9,}(?![ ]|What to do|Related|The same|ansible)"
+"""A command to paste, or a line break inside a finding. Where a line breaks depends on the length of its numbers."""
+_VARYING = (
+    (r"\d{4}-?\d\d-?\d\dT[\d:.]+Z", "<date>"),
+    (r"\d[\d,.]* m?s\b", "<time>"),
+    (r"(?<=offset )\d+|\d[\d,]*(?= bytes)", "<n>"),
+    (r"(\d of \d +|  up +)[\d,]+  +", r"\1<n>        "),
+    (r"(?<=redis )\d\.\d+\.\d+ +[\d,]+", "<x.y.z> <n>"),
+    (r'"port": \d+', '"port": 6379'),
+    (r"/\S+/redis-ha-lab-\w+", "/etc/redis"),
+    (r"(?<=to one of ).*", "<the Sentinels>"),
+)
+
+
+def _failure(line: re.Match[str]) -> str:
+    """Show the JSON of a failed task with real line breaks."""
+    result = json.loads(line[1])
+    more = [f"  {key}: {value}" for key, value in result.items() if key not in ("changed", "msg")]
+    return "\n".join([f"fatal: {result['msg']}", *more])
+
+
+def transcript(command: str, status: int, output: str) -> str:
+    """The command, all that the collection has printed, and the exit status."""
+    for pattern in (*_OF_ANSIBLE, _PROGRESS):
+        output = re.sub(f"^{pattern}", "", output, flags=re.MULTILINE)
+    output = re.sub(r"^fatal: \[.*?\]: FAILED! => (.*)", _failure, output, flags=re.MULTILINE)
+    output = re.sub(_WRAPPED, lambda found: found[1] or " ", output, flags=re.MULTILINE)
+    for pattern, replacement in _VARYING:
+        output = re.sub(pattern, replacement, output)
+    return f"$ {command}\n{output}exit status {status}\n"

@@ -1,0 +1,79 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What users type, and where. Situations with the same site stand together, so that they share a deployment."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+
+from lab.runners.playbooks import Workspace
+from lab.transcripts import sites
+
+
+@dataclass(frozen=True)
+class Situation:
+    """A command at a site. After one that `changes` the deployment, the next one gets a new deployment."""
+
+    site: Callable[[Workspace], AbstractContextManager[sites.Site]]
+    command: str
+    changes: bool = False
+
+
+LOGIN = f"REDIS_PASSWORD={sites.PASSWORD}"
+PLAY = "ansible-playbook redis_ha.sentinel"
+SENTINEL = "sentinels=192.0.2.21:26379"
+STATUS = f"{PLAY}.status -e {SENTINEL}"
+PRECHECK = f"{PLAY}.precheck -e {SENTINEL} -e master_name=mymaster"
+FAILOVER = f"{PLAY}.failover -e {SENTINEL} -e master_name=mymaster"
+RECOVER = f"{PLAY}.recover -e {SENTINEL}"
+DRAIN = f"{PLAY}.drain -i inventory -e drain_hosts=redis-1"
+ROLLING = f"{PLAY}.rolling_maintenance -i inventory -e rolling_maintenance_tasks=restart"
+
+
+def ad_hoc(*options: str) -> str:
+    words = " ".join([SENTINEL, "master_name=mymaster", *options, "brief=true"])
+    return f'ansible localhost -m redis_ha.sentinel.failover -a "{words}"'
+
+
+SITUATIONS = {
+    "green-status": Situation(sites.healthy, f"{LOGIN} {STATUS}"),
+    "green-precheck": Situation(sites.healthy, f"{LOGIN} {PRECHECK}"),
+    "green-failover-dry-run": Situation(sites.healthy, f"{LOGIN} {FAILOVER} --check"),
+    "green-drain-dry-run": Situation(sites.healthy, f"{LOGIN} {DRAIN} --check"),
+    "green-rolling-dry-run": Situation(sites.healthy, f"{LOGIN} {ROLLING} --check"),
+    "no-password-failover": Situation(sites.healthy, FAILOVER),
+    "no-password-status": Situation(sites.healthy, STATUS),
+    "no-password-ad-hoc": Situation(sites.healthy, ad_hoc()),
+    "no-password-drain": Situation(sites.healthy, DRAIN),
+    "no-password-rolling": Situation(sites.healthy, ROLLING),
+    "no-password-recover": Situation(sites.healthy, RECOVER),
+    "wrong-password-precheck": Situation(sites.healthy, f"REDIS_PASSWORD=outdated {PRECHECK}"),
+    "wrong-port-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER.replace('26379', '26380')}"),
+    "wrong-master-name-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER.replace('mymaster', 'my-master')}"),
+    "new-master-for-target-failover": Situation(
+        sites.healthy, f"{LOGIN} {FAILOVER} -e new_master=192.0.2.23:6379 --check"
+    ),
+    "target-outside-arguments-ad-hoc": Situation(
+        sites.healthy, f"{LOGIN} {ad_hoc()} -e target=192.0.2.23:6379 --check"
+    ),
+    "green-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER} -e target=192.0.2.22:6379", changes=True),
+    "node-for-sentinel-status": Situation(sites.node_on_its_usual_port, f"{LOGIN} {STATUS.replace('26379', '6379')}"),
+    "no-sentinel-password-drain": Situation(sites.sentinels_with_password, f"{LOGIN} {DRAIN}"),
+    "no-tls-failover": Situation(sites.tls, f"{LOGIN} {FAILOVER}"),
+    "no-ca-ad-hoc": Situation(sites.tls, f"{LOGIN} {ad_hoc('tls=true')}"),
+    "container-network-failover": Situation(sites.container_network, f"{LOGIN} {FAILOVER}"),
+    "bind-status": Situation(sites.replica_bound_to_loopback, f"{LOGIN} {STATUS}"),
+    "bind-failover": Situation(sites.replica_bound_to_loopback, f"{LOGIN} {FAILOVER}", changes=True),
+    "protected-mode-status": Situation(sites.sentinel_in_protected_mode, f"{LOGIN} {STATUS}"),
+    "writable-replicas-failover": Situation(sites.writable_replicas, f"{LOGIN} {FAILOVER} --check"),
+    "reconfig-script-failover": Situation(sites.reconfig_script, f"{LOGIN} {FAILOVER} --check"),
+    "replica-down-status": Situation(sites.replica_down, f"{LOGIN} {STATUS}"),
+    "replica-down-rolling": Situation(sites.replica_down, f"{LOGIN} {ROLLING} --check"),
+    "sentinel-down-failover": Situation(sites.sentinel_down, f"{LOGIN} {FAILOVER} --check"),
+    "master-dead-status": Situation(sites.master_dead, f"{LOGIN} {STATUS}"),
+    "master-dead-failover": Situation(sites.master_dead, f"{LOGIN} {FAILOVER}"),
+    "master-dead-recover": Situation(sites.master_dead, f"{LOGIN} {RECOVER} --check"),
+}
