@@ -32,7 +32,6 @@ from .._state.commands import SETTING_COMMANDS, is_reachable, may
 from .._state.eligibility import REFUSES_WRITES, Eligibility, assess_replicas, reason_remedy, skipped_writes
 from .._state.hosts import require_known_hosts
 from .leader import eligible_leaders
-from .plan import PriorityOverride
 from .preference import preference_notes, shared_zone
 from .ranking import best_suited, may_lack_aof, obstacles
 from .who_promotes import find_promoter
@@ -119,11 +118,6 @@ class Move:
     def risks_ineligible(self) -> bool:
         """Return whether current priorities let Sentinel choose an ineligible replica, such as a lagging one."""
         return any(it.own_reasons and not it.hidden for it in self.outranking)
-
-    @property
-    def priority_overrides(self) -> tuple[PriorityOverride, ...]:
-        """Return the ``replica-priority`` increases on other replicas that make Sentinel promote ``target``."""
-        return tuple(PriorityOverride(it.address, it.priority) for it in self.outranking if not it.hidden)
 
 
 def choose_move(snapshot: Snapshot, request: Request, old_master: Address, unsubscribed: Collection[Address]) -> Move:

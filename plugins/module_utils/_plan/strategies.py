@@ -10,7 +10,6 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import replace
 from typing import Callable
 
@@ -35,13 +34,11 @@ from .._state.commands import (
     PAUSE_COMMANDS,
     SETTING_COMMANDS,
     command_checks,
-    may,
     unclosed_warning,
     why_cannot_close,
 )
 from .._state.deployment_state import Situation, deployment_state
 from .._state.lost_master import is_stalled, why_replicas_may_be_older
-from .._state.markers import OVERRIDE_PRIORITY
 from .._state.next_commands import recover_command
 from .._state.node_state import DEAD_AFTER_MS, silence_ms
 from .._state.saving import how_to_save
@@ -55,7 +52,15 @@ from .clients import (
     unmatched_entry_warnings,
 )
 from .fence import FenceKind, fence_budget_ms, fence_kind, lease_ms
-from .plan import Action, Plan, PriorityOverride, Repair, self_recovery_within_ms
+from .plan import Action, Plan, Repair, self_recovery_within_ms
+from .priorities import (
+    any_candidate_will_do,
+    fenced_overrides,
+    precautionary_overrides,
+    steered_away_from,
+    unfenced_overrides,
+    unsteerable_rivals,
+)
 from .write_pause import COORDINATED_WRITE_PAUSE_MS, PLAIN_WRITE_PAUSE_MS, clients_pause_ms, promotion_pause_ms
 
 NO_ACCESS_CODES = (
@@ -179,7 +184,7 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
         raise refuse(blockers)
     if asked == Strategy.COORDINATED:
         _require_master_recently_seen(move)
-    not_overridable = _not_overridable(move)
+    not_overridable = unsteerable_rivals(move)
     # With plain, a loss is accepted, or the master is dead and any replica is better than none.
     must_avoid = bool(move.harmful_rivals) and asked == Strategy.COORDINATED and not move.request.accept_loss
     if not_overridable and (move.chosen_by_caller or must_avoid):
@@ -206,69 +211,7 @@ def _require_unfenced_strategy(move: Move, asked: Strategy, blockers: list[Check
         )
 
 
-def _not_overridable(move: Move) -> list[Address]:
-    nodes = ((it.address, move.snapshot.node(it.address)) for it in move.priority_overrides)
-    return [address for address, node in nodes if not may(node, SETTING_COMMANDS)]
-
-
 # ---- fenced ----------------------------------------------------------------------------------------------------------
-
-
-def any_candidate_will_do(move: Move) -> bool:
-    """Return whether it is acceptable for Sentinel to choose any caught-up replica, not just the planned one.
-
-    It is if the module does the promotion itself, or if no particular replica is wanted.
-    """
-    return move.promoter.by == PromotedBy.MODULE or not move.wanted
-
-
-def fenced_overrides(move: Move) -> tuple[PriorityOverride, ...]:
-    """Return the ``replica-priority`` changes that keep Sentinel from choosing a wrong replica in a fenced switchover.
-
-    "Fenced" means that the module stops writes first. The changes cover the lagging replicas, or all competing
-    replicas if Sentinel must choose one in particular.
-    """
-    will_do = any_candidate_will_do(move)
-    return tuple(it for it in move.priority_overrides if it.address in move.lagging or not will_do)
-
-
-def with_single_choice(snapshot: Snapshot, plan: Plan) -> Plan:
-    """Return a fenced plan in which Sentinel, too, can choose only the planned replica, if priorities can ensure that.
-
-    A long link may hold the hello up until the leader has promoted, and then drop. If the hello names another replica
-    than the leader chose, nobody corrects that, and the writes to the promoted one are lost.
-    """
-    priorities = dict(plan.priorities)
-    rivals = [it for it in plan.other_candidates if priorities[it] <= priorities[plan.replica_to_promote]]
-    can_steer = all(any(snapshot.rows(it)) and may(snapshot.node(it), SETTING_COMMANDS) for it in rivals)
-    if plan.promotion != PromotedBy.MODULE or not can_steer:
-        return plan
-    return replace(_steered_away_from(plan, rivals), any_candidate=False)
-
-
-def _steered_away_from(plan: Plan, replicas: Collection[Address]) -> Plan:
-    """Return a plan that also tries to raise the priority of those ``replicas`` that are among its candidates."""
-    raised = {it.address for it in plan.priority_overrides}
-    more = (
-        PriorityOverride(address, priority, is_precaution=True)
-        for address, priority in plan.priorities
-        if address in replicas and address in plan.other_candidates and address not in raised
-    )
-    return replace(plan, priority_overrides=(*plan.priority_overrides, *more))
-
-
-def _precautionary_overrides(move: Move) -> list[PriorityOverride]:
-    """Return the priorities to raise on lagging replicas that Sentinel already ranks behind the replica to promote.
-
-    If the run is killed after it has announced the new master but before it has promoted it, Sentinel chooses among the
-    other nodes. A lagging replica must then rank behind the old master, which has every write.
-    """
-    return [
-        PriorityOverride(it.address, it.priority, is_precaution=True)
-        for it in move.electable
-        if it.address in move.lagging and move.target.priority < it.priority < OVERRIDE_PRIORITY
-        if not it.hidden and may(move.snapshot.node(it.address), SETTING_COMMANDS)
-    ]
 
 
 def fenced_blockers(move: Move) -> list[Check]:
@@ -356,7 +299,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         other_candidates=tuple(it.address for it in move.waited),
         others=move.others,
         lagging=move.lagging,
-        priority_overrides=(*fenced_overrides(move), *_precautionary_overrides(move)),
+        priority_overrides=(*fenced_overrides(move), *precautionary_overrides(move)),
         priorities=((target.address, target.priority), *((it.address, it.priority) for it in move.electable)),
         any_candidate=any_candidate_will_do(move),
         leaders=promoter.leaders,
@@ -370,7 +313,7 @@ def _fenced(move: Move, _blockers: list[Check]) -> Plan:
         write_pause_ms=promotion_pause_ms(snapshot, target.address, promoter.by),
         notes=(*_fence_notes(node), *not_waited),
     )
-    return _steered_away_from(plan, move.more_harmful)
+    return steered_away_from(plan, move.more_harmful)
 
 
 def _fence_notes(master: NodeView) -> list[str]:
@@ -398,10 +341,6 @@ def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], bl
     ``leaders`` are the Sentinels that could run the failover. ``blockers`` are the failed checks that keep the module
     from stopping writes itself.
     """
-    # With plain the master may be dead. Then the state of a link says little, and Sentinel's choice by offset loses the
-    # least.
-    risks_unfit = bool(move.harmful_rivals) or (strategy == Strategy.COORDINATED and move.risks_ineligible)
-    overridable = (move.wanted or risks_unfit) and not _not_overridable(move)
     node = move.snapshot.node(move.old_master)
     return Plan(
         Action.MOVE,
@@ -410,7 +349,7 @@ def _by_sentinel(move: Move, strategy: Strategy, leaders: list[SentinelView], bl
         new_master=move.target.address,
         others=move.others,
         lagging=move.lagging,
-        priority_overrides=move.priority_overrides if overridable else (),
+        priority_overrides=unfenced_overrides(move, strategy),
         leaders=_last_asked_first(move.snapshot, leaders),
         promotion=PromotedBy.SENTINEL,
         promotion_reason="Sentinel promotes in this strategy",

@@ -8,7 +8,6 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Callable
 
 from ..._model.address import Address
@@ -17,7 +16,8 @@ from ..._model.notes import warning
 from ..._model.replies import ReplicaEntry
 from ..._model.steps import STEER
 from ..._model.strategy import Strategy
-from ..._plan.plan import Plan, PriorityOverride
+from ..._plan.plan import Plan
+from ..._plan.priorities import with_rejoined
 from ..._state.eligibility import sentinel_reasons
 from ..commands.replica_priority import PriorityOverrides
 from ..context import Run, StepAside
@@ -79,7 +79,7 @@ def _wait_until_shown(
         if eligible := _eligible_leaders(run, plan):
             _reconnect_candidates(run, plan)
             return plan, eligible
-        plan = plan if in_sync is None else _with_rejoined(run, plan, raised, in_sync)
+        plan = plan if in_sync is None else _admit_rejoined(run, plan, raised, in_sync)
         wait.pending = f"the Sentinels do not all show yet that {wanted} is up and preferred"
     poll = poll_sentinels(run)
     if poll.unreachable:
@@ -126,7 +126,7 @@ def _eligible_leaders(run: Run, plan: Plan) -> tuple[Address, ...]:
     return tuple(leader for leader in plan.leaders if leader in showing)
 
 
-def _with_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync) -> Plan:
+def _admit_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InSync) -> Plan:
     """Return ``plan`` extended by replicas that have come back online since planning, and that Sentinel could prefer.
 
     Call ``in_sync`` to wait until they have caught up. Where Sentinel must not pick them, raise their
@@ -138,16 +138,7 @@ def _with_rejoined(run: Run, plan: Plan, raised: PriorityOverrides, in_sync: InS
     rejoined = _rejoined(run, plan)
     if not rejoined:
         return plan
-    further = replace(
-        plan,
-        other_candidates=(*plan.other_candidates, *rejoined),
-        priorities=(*plan.priorities, *rejoined.items()),
-        priority_overrides=(
-            *plan.priority_overrides,
-            *(() if plan.any_candidate else (PriorityOverride(*it) for it in rejoined.items())),
-        ),
-    )
-    further = in_sync(run, further)
+    further = in_sync(run, with_rejoined(plan, rejoined))
     raised.raise_all([it for it in further.priority_overrides if it not in plan.priority_overrides])
     return further
 

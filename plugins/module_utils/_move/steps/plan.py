@@ -15,20 +15,14 @@ from ..._model.move_options import AUTO
 from ..._model.notes import warning
 from ..._model.steps import PLAN
 from ..._model.strategy import PromotedBy, Strategy
-from ..._model.wording import joined
 from ..._plan.decide import decide
 from ..._plan.fence import FenceKind
 from ..._plan.plan import Action, Plan
-from ..._plan.strategies import with_single_choice
+from ..._plan.priorities import with_single_choice, within_deadline
 from ..._plan.write_pause import with_distance
 from ..context import Run
 from ..queries.latency import farthest_ms, measure_round_trips, refuse_if_too_far, warn_of_slow_replicas
 from ..queries.logins import check_logins
-
-NEAR_DEADLINE_S = 30.0
-"""Sentinel needs 10 s to see a raised priority. The rest is for replicas to catch up."""
-FURTHER_MASTER_S = 3.0
-"""The time that a drain keeps for each master that it has yet to move."""
 
 
 def make_plan(run: Run, began_s: float) -> Plan:
@@ -56,18 +50,7 @@ def make_plan(run: Run, began_s: float) -> Plan:
 
 
 def _within_deadline(run: Run, plan: Plan) -> Plan:
-    """Return ``plan``, without its optional overrides if waiting for them could make the run miss ``not_after``."""
-    deadline_s = run.request.not_after_s
-    near_s = NEAR_DEADLINE_S + FURTHER_MASTER_S * run.shared.masters_left
-    if not plan.optional_overrides or deadline_s is None or deadline_s - run.clock.wall_s() > near_s:
-        return plan
-    text = warning(
-        f"not_after is at most {near_s:g} s away, so the run does not take the time to rank"
-        f" {joined(it.address for it in plan.optional_overrides)} last with replica-priority. Sentinel may therefore"
-        f" choose another replica than {plan.replica_to_promote}.",
-        "Check in the result which replica has become the master. To keep this precaution, set a later not_after.",
-    )
-    return replace(plan.without_optional_overrides(), notes=(*plan.notes, text))
+    return within_deadline(plan, run.request.not_after_s, run.clock.wall_s(), run.shared.masters_left)
 
 
 def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:

@@ -8,7 +8,6 @@ This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import replace
 
 from ..._model.address import Address
@@ -17,10 +16,9 @@ from ..._model.replies import Replication
 from ..._model.steps import PROBE
 from ..._model.strategy import PromotedBy
 from ..._plan.decide import decide
-from ..._plan.plan import Plan, PriorityOverride
-from ..._plan.strategies import with_single_choice
+from ..._plan.plan import Plan
+from ..._plan.priorities import with_single_choice, without_lagging
 from ..._plan.write_pause import with_distance
-from ..._state.markers import OVERRIDE_PRIORITY
 from ..context import Run
 from ..queries.crashes import checked_master, has_restarted, record_restart
 from ..queries.logins import check_logins
@@ -106,7 +104,7 @@ def replicas_in_sync(run: Run, plan: Plan) -> Plan:
         )
     for address, text in behind.items():
         run.note(f"{address} was not seen to catch up and is not waited for ({text})")
-    return without(plan, behind)
+    return without_lagging(plan, behind)
 
 
 def _required_answer(run: Run, address: Address) -> Replication:
@@ -114,28 +112,3 @@ def _required_answer(run: Run, address: Address) -> Replication:
         return replication(run, address)
     except ServerError as error:
         raise failure("node_unreachable", str(error)) from error
-
-
-def without(plan: Plan, lagging: Collection[Address]) -> Plan:
-    """Return a copy of the plan in which the ``lagging`` replicas are no longer waited for.
-
-    The new plan also raises their ``replica-priority`` if Sentinel could choose them.
-    """
-    priorities = dict(plan.priorities)
-    target_priority = priorities[plan.replica_to_promote]
-    # Raising the priority of a candidate was only a precaution. Now that it lags, that may be a must.
-    kept = [it for it in plan.priority_overrides if not (it in plan.optional_overrides and it.address in lagging)]
-    raised = {it.address for it in kept}
-    more = tuple(
-        PriorityOverride(address, priorities[address], is_precaution=priorities[address] > target_priority)
-        for address in plan.other_candidates
-        if address in lagging
-        and address not in raised
-        and 0 < priorities[address] <= max(target_priority, OVERRIDE_PRIORITY - 1)
-    )
-    return replace(
-        plan,
-        other_candidates=tuple(address for address in plan.other_candidates if address not in lagging),
-        lagging=(*plan.lagging, *(address for address in plan.other_candidates if address in lagging)),
-        priority_overrides=(*kept, *more),
-    )
