@@ -7,3 +7,5 @@ bugfixes:
     of waiting up to 10 s each, unless ``max_parallel`` is 1. The roles ``move_back``, ``replace_host`` and ``rolling``
     gain the same.
   - drain - a distant server no longer counts as overloaded, which made the drain move one master at a time.
+  - failover - a run that chooses another replica because the first is stuck now heeds a near ``not_after`` like the
+    first plan, and keeps the true ``promotion_reason``.

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measures round trips, to find out whether this host is near enough to promote and to fence.
+"""Measures round trips, and adapts the plan to them: this host may be too far away to promote or to fence.
 
 This module is private to the collection redis_ha.sentinel.
 """
@@ -13,13 +13,17 @@ from contextlib import suppress
 from dataclasses import replace
 
 from ..._model.address import Address
-from ..._model.errors import ServerError, failure
+from ..._model.errors import RefusedError, ServerError, failure
 from ..._model.hello import LATEST_HELLO_MS
+from ..._model.move_options import AUTO
 from ..._model.notes import warning
 from ..._model.replies import Replication
+from ..._model.strategy import PromotedBy
+from ..._plan.decide import decide
 from ..._plan.fence import SURE_PART_OF_LEASE
 from ..._plan.plan import Plan
-from ..._plan.write_pause import RoundTrips
+from ..._plan.priorities import with_single_choice, within_deadline
+from ..._plan.write_pause import RoundTrips, with_distance
 from ..context import Run
 from .nodes import FAST_ANSWER_S, replications
 from .sentinels import SENTINEL_ANSWER_S, poll_sentinels
@@ -53,6 +57,44 @@ def measure_round_trips(run: Run, plan: Plan) -> RoundTrips:
         if max(best) < NEGLIGIBLE_MS or (attempt >= USUAL_MEASUREMENTS and best.trigger_ms <= FARTHEST_MS):
             break
     return best
+
+
+def adapt_plan(run: Run, plan: Plan) -> Plan:
+    """Fit a fenced plan to the measured round trips and to ``not_after``: its priorities, promoter and forecast."""
+    plan = with_single_choice(run.snapshot, plan) if run.round_trips.is_distant else plan
+    adapted = _by_sentinel_if_far(run, _within_deadline(run, plan))
+    return with_distance(adapted, run.round_trips, adapted.promotion != plan.promotion)
+
+
+def _within_deadline(run: Run, plan: Plan) -> Plan:
+    return within_deadline(plan, run.request.not_after_s, run.clock.wall_s(), run.shared.masters_left)
+
+
+def _by_sentinel_if_far(run: Run, plan: Plan) -> Plan:
+    """Return ``plan``, changed to leave the promotion to Sentinel if this host's network latency is too high.
+
+    The module can promote the replica itself only if it gets there before Sentinel's own failover does.
+    """
+    is_near = run.round_trips.trigger_ms <= farthest_ms(plan)
+    if plan.promotion != PromotedBy.MODULE or run.request.promotion != AUTO or is_near:
+        return plan
+    why = (
+        f"this host's latency is too high: a round trip takes {run.round_trips.trigger_ms:.0f} ms,"
+        f" and the module promotes the replica itself only up to {farthest_ms(plan):g} ms"
+        + (" if it cannot use replica-priority to make Sentinel choose the same replica" if plan.any_candidate else "")
+    )
+    try:
+        other = decide(run.snapshot, replace(run.request, promotion=PromotedBy.SENTINEL), run.unsubscribed or ())
+    except RefusedError as refused:
+        run.note(
+            warning(
+                f"{why}. The module tries to promote anyway, because the promotion cannot be left to Sentinel:"
+                f" {refused.message}.",
+                "If this host's link fails just then, writes can be lost: run the module on a host near the servers.",
+            )
+        )
+        return plan
+    return replace(_within_deadline(run, other), promotion_reason=why) if other.strategy == plan.strategy else plan
 
 
 def warn_of_slow_replicas(plan: Plan, trips: RoundTrips) -> Plan:

@@ -17,10 +17,10 @@ from ..._model.steps import PROBE
 from ..._model.strategy import PromotedBy
 from ..._plan.decide import decide
 from ..._plan.plan import Plan
-from ..._plan.priorities import with_single_choice, without_lagging
-from ..._plan.write_pause import with_distance
+from ..._plan.priorities import without_lagging
 from ..context import Run
 from ..queries.crashes import checked_master, has_restarted, record_restart
+from ..queries.latency import adapt_plan
 from ..queries.logins import check_logins
 from ..queries.nodes import replication, wait_applied
 
@@ -68,9 +68,11 @@ def _plan_with_another(run: Run, plan: Plan, refused: RefusedError) -> Plan | No
         return None  # The error that is known already names the replica that would suit best.
     if other.strategy != plan.strategy:
         return None
-    other = with_single_choice(snapshot, other) if run.round_trips.is_distant else other
-    other = with_distance(other, run.round_trips)
+    if promotion == PromotedBy.SENTINEL:
+        # The new plan would say that the caller had asked for that.
+        other = replace(other, promotion_reason=plan.promotion_reason)
     run.snapshot, run.request = snapshot, request
+    other = adapt_plan(run, other)
     run.note(f"{other.new_master} is chosen in place of {plan.new_master}: {refused.message}")
     run.record.planned(other)
     return other

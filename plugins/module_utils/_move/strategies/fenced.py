@@ -44,6 +44,7 @@ def fenced(run: Run, plan: Plan) -> None:
                 # After a roll-back the replicas may need a second to connect again. If one lags now, the plan may name
                 # another replica to promote.
                 plan, leaders = override_priorities(run, probe(run, plan), raised, replicas_in_sync)
+                run.spare_epoch = None if plan.any_candidate else run.spare_epoch
                 recheck(run, plan, leaders[0])
             promotion = promote(run, plan, leaders, demotion, reserved)
             promotion = establish(run, promotion, demotion)

@@ -16,7 +16,7 @@ from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.address i
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.request import Request
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.context import Run, Shared
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._move.main import fail_over
-from unit.builders import L0, L1, L2, NAME, OM, R, S
+from unit.builders import L0, L1, L2, NAME, OM, S2, R, S
 from unit.fake_connection import FakeClock, FakePool
 from unit.faults import Fault, Killed, text
 from unit.runs import assert_never_split, assert_truthful, killed, kinds, masters, named, prefer, run
@@ -295,6 +295,58 @@ def test_far_module_leaves_the_promotion_to_sentinel_close_to_the_deadline() -> 
     world.distance_s = dict.fromkeys((*world.nodes, *world.sentinels), 0.06)
     result = run(world, not_after="02:00", not_after_s=FakeClock(world).wall_s() + 5.0)
     assert (result["outcome"], result["promotion"], result["plan"]["steering"]) == ("switched", "sentinel", {})
+    assert_unharmed(world)
+
+
+def with_three_replicas(round_trip_s: float) -> World:
+    """R is chosen first. If it gets stuck, it recovers in time to follow the new master."""
+    world = World(1, replicas=(R, S, S2), priorities={R: 50, S: 100, S2: 100})
+    world.faults.append(Fault("run", TRIGGER, action=lambda: setattr(world.nodes[R], "stuck", False)))
+    world.distance_s = dict.fromkeys((*world.nodes, *world.sentinels), round_trip_s)
+    return world
+
+
+@pytest.mark.parametrize(
+    ("round_trip_s", "left_s", "promotion", "raised"),
+    [
+        (0.03, 25.0, "program", {R}),
+        (0.06, 90.0, "program", {R, S2}),
+        (0.06, 45.0, "sentinel", {R}),
+        (0.15, 90.0, "sentinel", {R}),
+    ],
+)
+def test_plan_after_a_stuck_replica_heeds_deadline_and_distance(
+    round_trip_s: float, left_s: float, promotion: str, raised: set[Address]
+) -> None:
+    world = with_three_replicas(round_trip_s)
+    world.faults.append(
+        Fault("run", f"CLIENT SETNAME {LOCK_NAME}", action=lambda: setattr(world.nodes[R], "stuck", True))
+    )
+    # With 45 s left, the deadline comes near only while the run waits for that replica.
+    timeout_s = 15.0 if left_s > 30 else 1.0
+    result = run(world, catch_up_timeout_s=timeout_s, not_after="02:00", not_after_s=FakeClock(world).wall_s() + left_s)
+    assert any(f"in place of {R}" in note for note in result["notes"])
+    assert (result["outcome"], result["promotion"]) == ("switched", promotion)
+    assert set(result["plan"]["steering"]) == set(map(str, raised))
+    assert ("latency is too high" in result["promotion_reason"]) == (promotion == "sentinel")
+    assert_unharmed(world)
+
+
+def test_spare_epoch_is_dropped_if_a_second_attempt_leaves_sentinel_a_choice() -> None:
+    world = with_three_replicas(0.03)
+    clock, spare_epochs = FakeClock(world), []
+    request = Request(NAME, not_after="02:00", not_after_s=clock.wall_s() + 25.0)
+    running = Run(FakePool(world), request, clock, Timeline(clock))
+
+    def get_stuck() -> None:
+        spare_epochs.append(running.spare_epoch)
+        world.nodes[R].stuck = True
+        world.advance(2.0)
+
+    world.faults.append(Fault("run", DEMOTE, OM, action=get_stuck))
+    result = fail_over(running)
+    assert (result["outcome"], running.record.plan.any_candidate) == ("switched", True), result["msg"]
+    assert (bool(spare_epochs[0]), running.spare_epoch) == (True, None)
     assert_unharmed(world)
 
 
