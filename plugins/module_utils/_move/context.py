@@ -86,8 +86,8 @@ class Run:
         spare_epoch: The epoch to reserve together with the trigger. ``None`` if this host is near the servers.
         clients: The connections of the old master right before writes were stopped.
         checked_replid: The old master's replication id at that time. A restart or a promotion changes this id.
-        prepared_orders: The promotion commands for each replica, built from its connections right before writes
-            stopped.
+        prepared_orders: The ``REPLICAOF NO ONE`` and ``CLIENT KILL`` for each replica. ``steps/recheck.py`` builds
+            them, so that ``steps/promote_by_module.py`` need not list connections while writes are stopped.
         sent_order: The last promotion that was sent. It is kept until the node's remaining old connections are closed.
         end_held_pause: Ends a ``CLIENT PAUSE`` that was kept on after the old master's demotion, and returns whether
             there was such a pause. Does nothing before the demotion.
