@@ -33,10 +33,14 @@ import pytest
 from _pytest.runner import runtestprotocol
 
 FILES = (
+    "plugins/module_utils/_move/commands/fence.py",
+    "plugins/module_utils/_move/faults/crash.py",
     "plugins/module_utils/_move/queries/lossless.py",
+    "plugins/module_utils/_move/steps/announce.py",
     "plugins/module_utils/_move/steps/catch_up.py",
     "plugins/module_utils/_move/steps/demote.py",
     "plugins/module_utils/_move/steps/recheck.py",
+    "plugins/module_utils/_move/strategies/trigger_and_promote.py",
     "plugins/module_utils/_recover/choice.py",
     "plugins/module_utils/_recover/evidence.py",
     "plugins/module_utils/_recover/history.py",

@@ -25,7 +25,7 @@ from unit.world import World
 MODERN = pytest.mark.parametrize("modern", [True, False], ids=["pause", "min_replicas"])
 
 
-def fenced(modern: bool, lease_ms: int = 300, budget_ms: int = 1000) -> tuple[World, Fence]:
+def fenced(modern: bool, lease_ms: int = 300, budget_ms: int = 1000, down_after_ms: int = 0) -> tuple[World, Fence]:
     world = World(1, modern=modern)
     kind = FenceKind.PAUSE if modern else FenceKind.MIN_REPLICAS
     plan = Plan(
@@ -35,7 +35,7 @@ def fenced(modern: bool, lease_ms: int = 300, budget_ms: int = 1000) -> tuple[Wo
         fence=kind,
         lease_ms=lease_ms,
         fence_budget_ms=budget_ms,
-        down_after_ms=2 * budget_ms,
+        down_after_ms=down_after_ms or 2 * budget_ms,
     )
     pool = FakePool(world)
     return world, fence_of(pool.node(OM), pool.spare(OM), plan, FakeClock(world))
@@ -122,6 +122,38 @@ def test_write_pause_is_not_renewed_beyond_time_budget() -> None:
         fence.renew_if_due()
     assert world.now_s > world.nodes[OM].pause_until_s
     assert len(world.sent("CLIENT PAUSE")) <= 4
+
+
+@pytest.mark.parametrize(
+    ("budget_ms", "down_after_ms", "after_s", "is_renewed"),
+    [(1000, 2000, 0.2, True), (1000, 2000, 0.29, False), (150, 2000, 0.2, False), (1000, 300, 0.2, False)],
+    ids=["due", "it may have expired", "the time to catch up is over", "Sentinel would see the master down"],
+)
+def test_each_limit_alone_prevents_a_renewal(
+    budget_ms: int, down_after_ms: int, after_s: float, is_renewed: bool
+) -> None:
+    world, fence = fenced(modern=True, budget_ms=budget_ms, down_after_ms=down_after_ms)
+    fence.raise_up()
+    world.advance(after_s)
+    fence.renew_if_due()
+    assert len(world.sent("CLIENT PAUSE")) == 1 + is_renewed
+
+
+@pytest.mark.parametrize(
+    ("writes", "has_counter", "held"),
+    [(0, True, True), (1, True, False), (0, False, False)],
+    ids=["no write", "a script has written", "INFO has no counter"],
+)
+def test_only_an_unchanged_counter_proves_that_min_replicas_fence_held(
+    monkeypatch: pytest.MonkeyPatch, writes: int, has_counter: bool, held: bool
+) -> None:
+    if not has_counter:
+        monkeypatch.setattr(f"{Fence.__module__}.CHANGES", ("not_in_info", "rdb_last_save_time"))
+    world, fence = fenced(modern=False)
+    fence.raise_up()
+    world.nodes[OM].changes += writes
+    fence.demote(R, save_role=True, release=EarlyRelease(), meanwhile=lambda: None)
+    assert fence.held is held
 
 
 def test_min_replicas_fence_needs_no_renewal() -> None:
