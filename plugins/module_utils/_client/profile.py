@@ -40,10 +40,11 @@ def profile_of(replies: Sequence[Any], modules: Any) -> Profile:
     )
 
 
-def unflagged_writes(client: Client, statistics: object) -> dict[str, int]:
+def unflagged_writes(client: Client, statistics: object, profile: Profile | None) -> dict[str, int]:
     """Return the calls of the commands in a reply to ``INFO commandstats`` that write without the flag ``write``.
 
-    The node is asked for the flags only if it has run a suspect command. If it does not tell, they count as missing.
+    The node is asked for the flags only if it has run a suspect command. If it does not tell, they count as missing,
+    unless ``profile`` shows a version of the module that has them.
 
     Raises:
         LinkError: The node cannot be asked.
@@ -51,7 +52,10 @@ def unflagged_writes(client: Client, statistics: object) -> dict[str, int]:
     calls = parse_search_writes(statistics) if isinstance(statistics, str) else {}
     if not calls:
         return {}
-    (reply,) = client.query_many([("COMMAND", "INFO", *calls)], keep_errors=True)
+    # On Redis 8, FT.X calls _FT.X, which has the same flags but is hidden from COMMAND INFO.
+    (reply,) = client.query_many([("COMMAND", "INFO", *(name.lstrip("_") for name in calls))], keep_errors=True)
+    if not isinstance(reply, list) and profile is not None and profile.has_flagged_search_writes:
+        return {}
     rows = reply if isinstance(reply, list) else []
     flagged = {name for name, row in zip(calls, rows) if row and "write" in row[2]}
     return {name: count for name, count in calls.items() if name not in flagged}

@@ -309,7 +309,7 @@ def ask_settings(client: Client, view: NodeView, probe: Mapping[str, tuple[objec
     module_paths = () if isinstance(modules, ReplyError) else _module_paths(modules)
     profile = profile_of(replies[len(questions) :], modules) if probe else None
     if profile is not None and view.is_master:
-        profile = replace(profile, unflagged_writes=unflagged_writes(client, statistics=replies[-1]))
+        profile = replace(profile, unflagged_writes=unflagged_writes(client, statistics=replies[-1], profile=profile))
     return replace(
         view,
         config={

@@ -93,6 +93,12 @@ class Profile:
     roles: Mapping[str, User] = field(default_factory=dict, repr=False)
     unflagged_writes: Mapping[str, int] = field(default_factory=dict)
 
+    @property
+    def has_flagged_search_writes(self) -> bool:
+        """Return whether the search module is 8.0.0 or later. Development builds of any age call themselves 99."""
+        version = (self.modules or {}).get("search", "")
+        return version.isdecimal() and 80000 <= int(version) < 990000
+
 
 def parse_users(lines: Iterable[object], fingerprint: Fingerprint, kind: str = "user") -> dict[str, User]:
     """Parse the lines of ``ACL LIST`` that begin with ``kind``, which is ``user`` or ``role``, by name.

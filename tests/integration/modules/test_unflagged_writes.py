@@ -72,3 +72,18 @@ def test_switchover_is_lossless_if_the_command_was_only_used_earlier(
         result = run_module("failover", **options(deployment))
     assert (result["outcome"], result["lossless"], result["plan"]["fence"]) == ("switched", True, fence), result
     assert [note in it for it in result["notes"] if "FT.DICTADD" in it] == [True] * bool(note)
+
+
+@pytest.mark.parametrize("rule", ["+@all", "-command"])
+def test_writes_pause_after_an_alias_update_on_redis_8(rule: str, tmp_path: Path) -> None:
+    commands = {"FT.ALIASUPDATE": "write deny-oom", "_FT.ALIASUPDATE": "write deny-oom internal"}
+    module = build_module(tmp_path, "search", commands, version=80200)
+    with Deployment("redis-8.2", replicas=1, sentinels=1, node_config=[f"loadmodule {module}"]) as deployment:
+        old = deployment.master()
+        old.command("ACL", "SETUSER", "default", rule)
+        assert old.command("FT.ALIASUPDATE", "products", "v2") == 1
+        update = {"fence": lambda _run: old.command("FT.ALIASUPDATE", "products", "v3")}
+        result = run_failover_with_hooks(update, options(deployment))
+        assert deployment.master().command("FT.ALIASUPDATE") == 2
+    assert (result["outcome"], result["lossless"], result["plan"]["fence"]) == ("switched", True, "pause"), result
+    assert not [it for it in result["notes"] if "FT.ALIASUPDATE" in it]

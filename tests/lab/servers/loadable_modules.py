@@ -24,6 +24,13 @@ static int count(void *context, void **arguments, int length) {
     return reply(context, calls);
 }
 
+static void *(*call)(void *, const char *, const char *, ...);
+
+static int forward(void *context, void **arguments, int length) {
+    call(context, "INTERNAL", "!v", arguments + 1, (unsigned long)length - 1);
+    return reply(context, calls);
+}
+
 int RedisModule_OnLoad(void **context) {
     int (*find)(const char *, void *) = context[0];
     int (*is_busy)(const char *);
@@ -34,27 +41,39 @@ int RedisModule_OnLoad(void **context) {
     find("RedisModule_CreateCommand", &create);
     find("RedisModule_ReplicateVerbatim", &replicate);
     find("RedisModule_ReplyWithLongLong", &reply);
+    find("RedisModule_Call", &call);
     if (is_busy("NAME")) return 1;
-    declare(context, "NAME", 1, 1);
+    declare(context, "NAME", VERSION, 1);
     COMMANDS
     return 0;
 }
 """
 
 
-def build_module(folder: Path, name: str = "idle", commands: Mapping[str, str] | None = None) -> Path:
+def build_module(folder: Path, name: str = "idle", commands: Mapping[str, str] | None = None, version: int = 1) -> Path:
     """Compile a module to idle.so in the folder, and return that file.
 
     Args:
         folder: Where the file goes.
         name: What the module calls itself.
         commands: The flags of each command. With arguments, a command is counted and replicated. It returns the count.
+            One command may have a twin with a leading underscore, which it calls, as in the search module of Redis 8.
+        version: What `MODULE LIST` shows.
     """
     if not shutil.which("cc"):
         raise NotAvailableError("a module needs a C compiler: sudo apt-get install gcc libc6-dev")
     folder.mkdir(exist_ok=True)
-    created = "".join(f'create(context, "{it}", count, "{flags}", 0, 0, 0);' for it, flags in (commands or {}).items())
-    source = _SOURCE.replace("NAME", name).replace("COMMANDS", created)
+    twin = next((it for it in commands or {} if it.startswith("_")), "")
+    created = "".join(
+        f'create(context, "{it}", {"forward" if it == twin[1:] else "count"}, "{flags}", 0, 0, 0);'
+        for it, flags in (commands or {}).items()
+    )
+    source = (
+        _SOURCE.replace("NAME", name)
+        .replace("VERSION", str(version))
+        .replace("INTERNAL", twin)
+        .replace("COMMANDS", created)
+    )
     subprocess.run(
         ["cc", "-shared", "-fPIC", "-o", folder / "idle.so", "-xc", "-"], input=source, text=True, check=True
     )

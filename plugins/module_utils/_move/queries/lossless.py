@@ -68,7 +68,7 @@ def notice_unflagged_writes(run: Run, old_master: Address) -> None:
         return
     client = run.pool.node(old_master)
     try:
-        now = unflagged_writes(client, client.query("INFO", "commandstats"))
+        now = unflagged_writes(client, client.query("INFO", "commandstats"), node.profile)
     except ServerError:
         now = {}
     if names := sorted(name.upper() for name in {*before, *now} if before.get(name) != now.get(name)):
