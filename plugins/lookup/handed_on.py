@@ -47,7 +47,7 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._guard.delegated_facts import delegated_facts
+from ..plugin_utils._guard.delegated_facts import fact_targets
 from ..plugin_utils._guard.hook_variables import note_changes, set_by_hooks, set_for_some
 from ..plugin_utils._guard.variables import evaluate
 from ..plugin_utils._roles import task_files
@@ -71,11 +71,11 @@ class LookupModule(LookupBase):
             return []
         playbooks = context.CLIARGS.get("args") or ()
         hooks = task_files.find(batch["hooks"][leader], batch["role"], variables["ansible_search_path"], playbooks)
-        delegated = delegated_facts(self._loader, hooks["files"].values())
-        of_hooks = set_by_hooks(variables, leader, delegated) if batch["has_hooks"] else {}
+        targets = fact_targets(self._loader, hooks["files"].values())
+        of_hooks = set_by_hooks(variables, leader, targets) if batch["has_hooks"] else {}
         found: dict[Any, Any] = {}
         if "for_some" in terms:
-            rows = set_for_some(variables, leader, delegated) if batch["has_hooks"] else []
+            rows = set_for_some(variables, leader, targets) if batch["has_hooks"] else []
             unevaluated: dict[Any, Any] = {(host, name): raw for host, name, raw in rows}
         else:
             found, unevaluated = results(batch, variables["hostvars"].raw_get(leader)), of_hooks

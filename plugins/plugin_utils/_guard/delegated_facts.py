@@ -21,20 +21,28 @@ from ansible.parsing.splitter import parse_kv
 
 _INCLUDES = ("include_tasks", "import_tasks")
 _SECTIONS = ("block", "rescue", "always")
-_KEYWORDS = ("delegate_to", "delegate_facts")
+_LOOPS = ("loop", "with_")
+_KEYWORDS = ("delegate_to", "delegate_facts", *_LOOPS)
 _OWN_HOST = re.compile(r"(\{\{ *inventory_hostname *\}\})?")
 
-Facts = Iterator[tuple[str, bool]]
-"""The name of each variable that a task sets, and whether the task delegates it."""
+NOT_DELEGATED, ANY_HOST, IN_A_LOOP = "", "<any host>", "<in a loop>"
+Targets = Mapping[str, set[str]]
+"""For whom tasks set each variable: the name of a host, or one of the three values above."""
+Facts = Iterator[tuple[str, str]]
 
 
-def delegated_facts(loader: Any, paths: Iterable[str]) -> set[str]:
-    """Return the facts that these task files set only with ``delegate_facts``.
+def fact_targets(loader: Any, paths: Iterable[str]) -> Targets:
+    """Return for whom these task files set each variable.
 
     A name or an included file that comes from a template is missed, and so is an included role.
     """
     facts = [fact for path in paths for fact in _facts_in_file(loader, (path,), {})]
-    return {name for name, _is_delegated in facts} - {name for name, is_delegated in facts if not is_delegated}
+    return {name: {target for other, target in facts if other == name} for name in dict(facts)}
+
+
+def delegated_facts(targets: Targets, leader: str) -> set[str]:
+    """Return the facts that the files may set on ``leader``, the host that runs them, but only by delegating to it."""
+    return {name for name, it in targets.items() if NOT_DELEGATED not in it and it & {leader, ANY_HOST, IN_A_LOOP}}
 
 
 def _facts_in_file(loader: Any, files: tuple[str, ...], inherited: Mapping[str, str]) -> Facts:
@@ -47,14 +55,14 @@ def _facts_in_file(loader: Any, files: tuple[str, ...], inherited: Mapping[str, 
 
 def _facts_in_tasks(loader: Any, files: tuple[str, ...], tasks: Any, inherited: Mapping[str, str]) -> Facts:
     for task in [it for it in tasks if isinstance(it, Mapping)] if isinstance(tasks, list) else ():
-        keywords = {**inherited, **{name: str(task[name]) for name in _KEYWORDS if name in task}}
+        keywords = {**inherited, **{key: str(it) for key, it in task.items() if str(key).startswith(_KEYWORDS)}}
         for key, value in task.items():
             action = str(key).rpartition(".")[2]
             if action == "set_fact":
                 names = value if isinstance(value, Mapping) else parse_kv(str(value))
-                yield from ((str(name), _delegates_facts(keywords)) for name in names)
+                yield from ((str(name), _target(keywords)) for name in names)
             elif action == "register":
-                yield str(value), False
+                yield str(value), NOT_DELEGATED
             elif action in _SECTIONS:
                 yield from _facts_in_tasks(loader, files, value, keywords)
             elif action in _INCLUDES:
@@ -63,6 +71,10 @@ def _facts_in_tasks(loader: Any, files: tuple[str, ...], tasks: Any, inherited: 
                 yield from _facts_in_file(loader, (*files, path), keywords)
 
 
-def _delegates_facts(keywords: Mapping[str, str]) -> bool:
-    is_elsewhere = not _OWN_HOST.fullmatch(keywords.get("delegate_to", ""))
-    return is_elsewhere and bool(boolean(keywords.get("delegate_facts", "no"), strict=False))
+def _target(keywords: Mapping[str, str]) -> str:
+    host = keywords.get("delegate_to", "")
+    if _OWN_HOST.fullmatch(host) or not boolean(keywords.get("delegate_facts", "no"), strict=False):
+        return NOT_DELEGATED
+    if "{" not in host:
+        return host
+    return IN_A_LOOP if any(key.startswith(_LOOPS) for key in keywords) else ANY_HOST

@@ -19,6 +19,7 @@ from typing import Any
 from ansible import constants
 
 from .._common.variables import ROLE_RESULTS
+from .delegated_facts import IN_A_LOOP, NOT_DELEGATED, Targets, delegated_facts
 from .inventory import Inventory
 from .names import INTERNAL
 
@@ -60,12 +61,12 @@ def note_changes(task_vars: Mapping[str, Any]) -> None:
             _file_of(host).write_text(json.dumps({**saved, "changed": changed}), "utf-8")
 
 
-def set_by_hooks(task_vars: Mapping[str, Any], leader: str, delegated: set[str]) -> dict[str, Any]:
+def set_by_hooks(task_vars: Mapping[str, Any], leader: str, targets: Targets) -> dict[str, Any]:
     """Return the unevaluated variables that hooks set on ``leader``, the host that ran the role for this one.
 
-    The current task copies them. ``delegated`` are the facts that the hooks set only with ``delegate_facts``.
+    The current task copies them. ``targets`` is what the hooks' files show.
     """
-    kept = _kept_names(task_vars, leader, delegated)
+    kept = _kept_names(task_vars, leader, targets)
     # With run_once, Ansible gives what the task sets to the whole batch.
     hosts = list(kept) if task_vars["__window_batch"]["is_once"] else [task_vars["inventory_hostname"]]
     omitted = {name for host in hosts for name in kept.get(host, ())}
@@ -73,7 +74,7 @@ def set_by_hooks(task_vars: Mapping[str, Any], leader: str, delegated: set[str])
     return {name: values[name] for name in _changed_names(leader) if name not in omitted}
 
 
-def set_for_some(task_vars: Mapping[str, Any], leader: str, delegated: set[str]) -> list[tuple[str, str, Any]]:
+def set_for_some(task_vars: Mapping[str, Any], leader: str, targets: Targets) -> list[tuple[str, str, Any]]:
     """Return (host, name, unevaluated value) for the hosts that :func:`set_by_hooks` would leave without a variable.
 
     For example, a hook sets ``role`` on ``leader``, and delegates another value to a second host. The task that copies
@@ -81,22 +82,27 @@ def set_for_some(task_vars: Mapping[str, Any], leader: str, delegated: set[str])
     """
     if not task_vars["__window_batch"]["is_once"]:
         return []
-    values, kept = task_vars["hostvars"].raw_get(leader), _kept_names(task_vars, leader, delegated)
+    values, kept = task_vars["hostvars"].raw_get(leader), _kept_names(task_vars, leader, targets)
     omitted = {name for names in kept.values() for name in names}
     return [(host, name, values[name]) for host, names in kept.items() for name in sorted(omitted - names)]
 
 
-def _kept_names(task_vars: Mapping[str, Any], leader: str, delegated: set[str]) -> dict[str, set[str]]:
+def _kept_names(task_vars: Mapping[str, Any], leader: str, targets: Targets) -> dict[str, set[str]]:
     """Map the other hosts to the variables that hooks have changed on ``leader``, but that they must not get."""
     saved = {host: _saved(host) for host in _receivers(task_vars, leader)}
     of_others = {name for it in saved.values() for name in it.get("changed", ())}
     values, of_leader = task_vars["hostvars"].raw_get(leader), _changed_names(leader)
+    delegated = delegated_facts(targets, leader)
+    # Where the files show a fact for all with exceptions, an unchanged value is just old, unless they name its host.
+    # But a loop over the hosts usually sets some boolean to what it was.
+    for_all = {name for name, it in targets.items() if it & {NOT_DELEGATED, *saved}}
+    for_all -= {name for name in for_all if IN_A_LOOP in targets[name] and isinstance(values.get(name), bool)}
     # A fact like is_master that was delegated to the leader says nothing of a host that has no value.
     flags = {name for name in delegated if values.get(name) is True}
     return {
         host: {
             *it.get("changed", ()),
-            *of_others.intersection(it.get("ambiguous", ())),
+            *(name for name in of_others & {*it.get("ambiguous", ())} if name not in for_all or host in targets[name]),
             *delegated.intersection(it.get("defined", ())),
             *flags,
         }.intersection(of_leader)
@@ -120,7 +126,8 @@ def _ambiguous_names(task_vars: Mapping[str, Any], host: str) -> list[str]:
     return [
         str(name)
         for name, it in Inventory(task_vars).set_by_tasks(host).items()
-        if it is None or (isinstance(it, int) and it in _SHARED_NUMBERS) or (isinstance(it, str) and len(it) <= 1)
+        # Ansible's own subclasses of int and str are never shared.
+        if it is None or (type(it) in (int, bool) and it in _SHARED_NUMBERS) or (type(it) is str and len(it) <= 1)
     ]
 
 

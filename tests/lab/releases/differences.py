@@ -19,7 +19,7 @@ from lab.releases.plays import CASES, comparable_play_outcome, recorded_play_nam
 from lab.releases.records import read_recorded_file, releases_with_file
 from lab.sites.user_plays import PlayOutcome, UserProject
 
-V1_0, V1_1, V1_2, V1_3, V1_4 = "1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0"
+V1_0, V1_1, V1_2, V1_3, V1_4, V1_5 = "1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0", "1.5.0"
 
 
 @dataclass(frozen=True)
@@ -109,6 +109,9 @@ FIXES = (
     UpgradeStep(V1_4, "goes on once one rewrite", ("a maintenance of a replica that always *",)),
     UpgradeStep(V1_4, "no longer passed over for a routine rewrite", ("a routine rewrite *",)),
     UpgradeStep(V1_4, "a `restart` goes on", ("a restart on a shared machine",)),
+    UpgradeStep(V1_4, "no longer replaces a host's value", ("values that a hook *",), ("east3 reads *",)),
+    UpgradeStep(V1_5, "replaces an earlier small number", ("a new weight *",), ("east3 reads *",)),
+    UpgradeStep(V1_5, "also copies it to `localhost`", ("a role's fact *",), ("status: 2 -> 0", "*: None -> *")),
 )
 """Wrong results of a release. They need no step of the user, so their words are those of a later bug fix."""
 

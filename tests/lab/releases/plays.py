@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from lab.releases import deployments
+from lab.releases.records import RELEASES
 from lab.servers.deployment import Deployment
 from lab.servers.replica_priority import priority
 from lab.sites.user_plays import LEAVE, NEXT, PlayOutcome, UserProject, make_user_project, play, playbook, role_task
@@ -469,12 +470,67 @@ SINCE_1_3 = {
     "own tasks on a shared machine": _on_a_shared_machine(),
 }
 """Plays that are recorded of 1.3.0 and later releases."""
-FURTHER |= SINCE_1_2 | SINCE_1_3
+
+
+def _fact_for(host: str, **facts: Any) -> dict[str, Any]:
+    return {"set_fact": facts, "delegate_to": host, "delegate_facts": True}
+
+
+def _facts_after_a_hook(earlier: Mapping[str, Any], files: Mapping[str, Any], *new: str) -> RecordedPlay:
+    """A switchover on three hosts that have some earlier facts. It shows those, and the new ones."""
+    shown = show_variables_task(**{name: name for name in (*earlier, *new)})
+    tasks = ({"set_fact": earlier}, _FAILOVER, shown)
+    return RecordedPlay([play(*tasks, hosts="east", vars={"failover_after_tasks": "hook.yml"})], files=files)
+
+
+_ON_EAST2 = "{{ inventory_hostname == 'east2' }}"
+SINCE_1_4 = {
+    "a new weight for all hosts but one": _facts_after_a_hook(
+        {"weight": 5, "share": 5, "in_pool": _ON_EAST2},
+        {
+            "hook.yml": [
+                {"set_fact": {"weight": 10, "share": 10, "in_pool": True}},
+                _fact_for("east2", weight=0),
+                {**_fact_for("{{ item }}", share=0), "loop": ["east2"]},
+                _fact_for("{{ ansible_play_batch[1] }}", in_pool=False),
+            ]
+        },
+    ),
+    "a role's fact that a hook copies to the controller": _facts_after_a_hook(
+        {"ticket": "old"},
+        {
+            "hook.yml": [
+                {"include_role": {"name": "silence"}},
+                _fact_for("localhost", silenced="{{ silenced }}", ticket="{{ ticket }}"),
+            ],
+            "roles/silence/tasks/main.yml": [{"set_fact": {"silenced": True, "ticket": "new"}}],
+        },
+        "silenced",
+    ),
+    "values that a hook delegates unchanged": _facts_after_a_hook(
+        {"is_master": _ON_EAST2, "weight": 5, "rank": 3},
+        {
+            "hook.yml": [
+                {"set_fact": {"is_master": False, "weight": 10}},
+                _IS_MASTER_OF_EACH,
+                _fact_for("east2", weight=0),
+                _fact_for("east3", weight=5),
+                {"include_role": {"name": "rank"}},
+            ],
+            "roles/rank/tasks/main.yml": [_fact_for(f"east{number}", rank=number) for number in (1, 2, 3)],
+        },
+    ),
+}
+"""Plays that are recorded of 1.4.0 and later releases."""
+FURTHER |= SINCE_1_2 | SINCE_1_3 | SINCE_1_4
 
 CASES = {**TABLE, **FURTHER}
 
 
 def recorded_play_names(release: str) -> list[str]:
     """The names of the plays that are recorded of a release."""
-    later = {"1.0.0": SINCE_1_2 | SINCE_1_3, "1.1.0": SINCE_1_2 | SINCE_1_3, "1.2.0": SINCE_1_3}.get(release, {})
+    since = {"1.2.0": SINCE_1_2, "1.3.0": SINCE_1_3, "1.4.0": SINCE_1_4}
+    later = {
+        name for first, plays in since.items() if RELEASES.index(release) < RELEASES.index(first) for name in plays
+    }
     return [name for name in CASES if name not in later]

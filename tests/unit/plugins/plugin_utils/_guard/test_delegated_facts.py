@@ -7,7 +7,10 @@ from __future__ import annotations
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.delegated_facts import delegated_facts
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.delegated_facts import (
+    delegated_facts,
+    fact_targets,
+)
 
 DELEGATED = "- {set_fact: {a: 1}, delegate_to: h, delegate_facts: true}\n"
 HOOKS = {
@@ -16,6 +19,8 @@ HOOKS = {
     "also registered": (DELEGATED + "- {command: id, register: a}", set()),
     "to nobody": ("- {set_fact: {a: 1}, delegate_facts: true}", set()),
     "to itself": ("- {set_fact: {a: 1}, delegate_to: '{{ inventory_hostname }}', delegate_facts: true}", set()),
+    "to another host": ("- {set_fact: {a: 1}, delegate_to: localhost, delegate_facts: true}", set()),
+    "to any host": ("- {set_fact: {a: 1}, delegate_to: '{{ master }}', delegate_facts: true}", {"a"}),
     "turned off": ("- {set_fact: {a: 1}, delegate_to: h, delegate_facts: 'no'}", set()),
     "in one line": (
         "- ansible.builtin.set_fact: a={{ x == y }} b=2\n  delegate_to: h\n  delegate_facts: yes",
@@ -38,4 +43,4 @@ HOOKS = {
 def test_only_facts_that_are_always_delegated_are_found(tmp_path, text, names):
     (tmp_path / "hook.yml").write_text(text)
     (tmp_path / "other.yml").write_text(DELEGATED)
-    assert delegated_facts(DataLoader(), [str(tmp_path / "hook.yml")]) == names
+    assert delegated_facts(fact_targets(DataLoader(), [str(tmp_path / "hook.yml")]), "h") == names
