@@ -19,7 +19,7 @@ import threading
 import time
 from typing import Any, Callable
 
-# connection.py reports a missing redis-py, before any connection is made.
+# redis_py.py reports a missing redis-py, before any connection is made.
 with contextlib.suppress(ImportError):
     from redis import exceptions as redis_errors
 
