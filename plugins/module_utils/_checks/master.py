@@ -21,6 +21,7 @@ from .._state.access import CONNECTIONS_TO_A_NODE, access_check, node_check
 from .._state.deployment_state import Situation, deployment_state, who_takes_writes
 from .._state.node_remedies import FIX_THE_DISK, node_remedy
 from .._state.node_state import is_loading, node_state, why_cannot_save
+from .._state.saving import how_to_save
 from .context import CheckContext
 from .spec import CheckSpec
 
@@ -74,7 +75,7 @@ def check_master_node(snapshot: Snapshot) -> list[Check]:
             refusal(
                 "replica_writable",
                 f"{address} has replica-read-only no: once demoted, it would still accept writes, which are then lost",
-                f"CONFIG SET replica-read-only yes on {address}.",
+                f"On every node: CONFIG SET replica-read-only yes, and {how_to_save(*own_nodes(snapshot))}.",
             )
         )
     checks += check_second_masters(snapshot, node)

@@ -84,7 +84,7 @@ def check_node_permissions(context: CheckContext) -> list[Check]:
                 finding(
                     CRITICAL if is_master else WARNING,
                     f"{'the master' if is_master else 'node' if node.is_master else 'replica'} {node.address} refuses {joined(refused)} ({why})",
-                    "Give the collection's user these permissions (docs/reference/permissions.md)."
+                    "Give the collection's user these permissions on every node (docs/reference/permissions.md)."
                     if denied
                     else RENAMED_REMEDY,
                 )

@@ -256,7 +256,7 @@ SECTIONS = (
             ),
             "replica_writable": Row(
                 "The old master would still accept writes as a replica, and they would be lost.",
-                "Set `replica-read-only yes`.",
+                "Set `replica-read-only yes` on every node.",
             ),
             "min_replicas": Row(
                 "There are too few replicas for `min-replicas-to-write`, now or after the switchover.",

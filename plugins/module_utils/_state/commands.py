@@ -18,7 +18,7 @@ from .._model.snapshot import NodeView, Snapshot
 RENAMED_REMEDY = (
     "These commands are probably renamed or disabled on it (rename-command). If they are renamed, set their new names"
     " in renamed_commands, and check that each Sentinel knows them, too (sentinel rename-command). If they are"
-    " disabled, enable them again: the run needs them."
+    " disabled, enable them on every node: the run needs them."
 )
 """What to do if a server does not know commands that a switchover needs."""
 
@@ -141,7 +141,7 @@ def command_checks(node: NodeView, commands: Sequence[str], part: str) -> list[C
         refusal(
             "node_not_permitted" if permission else "command_unavailable",
             f"{node.address} ({part}) refuses {', '.join(refused)} ({errors})",
-            "Give the collection's user these permissions (docs/reference/permissions.md)."
+            "Give the collection's user these permissions on every node (docs/reference/permissions.md)."
             if permission
             else RENAMED_REMEDY,
         )

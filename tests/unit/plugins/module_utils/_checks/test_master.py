@@ -104,7 +104,7 @@ CASES = [
         before(nodes=nodes(master_node(config={"replica-read-only": "no"}))),
         "critical",
         ("10.0.0.1:6379 has replica-read-only no: once demoted, it would still accept writes, which are then lost",),
-        "CONFIG SET replica-read-only yes on 10.0.0.1:6379.",
+        "On every node: CONFIG SET replica-read-only yes, and CONFIG REWRITE.",
     ),
     case_after(
         id="one",

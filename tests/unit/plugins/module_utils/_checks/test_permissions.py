@@ -63,7 +63,7 @@ CASES = [
         before(nodes=nodes(master_node(refused={"CLIENT PAUSE": "NOPERM this user has no permissions"}))),
         "critical",
         ("the master 10.0.0.1:6379 refuses CLIENT PAUSE (CLIENT PAUSE: NOPERM this user has no permissions)",),
-        "Give the collection's user these permissions (docs/reference/permissions.md).",
+        "Give the collection's user these permissions on every node (docs/reference/permissions.md).",
     ),
     Case(
         "what a version lacks and nobody needs",
@@ -82,7 +82,7 @@ CASES = [
         ("replica 10.0.0.2:6379 refuses CONFIG SET (CONFIG SET: ERR unknown command)",),
         "These commands are probably renamed or disabled on it (rename-command)."
         " If they are renamed, set their new names in renamed_commands, and check that each "
-        "Sentinel knows them, too (sentinel rename-command). If they are disabled, enable them again: the run needs them.",
+        "Sentinel knows them, too (sentinel rename-command). If they are disabled, enable them on every node: the run needs them.",
     ),
     Case(
         "Sentinel's user may",
