@@ -16,13 +16,24 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from ansible import context
 from ansible.plugins.action import normal
 
-from ...module_utils._ansible.argspec import NAMING_OPTIONS
+from ...module_utils._ansible.argspec import CORDON, DRAIN, FAILOVER, FORGET, NAMING_OPTIONS, RECOVER, REPLICA
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._input.inventory_names import INVENTORY_VARIABLE, entries_in, is_address
 from .._guard.inventory import Inventory
+from .._guard.warnings import option_meant_by
 from .delegation import DelegatingAction
+
+_OPTIONS_OF_CHANGING_MODULES = {
+    "cordon": CORDON,
+    "drain": DRAIN,
+    "failover": FAILOVER,
+    "forget": FORGET,
+    "recover": RECOVER,
+    "replica": REPLICA,
+}
 
 
 class NamingAction(DelegatingAction):
@@ -31,8 +42,20 @@ class NamingAction(DelegatingAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Resolve the inventory hosts and groups named in the options, and pass them in the module's environment."""
         self._export_names(task_vars or {})
+        if task_vars and "module_name" in context.CLIARGS:
+            self._warn_of_options_outside_args(task_vars)
         result: dict[str, Any] = super().run(tmp, task_vars)
         return result
+
+    def _warn_of_options_outside_args(self, task_vars: Mapping[str, Any]) -> None:
+        """Warn if an ad-hoc command has an option in ``-e``, as a playbook takes it, and ``-a`` does not use that."""
+        module = self._task.action.rpartition(".")[2]
+        unset = _OPTIONS_OF_CHANGING_MODULES.get(module, {}).keys() - self._task.args.keys()
+        for name in sorted(
+            Inventory(task_vars).extra.keys() - re.findall(r"\w+", context.CLIARGS["module_args"] or "")
+        ):
+            if option := option_meant_by(re.sub(f"^({module}|redis_ha)_", "", name), unset):
+                self._display.warning(f"-e {name} is ignored: a module reads no variables. Put {option}=... inside -a.")
 
     def _export_names(self, task_vars: Mapping[str, Any]) -> None:
         if "hostvars" not in task_vars:

@@ -25,7 +25,7 @@ from .names import CUT_OFF, DRY_RUN, Known, examine, not_followed, refusal, unkn
 from .options import Reader, check_connection, has_connection
 from .resolver import Found, OptionError, Resolver, Source, is_secret
 from .selection import OFFLINE_PLAYBOOKS, SELECTION, Selection, selection_in, several_deployments
-from .warnings import MASTER_NAME, asks_for_something, ignored_short_names, warnings_of
+from .warnings import MASTER_NAME, asks_for_something, ignored_short_names, misnamed_options, warnings_of
 
 RoleOptions = dict[str, dict[str, Any]]
 
@@ -107,7 +107,7 @@ def _admit(variables: Source, asked: Asked) -> Admitted:
         *findings.warnings,
         *(
             f"{sentence}. If it belongs to something else, put it into redis_ha_other_variables."
-            for sentence in ignored
+            for sentence in (*ignored, *misnamed_options(resolver, asked.role, roles.get("options", {})))
         ),
         *warnings_of(resolver, asked.role, connects),
     )

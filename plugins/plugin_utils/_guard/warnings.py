@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from datetime import date
 from typing import Any
 
@@ -29,6 +29,12 @@ GUARDS = frozenset(
 """The options without which a run does more, or acts elsewhere, than the operator wanted."""
 _GUARDS_OF_OURS = ("avoid", "expected_master", "not_after")
 """The safety options whose names a user's play is unlikely to use itself, unlike ``target`` or ``confirm``."""
+_OTHER_NAMES = {
+    "target": r"(new|next|planned|target)_(master|primary)|(suggested_)?target(_host|_node|_replica)?|candidate|promote",
+    "expected_master": r"(old|current)_(master|primary)",
+    "avoid": r"(avoid|exclude)(_hosts?)?",
+}
+"""Option -> what our results and other tools call it. These names are too unlike the option to count as typos."""
 
 
 def asks_for_something(value: Any) -> bool:
@@ -89,6 +95,24 @@ def ignored_short_names(resolver: Resolver, role: str) -> Iterator[tuple[str, st
                         f"and the role {role} takes {variable}",
                         short if is_lacking else "",
                     )
+
+
+def option_meant_by(name: str, options: Collection[str]) -> str:
+    """Return which of ``options`` a variable seems to stand for, such as ``target`` for ``new_master``; or ""."""
+    meant = next((option for option, names in _OTHER_NAMES.items() if re.fullmatch(names, name)), name)
+    # A drain takes a target for each master.
+    return next((option for option in (meant, f"{meant}s") if option in options), "")
+
+
+def misnamed_options(resolver: Resolver, role: str, options: Mapping[str, Any]) -> Iterator[str]:
+    """Yield a sentence for each extra variable that seems to stand for one of a role's ``options`` that is not set.
+
+    This is no error, because a hook may use the variable.
+    """
+    variables, unset = resolver.variables, [option for option, value in options.items() if not value]
+    for name in sorted(variables.extra - catalog.all_names() - {*listed(variables.value("redis_ha_other_variables"))}):
+        if (option := option_meant_by(name, unset)).removesuffix("s") in _OTHER_NAMES:
+            yield f"{name} is not an option, and is ignored: use {resolver.names(f'{role}_{option}')[0]}"
 
 
 def _is_text(option: str, rules: Mapping[str, Any]) -> bool:

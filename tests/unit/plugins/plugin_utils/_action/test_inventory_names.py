@@ -5,12 +5,17 @@
 
 from __future__ import annotations
 
+from collections import UserDict
 from types import SimpleNamespace
 
 import pytest
+from ansible import context
 from ansible.errors import AnsibleUndefinedVariable
+from ansible.parsing.splitter import parse_kv
 from ansible_collections.redis_ha.sentinel.plugins.action import health_check
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._input.inventory_names import INVENTORY_VARIABLE
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.inventory_names import NamingAction
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.inventory import Inventory
 from unit.actions import Started
 
 HOSTS = {
@@ -67,3 +72,26 @@ def test_undefined_redis_ha_address_warns_and_falls_back_to_ansible_host():
     environment, (warning,) = handed(avoid="broken")
     assert environment == ["broken=10.0.0.5"]
     assert warning.startswith("redis_ha_address of the host broken is undefined")
+
+
+@pytest.mark.parametrize(
+    ("module", "args", "extra", "option"),
+    [
+        ("failover", "master_name=m", "target", "target"),
+        ("failover", "master_name=m", "new_master", "target"),
+        ("failover", "master_name=m", "failover_avoid", "avoid"),
+        ("drain", "hosts=a", "master_name", "master_names"),
+        ("cordon", "hosts=a", "state", "state"),
+        ("failover", "target=a", "new_master", None),
+        ("failover", "avoid={{ target }}", "target", None),
+        ("failover", "master_name=m", "state", None),
+        ("health_check", "master_name=m", "target", None),
+    ],
+)
+def test_ad_hoc_command_warns_of_option_that_is_only_an_extra_var(monkeypatch, module, args, extra, option):
+    monkeypatch.setattr(context, "CLIARGS", UserDict(module_name=module, module_args=args))
+    monkeypatch.setattr(Inventory, "extra", {extra: "b"})
+    task = Started(NamingAction, parse_kv(args), action=f"redis_ha.sentinel.{module}")
+    task.run(groups={}, hostvars=SimpleNamespace(raw_get=lambda _host: {}))
+    warning = f"-e {extra} is ignored: a module reads no variables. Put {option}=... inside -a."
+    assert task.terminal.errors == ([warning] if option else [])

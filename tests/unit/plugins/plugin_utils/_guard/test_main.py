@@ -395,3 +395,39 @@ def test_invalid_report_or_postcheck_option_is_refused_before_switchover(given, 
 @pytest.mark.parametrize("formats", ["html, markdown", ["markdown"], [], UNDEFINED])
 def test_valid_empty_or_undefined_report_formats_are_accepted(formats):
     assert options(inventory={"report_formats": formats}, master_name="m")["master_name"] == "m"
+
+
+@pytest.mark.parametrize(
+    ("playbook", "name", "option"),
+    [
+        ("failover", "new_master", "target"),
+        ("failover", "candidate", "target"),
+        ("failover", "target_host", "target"),
+        ("failover", "old_master", "expected_master"),
+        ("failover", "exclude", "avoid"),
+        ("recover", "suggested_target", "target"),
+        ("drain", "new_master", "drain_targets"),
+    ],
+)
+def test_extra_var_with_another_word_for_an_option_warns_and_names_the_option(playbook, name, option):
+    (warning,) = admitted(playbook, {"drain_hosts": "a"}, **{name: "b:7"}).warnings
+    assert warning.startswith(f"{name} is not an option, and is ignored: use {option}. ")
+
+
+def test_new_master_in_own_play_warns_with_the_variable_of_the_role():
+    (warning,) = admit(Plain({"new_master": "b:7"}, {"failover_master_name": "m"}), Asked("failover")).warnings
+    assert "use failover_target." in warning
+
+
+@pytest.mark.parametrize(
+    ("inventory", "extra"),
+    [
+        ({"new_master": "b:7"}, {}),
+        ({}, {"new_master": ""}),
+        ({}, {"new_master": "b:7", "target": "b:7"}),
+        ({}, {"new_master": "b:7", "redis_ha_other_variables": "new_master"}),
+        ({}, {"new_master_dns_record": "redis", "before_tasks": "mine.yml"}),
+    ],
+)
+def test_variable_that_is_not_meant_as_a_missing_option_gets_no_warning(inventory, extra):
+    assert admitted(inventory=inventory, **extra).warnings == ()
