@@ -21,6 +21,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from .._plan.plan import Plan
 from .context import Run
 from .move_to_target import move_to_target, needs_second_move
 from .single_move import perform_move
@@ -40,5 +41,13 @@ def fail_over(run: Run, check_mode: bool = False) -> dict[str, Any]:
     Returns:
         The result as the module returns it.
     """
-    result = perform_move(run, lambda: prepare(run, listen=not check_mode), check_mode)
+    result = perform_move(run, lambda: _first_plan(run, check_mode), check_mode)
     return move_to_target(run, result) if needs_second_move(run, result) else result
+
+
+def _first_plan(run: Run, check_mode: bool) -> Plan:
+    """Plan the switchover, and note why Sentinel promotes. Later plans of a run may set ``promotion`` themselves."""
+    plan = prepare(run, listen=not check_mode)
+    for note in plan.promotion_notes:
+        run.note(note)
+    return plan

@@ -191,6 +191,12 @@ class Plan:
             f"Sentinel normally promotes a replica by itself within {self.self_recovery_ms // 1000} s of the demotion"
         )
 
+    @property
+    def promotion_notes(self) -> list[str]:
+        """Return a note on why a fenced switchover leaves the promotion to Sentinel, if it does."""
+        is_slower = self.strategy == Strategy.FENCED and self.promotion == PromotedBy.SENTINEL
+        return [f"Sentinel promotes, which lengthens the write pause: {self.promotion_reason}"] if is_slower else []
+
     def as_result(self) -> dict[str, Any]:
         """Return the plan as a dictionary, for the ``plan`` key of the module's result."""
         result: dict[str, Any] = {

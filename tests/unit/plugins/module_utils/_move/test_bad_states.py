@@ -58,6 +58,16 @@ def test_sentinel_promotes_when_publish_is_denied_or_reconfig_script_is_set(hurt
     assert_moved(world, result, "sentinel")
 
 
+@pytest.mark.parametrize("check_mode", [True, False])
+@pytest.mark.parametrize(("hurt", "reason"), [(forbid_publish, "NOPERM"), (show_script, "client-reconfig-script")])
+def test_one_note_says_why_sentinel_promotes(hurt: Callable[[World], None], reason: str, check_mode: bool) -> None:
+    world = World(1)
+    hurt(world)
+    (note,) = run(world, check_mode=check_mode)["notes"]
+    assert note.startswith("Sentinel promotes, which lengthens the write pause: ")
+    assert reason in note
+
+
 def test_promotion_is_left_to_sentinel_in_single_sentinel_deployment() -> None:
     world = World(1, sentinels=(L0,), quorum=1)
     assert_moved(world, run(world), "sentinel")
