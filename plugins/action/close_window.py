@@ -313,7 +313,8 @@ class ActionModule(WindowAction):
             if above := len(warnings_of(result)) - len(warnings_of({"notes": notes})):
                 notes.append(f"see {counted(above, 'warning')} above")
             switchover = parse(Switchover, {**result, "notes": notes})
-            return [*self.description.get("checks", ()), *failover_lines(switchover, name, headline)]
+            is_brief = not (self._display.verbosity or verdict.window.failure)
+            return [*self.description.get("checks", ()), *failover_lines(switchover, name, headline, is_brief)]
         return verdict_lines(verdict, with_masters=not self.description.get("has_shown_masters"))
 
     def _resume_command(self, verdict: Verdict, deadlines: Sequence[str]) -> str:
@@ -333,8 +334,12 @@ class ActionModule(WindowAction):
         deadlines = ("not_after", f"{self.author.role}_not_after") if self.description.get("is_late") else ()
         again = self._resume_command(verdict, deadlines)
         withheld = self.invocation.withheld if verdict.failback or again else ()
+        would_rewrite = (
+            self.guard.get("check_mode") and verdict.outcome == "planned" and self.options.get("rewrite_config")
+        )
         facts = [
             ("outcome", failed_outcome(verdict, self.description)),
+            ("untested", would_rewrite and "whether the nodes can write redis.conf"),
             ("note", note),
             ("note", self._relaunch_note),
             ("failback", self._failback_line(verdict)),

@@ -80,11 +80,11 @@ def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[
     return task_files.find(options, role, search_path, context.CLIARGS.get("args") or ())
 
 
-def result_lines(result: Result, module: str, master_name: str = "") -> list[str]:
+def result_lines(result: Result, module: str, master_name: str = "", is_brief: bool = False) -> list[str]:
     """Return the result of the module ``drain`` or ``failover`` as lines for the terminal."""
     if module == "drain":
         return drain_lines(parse(Drain, result))
-    return failover_lines(parse(Switchover, result), master_name)
+    return failover_lines(parse(Switchover, result), master_name, is_brief=is_brief)
 
 
 def history_lines(path: str, master_name: str = "", is_whole: bool = True) -> list[str]:

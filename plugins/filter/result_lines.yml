@@ -21,7 +21,7 @@ DOCUMENTATION:
       required: true
     module:
       description:
-        - The module. After V(failover), give the name of the master.
+        - The module. After V(failover), give the name of the master, and whether to leave out the usual steps.
       type: str
       required: true
       choices:

@@ -44,7 +44,8 @@ def precheck(result: Result, options: Result, before_a_move: bool = False, is_ve
     health = parse(Health, result)
     waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
     verdict = _verdict(result["checks"], waivers, f"{options['master_name']} is not ready for a switchover", is_verbose)
-    clients = [] if verdict["failure"] else client_lines(health.clients)
+    # A plan lists the clients itself, with a forecast that knows the options of the switchover.
+    clients = [] if verdict["failure"] or (before_a_move and not is_verbose) else client_lines(health.clients)
     artifacts = precheck_artifacts(health, options)
     ready = [] if verdict["failure"] or before_a_move else [_ready_line(artifacts["redis_ha_precheck"])]
     return {**verdict, "lines": [*verdict["lines"], *clients, *ready], "artifacts": artifacts}

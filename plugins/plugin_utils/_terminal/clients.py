@@ -14,7 +14,6 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ...module_utils._model.libraries import PROXY_DELAY
 from .._common.text import clean, inert
 from .table import NO_VALUE, table
 
@@ -49,11 +48,7 @@ def client_table(clients: Iterable[Mapping[str, Any]], max_rows: int = MAX_ROWS)
 def client_lines(clients: Iterable[Mapping[str, Any]]) -> list[str]:
     """Format the table of connected clients that the terminal shows before a switchover; empty without clients."""
     header, *rows = client_table(clients, MAX_LINES) or [()]
-    lines = table([title.upper() for title in header], rows, indent="") if rows else []
-    # Not every proxy leaves a sign on the master.
-    effects = {row[HEADER.index("Expected effect")] for row in rows} - {NO_VALUE}
-    is_unsaid = effects and not any(PROXY_DELAY in effect for effect in effects)
-    return [*lines, f"{PROXY_DELAY.capitalize()}."] if is_unsaid else lines
+    return table([title.upper() for title in header], rows, indent="") if rows else []
 
 
 def arrival_line(clients: Sequence[Mapping[str, Any]]) -> str:

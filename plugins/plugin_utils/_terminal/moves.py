@@ -21,14 +21,21 @@ from .clients import arrival_line, client_lines
 
 # ---- one switchover --------------------------------------------------------------------------------------------------
 
+_USUAL_STEPS = ("wait ", "pause writes", "give clients", "make ", "send SENTINEL", "rewrite the", "close the")
+"""How the steps of an ordinary fenced switchover begin."""
 
-def failover_lines(result: Switchover, master_name: str, headline: str = "") -> list[str]:
-    """Return the summary of a switchover for the terminal: the headline, then one labelled line for each fact."""
+
+def failover_lines(result: Switchover, master_name: str, headline: str = "", is_brief: bool = False) -> list[str]:
+    """Return the summary of a switchover for the terminal: the headline, then one labelled line for each fact.
+
+    ``is_brief`` leaves out the usual steps of a plan, and what the report's ``headline`` says already.
+    """
+    is_said = is_brief and headline and result.outcome == "switched" and result.lossless
     facts = [
-        ("loss", _write_loss_text(result)),
-        ("writes", _write_pause_text(result)),
-        ("when", _timestamps_text(result)),
-        *(("plan", line) for line in _plan_lines(result)),
+        ("loss", "" if is_said else _write_loss_text(result)),
+        ("writes", "" if is_said else _write_pause_text(result)),
+        ("when", "" if is_brief and not result.moved else _timestamps_text(result)),
+        *(("plan", line) for line in _plan_lines(result, is_brief)),
         *(("clients", line) for line in _client_lines(result)),
         *(("note", note) for note in result.notes),
         *(("saved" if text.endswith(ROLE_SAVED) else "restored", text) for text in result.repaired),
@@ -73,12 +80,13 @@ def _client_lines(result: Switchover) -> list[str]:
     return [arrival_line(result.clients)] if has_looked else []
 
 
-def _plan_lines(result: Switchover) -> Sequence[str]:
+def _plan_lines(result: Switchover, is_brief: bool) -> Sequence[str]:
     if result.outcome != "planned":
         return ()
     longest_ms = result.plan.worst_case_write_stop_ms
+    hidden = _USUAL_STEPS if is_brief and (result.plan.action, result.plan.strategy) == ("move", "fenced") else ()
     return [
-        *result.plan.steps,
+        *(step for step in result.plan.steps if not step.startswith(hidden)),
         *([f"writes pause for {longest_ms:g} ms at most, unless the run is killed"] if longest_ms else []),
     ]
 
@@ -90,6 +98,7 @@ def drain_lines(result: Drain) -> list[str]:
     """Format the result of a drain for the terminal.
 
     It shows the headline, each affected master, any restored settings, and the number of masters on each host.
+    The plan has those numbers, so a drain that went as planned does not repeat them.
     """
     masters = result.masters
     actions = {row["name"]: row["action"] for row in result.plan}
@@ -100,7 +109,10 @@ def drain_lines(result: Drain) -> list[str]:
         elif master.changed and not master.repaired:
             lines.append(f"{master.name}  stays on {master.new_master}; unsaved roles would be saved")
     lines += [f"{master.name}: restored: {setting}" for master in masters for setting in master.repaired]
-    lines += [_host_master_count_line(host, masters) for host in result.hosts]
+    if not all(
+        it.outcome == "unchanged" or (it.outcome, it.new_master) == ("switched", it.planned_master) for it in masters
+    ):
+        lines += [_host_master_count_line(host, masters) for host in result.hosts]
     lines += client_lines(row for master in result.moves_with_outcome("planned") for row in master.clients)
     unknown = result.unknown_hosts
     return lines + ([f"No server of the selected masters was found on {', '.join(unknown)}."] if unknown else [])

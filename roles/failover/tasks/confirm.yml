@@ -4,7 +4,7 @@
 ---
 - name: Show the plan
   redis_ha.sentinel.say:
-    lines: "{{ failover_plan | redis_ha.sentinel.result_lines('failover', __failover_options.master_name) }}"
+    lines: "{{ failover_plan | redis_ha.sentinel.result_lines('failover', __failover_options.master_name, ansible_verbosity == 0) }}"
 
 - name: Ask for confirmation
   ansible.builtin.import_role:

@@ -25,4 +25,5 @@ __move_back_window:
   results: "{{ move_back_result.results | default([]) }}"
   topology: "{{ __move_back_topology }}"
   failure: "{{ __move_back_failure }}"
+  has_shown_masters: "{{ __move_back_guard.check_mode and not __move_back_failure }}"
   artifact: "{{ move_back_result }}"

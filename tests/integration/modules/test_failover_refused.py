@@ -214,6 +214,19 @@ def test_switchover_refuses_when_old_master_would_become_writable_replica(deploy
         master.command("CONFIG", "SET", "replica-read-only", "yes")
 
 
+def test_remedy_for_writable_replicas_also_allows_the_failback() -> None:
+    with Deployment(node_config=["replica-read-only no"]) as writable:
+        old = writable.master()
+        assert "On every node: CONFIG SET replica-read-only yes, and CONFIG REWRITE." in refused(writable)["remedy"]
+        for node in writable.nodes():
+            node.command("CONFIG", "SET", "replica-read-only", "yes")
+            node.command("CONFIG", "REWRITE")
+        options = {"sentinels": writable.sentinel_addresses, "master_name": "mymaster"}
+        assert run_module("failover", **options)["outcome"] == "switched"
+        writable.wait_ready()
+        assert run_module("failover", target=old.address, **options)["outcome"] == "switched"
+
+
 def test_switchover_refuses_when_master_lacks_masterauth() -> None:
     def lines(place: ServerPlacement) -> list[str]:
         return ["requirepass of-the-nodes", *(["masterauth of-the-nodes"] if place.index else [])]

@@ -99,7 +99,7 @@ def move_and_show(deployment: Deployment, workspace: Workspace) -> None:
     assert sum(line.startswith("skipping: ") for line in lines) <= SKIPPED
     assert max(map(len, lines)) <= LONGEST_LINE
     end = done.stdout[done.stdout.index("Write the report and the history") :]
-    assert end.index("was moved from") < end.index("loss      none, verified") < end.index("report    "), end
+    assert end.index("was moved from") < end.index("No acknowledged write was lost") < end.index("report    "), end
 
 
 @contextmanager

@@ -69,6 +69,13 @@ def test_drain_that_moved_no_master_does_not_show_the_host_as_empty() -> None:
     assert lines[-2:] == [f"{A}: 2 -> 2 masters, 0 were planned", f"{B}: 0 -> 0 masters, 2 were planned"]
 
 
+def test_drain_that_went_as_planned_does_not_repeat_the_counts_of_the_plan() -> None:
+    assert drain_lines(parse(Drain, result(master("a", "switched"), master("c", "unchanged")))) == [
+        f"Masters on {A}: told.",
+        f"a  {A}:6379 -> {B}:6379  write pause 12.5 ms, nothing lost",
+    ]
+
+
 def test_drain_output_counts_masters_on_ipv6_hosts() -> None:
     moved = master("a", "switched", old_master="[FD00::1]:6379", new_master="[fd00::2]:6379")
     hosts = [

@@ -28,7 +28,6 @@ def group(host: str = "10.7.0.1", **fields: Any) -> dict[str, Any]:
 LINES = [
     "HOST      USER  LIBRARY  CONNECTIONS  BLOCKED  SUBSCRIBED  EXPECTED EFFECT",
     "10.7.0.1  app   jedis 7  2            1        0           one error",
-    "If clients connect through a proxy, errors go on until the proxy finds the new master.",
 ]
 
 
@@ -39,6 +38,12 @@ def test_plan_and_precheck_show_table_of_connected_clients() -> None:
         *LINES,
         "m is ready for a switchover.",
     ]
+
+
+@pytest.mark.parametrize(("is_verbose", "lines"), [(False, []), (True, LINES)])
+def test_precheck_before_a_switchover_lists_clients_only_if_verbose(is_verbose: bool, lines: list[str]) -> None:
+    health, options = {"checks": [], "clients": [group()]}, {"waivers": [], "master_name": "m"}
+    assert precheck(health, options, before_a_move=True, is_verbose=is_verbose)["lines"] == lines
 
 
 def test_switchover_output_says_how_many_client_hosts_reached_new_master() -> None:
@@ -72,7 +77,7 @@ def test_switchover_output_says_how_many_client_hosts_reached_new_master() -> No
 def test_client_table_merges_equal_rows_and_truncates_long_lists() -> None:
     lines = client_lines([*(group(f"10.7.1.{number}") for number in range(14)), group(), group()])
     assert lines[1].split()[:5] == ["10.7.0.1", "app", "jedis", "7", "4"]
-    assert (len(lines), lines[-2].split()[:5]) == (13, ["5", "more", "-", "-", "10"])
+    assert (len(lines), lines[-1].split()[:5]) == (12, ["5", "more", "-", "-", "10"])
 
 
 def test_client_library_name_is_stripped_of_jinja_and_control_characters() -> None:
