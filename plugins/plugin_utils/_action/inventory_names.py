@@ -19,21 +19,12 @@ from typing import Any
 from ansible import context
 from ansible.plugins.action import normal
 
-from ...module_utils._ansible.argspec import CORDON, DRAIN, FAILOVER, FORGET, NAMING_OPTIONS, RECOVER, REPLICA
+from ...module_utils._ansible import argspec
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._input.inventory_names import INVENTORY_VARIABLE, entries_in, is_address
 from .._guard.inventory import Inventory
 from .._guard.warnings import option_meant_by
 from .delegation import DelegatingAction
-
-_OPTIONS_OF_CHANGING_MODULES = {
-    "cordon": CORDON,
-    "drain": DRAIN,
-    "failover": FAILOVER,
-    "forget": FORGET,
-    "recover": RECOVER,
-    "replica": REPLICA,
-}
 
 
 class NamingAction(DelegatingAction):
@@ -42,7 +33,7 @@ class NamingAction(DelegatingAction):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Resolve the inventory hosts and groups named in the options, and pass them in the module's environment."""
         self._export_names(task_vars or {})
-        if task_vars and "module_name" in context.CLIARGS:
+        if task_vars and context.CLIARGS.get("module_name", "") == self._task.action:
             self._warn_of_options_outside_args(task_vars)
         result: dict[str, Any] = super().run(tmp, task_vars)
         return result
@@ -50,10 +41,10 @@ class NamingAction(DelegatingAction):
     def _warn_of_options_outside_args(self, task_vars: Mapping[str, Any]) -> None:
         """Warn if an ad-hoc command has an option in ``-e``, as a playbook takes it, and ``-a`` does not use that."""
         module = self._task.action.rpartition(".")[2]
-        unset = _OPTIONS_OF_CHANGING_MODULES.get(module, {}).keys() - self._task.args.keys()
-        for name in sorted(
-            Inventory(task_vars).extra.keys() - re.findall(r"\w+", context.CLIARGS["module_args"] or "")
-        ):
+        # The specs of the modules that change a deployment are named after them.
+        unset = getattr(argspec, module.upper(), {}).keys() - self._task.args.keys()
+        used = re.findall(r"\w+", context.CLIARGS["module_args"] or "")
+        for name in sorted(Inventory(task_vars).extra.keys() - used):
             if option := option_meant_by(re.sub(f"^({module}|redis_ha)_", "", name), unset):
                 self._display.warning(f"-e {name} is ignored: a module reads no variables. Put {option}=... inside -a.")
 
@@ -67,7 +58,7 @@ class NamingAction(DelegatingAction):
     def _hosts_in_options(self) -> set[str]:
         """Return the names of hosts and groups that appear in the module's options. IP addresses are left out."""
         options = {"sentinels": os.environ.get(OPTIONS["sentinels"].environment), **self._task.args}
-        values = [options[name] for name in options.keys() & NAMING_OPTIONS]
+        values = [options[name] for name in options.keys() & argspec.NAMING_OPTIONS]
         if isinstance(targets := options.get("targets"), Mapping):
             values += targets.values()
         elif isinstance(targets, str):

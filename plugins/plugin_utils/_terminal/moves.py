@@ -109,9 +109,8 @@ def drain_lines(result: Drain) -> list[str]:
         elif master.changed and not master.repaired:
             lines.append(f"{master.name}  stays on {master.new_master}; unsaved roles would be saved")
     lines += [f"{master.name}: restored: {setting}" for master in masters for setting in master.repaired]
-    if not all(
-        it.outcome == "unchanged" or (it.outcome, it.new_master) == ("switched", it.planned_master) for it in masters
-    ):
+    concerned = (master for master in masters if master.outcome != "unchanged")
+    if any(master.outcome != "switched" or master.new_master != master.planned_master for master in concerned):
         lines += [_host_master_count_line(host, masters) for host in result.hosts]
     lines += client_lines(row for master in result.moves_with_outcome("planned") for row in master.clients)
     unknown = result.unknown_hosts

@@ -409,6 +409,15 @@ def test_switchover_keeps_its_turn_once_it_has_paused_writes(monkeypatch: pytest
     assert (results[NAME]["outcome"], len(turns)) == ("switched", 1)
 
 
+@pytest.mark.parametrize("check_mode", [True, False])
+def test_drain_notes_once_why_sentinel_promotes(check_mode: bool) -> None:
+    world = World()
+    world.sentinels[L2].script = "/usr/local/bin/tell-the-clients"
+    plan, results, _ended = drained(world, (OM.host,), check_mode)
+    (master,) = drain_result(plan, DrainRequest((OM.host,), Request("")), results, check_mode)["masters"]
+    assert sum("client-reconfig-script" in note for note in master["notes"]) == 1
+
+
 def test_check_mode_plans_drain_without_changes() -> None:
     world = World()
     plan, results, ended = drained(world, (OM.host,), check_mode=True)

@@ -81,6 +81,9 @@ def test_undefined_redis_ha_address_warns_and_falls_back_to_ansible_host():
         ("failover", "master_name=m", "new_master", "target"),
         ("failover", "master_name=m", "failover_avoid", "avoid"),
         ("drain", "hosts=a", "master_name", "master_names"),
+        ("recover", "master_name=m", "target", "target"),
+        ("replica", "address=a", "state", "state"),
+        ("forget", "", "servers", "servers"),
         ("cordon", "hosts=a", "state", "state"),
         ("failover", "target=a", "new_master", None),
         ("failover", "avoid={{ target }}", "target", None),
@@ -89,7 +92,7 @@ def test_undefined_redis_ha_address_warns_and_falls_back_to_ansible_host():
     ],
 )
 def test_ad_hoc_command_warns_of_option_that_is_only_an_extra_var(monkeypatch, module, args, extra, option):
-    monkeypatch.setattr(context, "CLIARGS", UserDict(module_name=module, module_args=args))
+    monkeypatch.setattr(context, "CLIARGS", UserDict(module_name=f"redis_ha.sentinel.{module}", module_args=args))
     monkeypatch.setattr(Inventory, "extra", {extra: "b"})
     task = Started(NamingAction, parse_kv(args), action=f"redis_ha.sentinel.{module}")
     task.run(groups={}, hostvars=SimpleNamespace(raw_get=lambda _host: {}))
