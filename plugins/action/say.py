@@ -13,7 +13,6 @@ from ansible.release import __version__
 from ..module_utils._input.secrets import printable
 from ..plugin_utils._action.terminal import Terminal
 from ..plugin_utils._common.display import quiet
-from ..plugin_utils._common.results import without_remedy
 
 _FAILS_AS_JSON = tuple(map(int, __version__.split(".")[:2])) < (2, 19)
 """Whether Ansible prints a failure only as one line of JSON, from which no command can be copied."""
@@ -33,8 +32,8 @@ class ActionModule(ActionBase):
         lines = [printable(str(line)) for line in self._task.args.get("lines") or ()]
         failure = printable(str(self._task.args.get("failure") or ""))
         if failure and self._task.args.get("defer_remedy"):
-            # The role fails again after its summary, and gives the remedy then.
-            failure, result["defer_remedy"] = without_remedy(failure, self._task.args.get("remedy")), True
+            # The role fails again after its summary, and gives the cause and the remedy then.
+            failure, result["defer_remedy"] = "The run stops here. Its last task says why.", True
         if _FAILS_AS_JSON and "\n" in failure:
             lines += failure.splitlines()
         if lines:

@@ -83,7 +83,7 @@ def find_task_files(options: Result, role: str, search_path: list[str]) -> dict[
 def result_lines(result: Result, module: str, master_name: str = "", is_brief: bool = False) -> list[str]:
     """Return the result of the module ``drain`` or ``failover`` as lines for the terminal."""
     if module == "drain":
-        return drain_lines(parse(Drain, result))
+        return drain_lines(parse(Drain, result), is_brief)
     return failover_lines(parse(Switchover, result), master_name, is_brief=is_brief)
 
 

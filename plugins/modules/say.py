@@ -42,8 +42,8 @@ options:
     type: str
   defer_remedy:
     description:
-      - Whether the role rescues the failure, and fails with its message at the end. Then this task leaves out
-        O(remedy).
+      - Whether the role rescues the failure, and fails with its message at the end. Then this task shows neither
+        O(failure) nor O(remedy).
     type: bool
     default: false
     version_added: 1.3.0

@@ -21,7 +21,7 @@ from tools.reference.sources import ROOT, entry_points, playbook, plugins
 
 def _error_row(key: str, row: Row) -> tuple[str, str, str]:
     outcome = f" Outcome: `{row.outcome}`." if row.outcome else ""
-    return f"`{row.code or key}`", row.meaning + outcome, row.advice
+    return f"`{row.code or key}`", row.meaning + outcome, f"{row.advice} {row.rare}".strip()
 
 
 def _error_section(section: Section) -> str:

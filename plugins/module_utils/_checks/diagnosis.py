@@ -24,8 +24,8 @@ from .._model.hold import is_held, is_held_as_diverged
 from .._model.identity import holds_data, own_nodes
 from .._model.request import Request
 from .._model.snapshot import Snapshot
-from .._model.wording import counted, joined
-from .._state.access import is_outside_network, outside_network_check
+from .._model.wording import counted, joined, joined_by_fault
+from .._state.access import access_check, is_outside_network, outside_network_check
 from .._state.deployment_state import DeploymentState, Situation, deployment_state
 from .._state.eligibility import assess_replicas
 from .._state.lost_master import why_replicas_may_be_older
@@ -213,6 +213,9 @@ def _with_headline(snapshot: Snapshot, found: Diagnosis, detail: str, servers: S
     is_lost = state.situation in (Situation.MASTER_DEAD, Situation.MASTER_UNREACHABLE)
     if is_lost and master is not None and not master.reachable and list(map(str, servers)) == [str(master.address)]:
         return found.headline
+    # From outside, the other Sentinels fail just as the nodes do, and the remedy maps them too.
+    if master is not None and is_outside_network(snapshot) and str(master.error) in detail:
+        return found.headline
     return found.before(detail)
 
 
@@ -220,7 +223,7 @@ def diagnosed_checks(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]
     """Prefix the first critical finding with the root cause, and give all symptoms the root cause's remedy."""
     found = diagnose(snapshot)
     if found is None:
-        return list(checks)
+        return _once_per_unqueried_node(snapshot, checks)
     first = next((it for it in checks if it.status == CRITICAL), None)
     # Only a finding that carries the remedy can stand in for the others on the terminal.
     cause = first.name if first is not None and found.explains(first.name) else ""
@@ -236,6 +239,27 @@ def diagnosed_checks(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]
         else explained(it)
         for it in checks
     ]
+
+
+def _once_per_unqueried_node(snapshot: Snapshot, checks: Sequence[Check]) -> list[Check]:
+    """Mark the findings that only repeat why some nodes could not be queried, with the same remedy, as symptoms.
+
+    The first finding about a node that denies us access also names the other nodes that do so with the same error.
+    """
+    marked = list(checks)
+    told: dict[tuple[Address, str], str] = {}
+    for index, check in sorted(enumerate(checks), key=lambda it: it[1].status != CRITICAL):
+        nodes = [node for node in map(snapshot.node, check.servers) if node is not None and not node.reachable]
+        if check.status == OK or not nodes or len(nodes) < len(check.servers):
+            continue
+        if all((node.address, check.remedy) in told for node in nodes):
+            marked[index] = replace(check, caused_by=told[nodes[0].address, check.remedy])
+            continue
+        if nodes[0].error_code != "unreachable" and check.detail == access_check(nodes[0]).detail:
+            nodes = [node for node in snapshot.nodes if node.error == nodes[0].error]
+            marked[index] = replace(check, detail=joined_by_fault(access_check(node).detail for node in nodes))
+        told.update({(node.address, check.remedy): check.name for node in nodes})
+    return marked
 
 
 def _if_refusing(snapshot: Snapshot, request: Request) -> str:

@@ -19,7 +19,7 @@ from .._model.finding import CRITICAL, WARNING, Check, Status, critical, finding
 from .._model.identity import own_nodes
 from .._model.replies import NEVER_MS
 from .._model.snapshot import NodeView, Snapshot, once_per_snapshot
-from .._model.wording import counted, joined
+from .._model.wording import counted, joined, joined_by_fault
 from .._state.access import node_check
 from .._state.eligibility import Eligibility, assess_replicas, evicts_less, last_info, reason_remedy, skipped_writes
 from .._state.node_state import WITHOUT_LINK, node_state
@@ -55,6 +55,7 @@ _HEALTH_REMEDIES = {
 }
 
 _FAULTS_OF_ANY_REPLICA = ("older_version", "incomplete")
+_NOT_QUERIED = ("node_auth", "node_tls", "node_not_permitted", "node_clients", "node_unreachable")
 
 
 @CheckSpec(
@@ -76,11 +77,13 @@ def check_fit_replicas(context: CheckContext) -> list[Check]:
     count = f"{eligible} of {counted(len(replicas), 'replica')} {'is' if eligible == 1 else 'are'} eligible"
     if eligible >= wanted:
         return [ok(count)]
-    reasons = "; ".join(f"{replica.address}: {_texts(replica.reasons)}" for replica in ineligible)
+    reasons = joined_by_fault(f"{replica.address}: {_texts(replica.reasons)}" for replica in ineligible)
     remedies = dict.fromkeys(
         _replica_remedy(context, replica.address, code) for replica in ineligible for code, _text in replica.reasons
     )
     detail = f"{count}, {wanted} {'is' if wanted == 1 else 'are'} required" + (f" ({reasons})" if reasons else "")
+    if reasons and not eligible and all(code in _NOT_QUERIED for it in replicas for code, _text in it.reasons):
+        detail = f"no replica could be checked ({reasons})"
     remedy = Remedy(*remedies) or "Attach more replicas, or lower min_fit_replicas."
     return [finding(CRITICAL, detail, remedy).about(*(replica.address for replica in ineligible))]
 

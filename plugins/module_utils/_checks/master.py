@@ -234,7 +234,7 @@ def check_one_master(context: CheckContext) -> list[Check]:
         "interrupted switchover."
     )
     if state.situation == Situation.MASTER_UNREACHABLE and (node := context.snapshot.node(named)) and node.error:
-        remedy = node_check(context.snapshot, node).remedy
+        return [replace(node_check(context.snapshot, node), detail=state.headline)]
     return [finding(CRITICAL, state.headline, remedy)]
 
 

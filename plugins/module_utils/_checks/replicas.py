@@ -85,7 +85,7 @@ def check_known_replicas(context: CheckContext) -> list[Check]:
         state = node_state(snapshot, shown)
         if state.condition == Condition.DEAD and all(entry.down for entry in rows.values()):
             detail = f"replica {shown} does not answer, and the Sentinels still list it"
-            checks.append(finding(WARNING, detail, node_remedy(snapshot, state)))
+            checks.append(finding(WARNING, detail, node_remedy(snapshot, state)).about(shown))
     checks += _unlisted(context, entries)
     count = sum(not snapshot.same(identity, snapshot.master_address) for identity in entries)
     return checks or [ok(f"the reachable Sentinels list {counted(count, 'replica')}")]

@@ -17,9 +17,17 @@ from .._model.finding import OK, WARNING, Check, critical, finding, ok, refusal
 from .._model.identity import equal_ids, is_name
 from .._model.replies import PeerEntry
 from .._model.snapshot import SentinelView, Snapshot
-from .._model.wording import counted, joined, with_verb
-from .._state.access import ANNOUNCE_SENTINEL, DEAD_MASTER, FORGET, FORGET_REPLACED, STALLED_SENTINEL, access_check
-from .._state.node_state import CALLED_DOWN, is_heard_since
+from .._model.wording import counted, joined, joined_by_fault, with_verb
+from .._state.access import (
+    ANNOUNCE_SENTINEL,
+    DEAD_MASTER,
+    FORGET,
+    FORGET_REPLACED,
+    REACH_IT,
+    STALLED_SENTINEL,
+    access_check,
+)
+from .._state.node_state import CALLED_DOWN, DEAD_AFTER_MS, is_heard_since
 from .context import CheckContext
 from .spec import CheckSpec, Required
 
@@ -89,8 +97,8 @@ def _check_enough_reachable(snapshot: Snapshot, min_sentinels: int | None) -> li
         refusal(
             "sentinels_missing",
             f"{answering} of the {known} known Sentinels answer, {wanted} are required; "
-            + "; ".join(reason.detail for reason in reasons),
-            _remedy_for_missing(missing) + f" {ANNOUNCE_SENTINEL}" * _is_any_only_heard(snapshot, missing),
+            + joined_by_fault(reason.detail for reason in reasons),
+            _remedy_for_missing(snapshot, missing) + f" {ANNOUNCE_SENTINEL}" * _is_any_only_heard(snapshot, missing),
         )
     ]
 
@@ -105,14 +113,17 @@ def _is_any_only_heard(snapshot: Snapshot, missing: list[SentinelView]) -> bool:
     )
 
 
-def _remedy_for_missing(missing: list[SentinelView]) -> str:
+def _remedy_for_missing(snapshot: Snapshot, missing: list[SentinelView]) -> str:
     stalled = [view for view in missing if view.error_kind == ErrorKind.NO_REPLY]
+    accept = f"To accept that fewer answer, set min_sentinels={len(snapshot.reachable_sentinels)}."
     if stalled == missing:
-        return f"{STALLED_SENTINEL} Set min_sentinels to accept that fewer answer."
+        return f"{STALLED_SENTINEL} {accept}"
+    peers = (row for view in snapshot.monitoring_sentinels for row in view.peers)
+    rows = [row for row in peers if not row.down and row.last_ok_ping_ms < DEAD_AFTER_MS]
+    if all(any(snapshot.same(row.address, it.address) for row in rows) for it in missing):
+        return f"{REACH_IT} {accept}"
     return (f"{STALLED_SENTINEL} " if stalled else "") + (
-        "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone "
-        f"for good, let Sentinel forget it ({FORGET}) and remove it from sentinels, or set min_sentinels to accept "
-        "that fewer answer."
+        f"Start it, or check its bind and firewall. {accept} If it is gone for good, {FORGET}."
     )
 
 

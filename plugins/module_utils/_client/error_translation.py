@@ -16,6 +16,7 @@ from collections.abc import Iterable
 
 from .._model.address import Address
 from .._model.errors import AuthError, ErrorKind, LinkError, ReplyError, TlsError
+from .._state.access import MAY_LACK_TLS, MAY_NEED_TLS
 from .bounded_reads import REPLY_NOT_ENDED
 from .options import Access
 from .tls import KINDS_BY_VERIFY_CODE, refusal
@@ -34,6 +35,7 @@ _PREFIXES = {
     "AuthenticationError": "NOAUTH",
     "AuthenticationWrongNumberOfArgsError": "NOAUTH",
 }
+_LOGIN_KINDS = {"protected mode": ErrorKind.PROTECTED_MODE, "without any password": ErrorKind.PASSWORD_UNEXPECTED}
 
 
 class ClosedError(LinkError):
@@ -85,7 +87,7 @@ def link_error(address: Address, access: Access, error: BaseException, sent: boo
     if not answered and _is_closed(causes):
         if handshake:
             return TlsError(name, f"the TLS handshake failed: {refusal(error)}", sent, ErrorKind.HANDSHAKE_CLOSED)
-        text = f"it closes the connection without an answer ({text}); if it accepts only TLS, set tls=true"
+        text = f"it closes the connection without an answer, so {MAY_NEED_TLS}"
     return (ClosedError if sent else LinkError)(name, text, sent, _kind_of(error))
 
 
@@ -117,9 +119,11 @@ def _login_error(name: str, causes: Iterable[BaseException], access: Access) -> 
         return _FullError(name, "it has as many connections as its maxclients allows", sent=False)
     for cause in causes:
         if isinstance(cause, (redis_errors.AuthenticationError, redis_errors.ResponseError)):
-            kind = ErrorKind.PROTECTED_MODE if "protected mode" in str(cause) else ErrorKind.OTHER
+            kind = next((kind for words, kind in _LOGIN_KINDS.items() if words in str(cause)), ErrorKind.OTHER)
             # A server that does not know AUTH quotes the password.
             said = str(cause).partition(", with args beginning with")[0].rstrip(".")
+            if not access.password and said == "Authentication required":
+                return AuthError(name, "it asks for a password, and none was given", kind=ErrorKind.PASSWORD_MISSING)
             return AuthError(name, f"it refuses the login: {said}{_whitespace_hint(access)}", kind=kind)
     return None
 
@@ -152,12 +156,7 @@ def _network_error(name: str, causes: Iterable[BaseException], sent: bool) -> Li
         if sent or any(str(cause) == REPLY_NOT_ENDED for cause in causes):
             return LinkError(name, "the reply timed out", sent, ErrorKind.NO_REPLY)
         if any("handshake" in str(cause) for cause in causes):
-            return LinkError(
-                name,
-                "the TLS handshake timed out; if the server does not use TLS, turn off tls or sentinel_tls",
-                sent,
-                ErrorKind.NO_REPLY,
-            )
+            return LinkError(name, f"the TLS handshake timed out; perhaps {MAY_LACK_TLS}", sent, ErrorKind.NO_REPLY)
         return LinkError(name, "the connection timed out", sent, ErrorKind.NO_CONTACT)
     for cause in causes:
         if isinstance(cause, socket.gaierror):

@@ -18,7 +18,7 @@ from .._checks.permissions import FOR_COORDINATED, sentinel_user_check
 from .._checks.registry import CHECKS, in_phase
 from .._checks.replication_login import failed_logins
 from .._model.errors import RefusedError
-from .._model.finding import CRITICAL, OK, WARNING, Check, refuse
+from .._model.finding import CRITICAL, OK, WARNING, Check, not_known, refuse
 from .._model.request import Request
 from .._model.snapshot import Snapshot, once_per_snapshot
 from .._model.strategy import Strategy
@@ -27,6 +27,12 @@ from .._plan.decide import decide
 from .._plan.plan import Action, Plan
 
 _FIRST_STEPS = {Action.JOIN: "wait for a failover", Action.FINISH: "finish a switchover"}
+_NEED_NO_NODE = {
+    *("sentinels_reachable", "sentinels_agree", "sentinel_settings", "sentinel_votes", "sentinel_permissions"),
+    *("sentinel_ids", "sentinel_placement", "known_sentinels", "known_replicas", "master_seen", "quorum"),
+    *("no_tilt", "no_failover", "pause_budget", "move_possible"),
+}
+"""The checks that the Sentinels' replies decide. The others find no fault in nodes that they could not query."""
 
 
 def examine(context: CheckContext, phase: str) -> list[Check]:
@@ -47,6 +53,9 @@ def findings(context: CheckContext, phase: str) -> list[Check]:
     context = replace(context, phase=phase, forecast=forecast, earlier=found)
     for spec, function in in_phase(phase):
         found += [replace(check, name=spec.name) for check in function(context)]
+    if not any(node.reachable for node in context.snapshot.nodes):
+        why = not_known("no node could be queried").detail
+        found = [replace(it, detail=why) if it.status == OK and it.name not in _NEED_NO_NODE else it for it in found]
     return found if phase == AFTER else [_downgrade_if_harmless(check, context) for check in found]
 
 

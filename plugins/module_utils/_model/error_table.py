@@ -24,6 +24,7 @@ class Row(NamedTuple):
         outcome: What became of the deployment, if that is not the outcome of the section.
         code: The code that the user sees, if that is not the key of the row. An error with two outcomes or remedies has
             two rows.
+        rare: Less likely causes and their fixes, in Markdown. Only the manual has them.
     """
 
     meaning: str
@@ -31,6 +32,7 @@ class Row(NamedTuple):
     template: str = ""
     outcome: str = ""
     code: str = ""
+    rare: str = ""
 
     @property
     def remedy(self) -> str:
@@ -116,10 +118,14 @@ SECTIONS = (
             "sentinel_unreachable": Row(
                 "A Sentinel does not answer.",
                 "Check that this Sentinel is running and reachable. Behind NAT, set `address_map`.",
+                rare="If only other hosts reach it, [run there](../guides/connecting.md#run-on-another-host). A "
+                "connection that closes without an answer means TLS, or a proxy with no server behind it.",
             ),
             "sentinel_auth": Row(
                 "A Sentinel needs a password, or rejected the one that was given.",
                 "Set `sentinel_username` and `sentinel_password`, or follow `remedy`.",
+                rare="In protected mode, a server admits only connections over loopback, even on its own host. See "
+                "also `node_auth`.",
             ),
             "sentinel_clients": Row("A Sentinel has reached its connection limit.", "Raise its `maxclients`."),
             "sentinel_tls": Row(
@@ -183,10 +189,16 @@ SECTIONS = (
                 "A node does not answer. [`status`](../guides/status.md) says whether to run `recover`.",
                 "Fix the network; behind NAT set `address_map`.",
                 _LOOK_AT_NODE,
+                rare="On a host with several addresses, a replica of Redis 7.0 or later may be listed under one where "
+                "it does not listen. Set its `replica-announce-ip` or `bind-source-addr`, send it `CLIENT KILL TYPE "
+                "master`, and run `forget` with the wrong address in `servers`.",
             ),
             "node_auth": Row(
                 "A node needs a password, or rejected the one that was given.",
                 "Set `redis_username` and `redis_password`, or follow `remedy`.",
+                rare="Playbooks read the variables of the group `all`, or of the hosts in `--limit`, but no `group_vars` "
+                "beside an importing playbook. A run has one login: if the masters' passwords differ, create one [ACL "
+                "user](permissions.md) on all nodes.",
             ),
             "node_clients": Row(
                 "A node is too close to its connection limit. The module needs three connections.",

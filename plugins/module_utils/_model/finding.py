@@ -17,6 +17,9 @@ from .command_line import Remedy
 from .error_table import ERRORS
 from .errors import RefusedError
 from .text_enum import TextEnum
+from .wording import joined_by_fault
+
+NOT_KNOWN = "not known: "
 
 
 class Status(TextEnum):
@@ -77,7 +80,7 @@ def ok(detail: str) -> Check:
 
 def not_known(reason: str) -> Check:
     """Return a passing finding which says that the check lacked information. That alone never fails a check."""
-    return ok(f"not known: {reason}")
+    return ok(NOT_KNOWN + reason)
 
 
 def finding(status: Status, detail: str, remedy: str) -> Check:
@@ -104,7 +107,7 @@ def refuse(checks: Sequence[Check], consequences: Sequence[Check] = ()) -> Refus
     remedies = list(dict.fromkeys(check.remedy for check in checks if check.remedy))
     return RefusedError(
         checks[0].name,
-        "; ".join(dict.fromkeys(check.detail for check in checks)),
+        joined_by_fault(check.detail for check in checks),
         Remedy(*remedies),
         phase="check",
         seen={"reasons": [check.as_reason() for check in (*checks, *consequences)]},

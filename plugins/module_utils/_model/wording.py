@@ -8,7 +8,8 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+import re
+from collections.abc import Collection, Iterable, Sequence
 
 ACTION_WORDS = {
     "nothing": "leave the master where it is",
@@ -33,3 +34,24 @@ def with_verb(items: Collection[object], singular: str, plural: str, noun: str =
     """Join items and add the verb that agrees with them, for example ``Sentinel A is`` or ``Sentinels A, B are``."""
     is_one = len(items) == 1
     return f"{noun}{'s' if noun and not is_one else ''} {joined(items)} {singular if is_one else plural}".lstrip()
+
+
+def joined_by_fault(texts: Iterable[str]) -> str:
+    """Join findings with semicolons. Servers with the same fault share one, as in ``nodes A, B refuse the login``."""
+    servers: dict[tuple[str, str], list[str]] = {}
+    for text in dict.fromkeys(texts):
+        found = re.fullmatch(r"(node |Sentinel |)(\S+:\d+): (.+)", text)
+        servers.setdefault((found[1], found[3]) if found else ("", text), []).extend([found[2]] if found else [])
+    return "; ".join(_about(noun, them, fault) for (noun, fault), them in servers.items())
+
+
+def _about(noun: str, servers: Sequence[str], fault: str) -> str:
+    if len(servers) < 2:
+        return "".join(f"{noun}{server}: " for server in servers) + fault
+    plural = re.sub("^: it (ask|refuse)s ", r" \1 ", f": {fault}")
+    return noun.replace(" ", "s ") + joined(servers) + re.sub("^: it ", ": each ", plural)
+
+
+def without_servers(text: str) -> str:
+    """Remove the addresses from a message, so that the same fault of two masters compares equal."""
+    return re.sub(r"\S+:\d+(, )?", "", text)

@@ -68,11 +68,11 @@ def no_sentinel(snapshot: Snapshot) -> FailoverError:
     error = refuse(critical([*check_sentinels_reachable(snapshot, 1), *check_master_known(snapshot)]))
     if error.code != "sentinel_unreachable":
         return error
-    first = (
-        "The nodes may be unprotected from a resync. If the Sentinels are down, start no server yet: first rerun"
-        " with nodes=HOST:PORT,... naming every data node."
+    warning = (
+        "If the Sentinels are down, start no server yet: first rerun with nodes=HOST:PORT,... naming every data node,"
+        " to protect them from a resync."
     )
-    return FailoverError(error.code, error.message, Remedy(first, "Then, for each Sentinel:", error.remedy))
+    return FailoverError(error.code, error.message, Remedy(error.remedy, warning))
 
 
 def why_failing_over(snapshot: Snapshot) -> str:
@@ -139,7 +139,7 @@ def require_inspectable_nodes(snapshot: Snapshot, members: Members) -> None:
     if alive := [
         node for node in members.silent if node_state(snapshot, node.address).condition == Condition.NO_ACCESS
     ]:
-        raise _refuse_once_per_cause([(node, access_check(node)) for node in alive])
+        raise refuse([access_check(node) for node in alive])
     if heard := why_still_alive(snapshot, members):
         raise failure("master_heard", heard)
     if later := [node.address for node in members.answering if is_held(node) and hold_of(node) is None]:

@@ -23,23 +23,32 @@ LOAD_CERTIFICATE = (
     "path is the same, and restart the Sentinels one at a time."
 )
 
+# The action plugins replace the next six texts by what fits the way in which the run was started.
+NAME_A_SENTINEL = "Name a Sentinel with sentinels=HOST:26379, or export REDIS_SENTINELS."
+GIVE_PASSWORD = "Export {exported}, or set {option}."
+CORRECT_PASSWORD = "Correct {exported} or {option}. For an ACL user, also check {user}."
+DROP_PASSWORD = "The server has no password, so leave out {exported} and {option}."
+CHECK_ADDRESS = "Check the address and port: Sentinels usually use 26379."
+DELEGATE = "(delegate_to)"
+
+LOGIN_NAMES = {
+    "node": {"user": "redis_username", "option": "redis_password", "exported": "REDIS_PASSWORD"},
+    "Sentinel": {"user": "sentinel_username", "option": "sentinel_password", "exported": "REDIS_SENTINEL_PASSWORD"},
+}
+_NODE_PORT = 6379
+REACH_IT = "Check its bind and firewall. Behind NAT, set address_map."
+_CLIENT_CERTIFICATE = "Unless the servers have tls-auth-clients no, also set client_cert_file and client_key_file."
+
 _REMEDIES_BY_KIND = {
-    ErrorKind.DEFAULT_ADDRESS: (
-        "Name a Sentinel as host:port: with the option sentinels (-e sentinels=... for a playbook), with "
-        "redis_ha_sentinels in group_vars/all, or with the environment variable REDIS_SENTINELS."
-    ),
-    ErrorKind.NOT_A_SENTINEL: (
-        "Name a Sentinel in sentinels, not a data node. A Sentinel usually listens on port 26379."
-    ),
-    **dict.fromkeys(
-        (ErrorKind.NO_CONTACT, ErrorKind.NO_ROUTE),
-        "Start it, or make it reachable; behind NAT or a container network set address_map. The connection timed out"
-        " or found no route, so look for a firewall or a host that is off.",
-    ),
+    **dict.fromkeys((ErrorKind.NO_CONTACT, ErrorKind.NO_ROUTE), "Look for a firewall, or a host that is off."),
+    ErrorKind.PASSWORD_MISSING: GIVE_PASSWORD,
+    ErrorKind.PASSWORD_UNEXPECTED: DROP_PASSWORD,
+    ErrorKind.CERTIFICATE_UNKNOWN_CA: f"Set ca_certs to the file of the servers' CA. {_CLIENT_CERTIFICATE}",
+    ErrorKind.DEFAULT_ADDRESS: NAME_A_SENTINEL,
+    ErrorKind.NOT_A_SENTINEL: "Correct the port in sentinels: Sentinels usually use 26379.",
     ErrorKind.OTHER_SERVICE: "Another service seems to answer there: check the host, the port and address_map.",
     ErrorKind.PROTECTED_MODE: (
-        "Without a password the server serves only its own host. Give it a password (requirepass), and set "
-        "{password}. Or, if its network is trusted, set protected-mode no on it. Or run the module on that host."
+        "If its network is trusted, set protected-mode no on it. Or give it a password (requirepass), and set {option}."
     ),
     ErrorKind.CERTIFICATE_NONCONFORMING: (
         "Reissue the certificate with the named extension. A CA needs basicConstraints=critical,CA:TRUE and "
@@ -58,30 +67,22 @@ _REMEDIES_BY_KIND = {
     ),
 }
 
-SET_LOGIN = "Set {user} and {password} to a user that this server accepts, or leave them out if it requires no login."
-
 _REMEDIES_BY_CODE = {
-    "auth": SET_LOGIN,
-    "tls": (
-        "Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel "
-        "announces, or the one that address_map leads to (docs/guides/connecting.md)."
-    ),
+    "auth": CORRECT_PASSWORD,
+    "tls": "Set client_cert_file and client_key_file to a valid certificate from the servers' CA, and check ca_certs.",
     "not_permitted": "Give the collection's user the permissions of docs/reference/permissions.md.",
     "clients": (
         "Close unneeded connections: a run opens up to {connections} at a time to each node. Or raise maxclients in the"
         " server's configuration file. To apply that to a data node, send CONFIG SET maxclients over a connection"
         " that is already open, because new ones are refused. A Sentinel needs a restart instead."
     ),
-    "unreachable": "Start it, or make it reachable; behind NAT or a container network set address_map.",
+    "unreachable": "Check that it is running, and its bind and firewall.",
 }
 
-MAY_NEED_TLS = "if it accepts only TLS"
+MAY_NEED_TLS = "it may accept only TLS"
 """Part of the error of a server that closes a plain-text connection without an answer."""
-_USE_TLS = (
-    "For TLS, set tls=true and ca_certs. Servers also require a client certificate by default, so set client_cert_file "
-    "and client_key_file too (docs/guides/connecting.md). If the server does not use TLS, look for a proxy or a"
-    " forwarded port with no server behind it."
-)
+MAY_LACK_TLS = "it does not use TLS"
+"""Part of the error of a server that does not answer a handshake, or answers in plain text."""
 
 STALLED_SENTINEL = (
     "A Sentinel that accepts connections and does not answer is probably stalled, not down. With resolve-hostnames it"
@@ -104,17 +105,7 @@ DEAD_MASTER = (
 FORGET = "run redis_ha.sentinel.forget with its address in servers"
 """How to let the Sentinels forget a server that is gone for good. The module refuses whenever a reset would do harm."""
 
-_ONE_LOGIN = (
-    "A run uses one login for all masters. If their passwords differ, create one ACL user on all their nodes "
-    "(docs/reference/permissions.md), or make a run for each master, with its name in master_name (for a drain, "
-    "master_names)."
-)
-_REACH_IT = "Make it reachable; behind NAT or a container network set address_map."
-_IF_WRONG_SOURCE = (
-    "If no node listens at this address, a replica may be using it as its source address, as Redis 7.0 and later can"
-    " on a host with several addresses. Set replica-announce-ip or bind-source-addr on that replica, and send it"
-    " CLIENT KILL TYPE master. Then run redis_ha.sentinel.forget with the wrong address in servers."
-)
+_ONE_LOGIN = "If the masters' passwords differ, make a run for each, with master_name (for a drain, master_names)."
 ANNOUNCE_SENTINEL = (
     "If a Sentinel is listed at an address where it does not listen, set sentinel announce-ip or bind-source-addr in"
     " its file, and restart it."
@@ -137,19 +128,29 @@ CONNECTIONS_TO_A_NODE = 3
 
 def access_check(server: NodeView | SentinelView) -> Check:
     """Turn the connection error of a node or Sentinel into a critical finding with the matching remedy."""
-    noun, prefix = ("Sentinel", "sentinel") if isinstance(server, SentinelView) else ("node", "redis")
+    noun = "Sentinel" if isinstance(server, SentinelView) else "node"
     code = server.error_code if server.error_code in _REMEDIES_BY_CODE else "unreachable"
-    remedy = _REMEDIES_BY_KIND.get(server.error_kind, _REMEDIES_BY_CODE[code])
+    remedy = _remedy(server, code).format(**LOGIN_NAMES[noun], connections=CONNECTIONS_TO_A_NODE)
+    if noun == "Sentinel" and server.address.port == _NODE_PORT and (code == "auth" or may_need_tls(server)):
+        remedy = f"{_NODE_PORT} is usually a node's port: try 26379 in sentinels. If it is a Sentinel: {remedy}"
+    return Check(f"{noun.lower()}_{code}", CRITICAL, f"{noun} {server.address}: {server.error}", remedy).about(
+        server.address
+    )
+
+
+def _remedy(server: NodeView | SentinelView, code: str) -> str:
+    if may_need_tls(server):
+        return f"Set tls=true and ca_certs. {_CLIENT_CERTIFICATE}"
+    if MAY_LACK_TLS in (server.error or ""):
+        return "If it has no TLS on this port, turn off tls or sentinel_tls. Otherwise it may be stalled."
     if server.error_kind == ErrorKind.NO_REPLY:
-        remedy = STALLED_SENTINEL if isinstance(server, SentinelView) else _STALLED_NODE
-    elif may_need_tls(server):
-        remedy = _USE_TLS
-    return Check(
-        f"{noun.lower()}_{code}",
-        CRITICAL,
-        f"{noun} {server.address}: {server.error}",
-        remedy.format(user=f"{prefix}_username", password=f"{prefix}_password", connections=CONNECTIONS_TO_A_NODE),
-    ).about(server.address)
+        return STALLED_SENTINEL if isinstance(server, SentinelView) else _STALLED_NODE
+    if isinstance(server, SentinelView) and code == "unreachable":
+        if server.error_kind == ErrorKind.REFUSED:
+            return f"{CHECK_ADDRESS} If they are right, check that it is running, and its bind."
+        if server.error_kind in (ErrorKind.NO_CONTACT, ErrorKind.NO_ROUTE, ErrorKind.OTHER):
+            return f"{CHECK_ADDRESS} Then check its host and firewall, or run from a host in its network {DELEGATE}."
+    return _REMEDIES_BY_KIND.get(server.error_kind, _REMEDIES_BY_CODE[code])
 
 
 def may_need_tls(server: NodeView | SentinelView) -> bool:
@@ -169,22 +170,21 @@ def node_check(snapshot: Snapshot, node: NodeView) -> Check:
     from it and lose the newer writes.
     """
     check = access_check(node)
-    if check.name == "node_auth" and len(snapshot.master_hosts) > 1:
+    if check.name == "node_auth" and node.error_kind == ErrorKind.OTHER and len(snapshot.master_hosts) > 1:
         return replace(check, remedy=f"{check.remedy} {_ONE_LOGIN}")
     is_running_with_tls = may_need_tls(node) and heard_by(snapshot, node.address)
     if check.name != "node_unreachable" or node.error_kind == ErrorKind.PROTECTED_MODE or is_running_with_tls:
         return check
     if may_be_master(snapshot, node.address):
         return replace(
-            check, remedy=f"{check.remedy if node.error_kind == ErrorKind.NO_REPLY else _REACH_IT} {DEAD_MASTER}"
+            check, remedy=f"{check.remedy if node.error_kind == ErrorKind.NO_REPLY else REACH_IT} {DEAD_MASTER}"
         )
     if node.error_kind in (ErrorKind.OTHER_SERVICE, ErrorKind.NO_REPLY):
         return check
     if not heard_by(snapshot, node.address):
         return replace(check, remedy=_how_to_start(snapshot, node))
-    # A master lists a replica by the source of its connection, whether or not anything listens there.
-    has_answered = any(row.run_id for _view, row in snapshot.rows(node.address))
-    return replace(check, remedy=_REACH_IT if has_answered else f"{_REACH_IT} {_IF_WRONG_SOURCE}")
+    is_reached_by_sentinel = any(not row.down for _view, row in snapshot.rows(node.address))
+    return replace(check, remedy=REACH_IT if is_reached_by_sentinel else "It is running. Check its bind and firewall.")
 
 
 def _how_to_start(snapshot: Snapshot, node: NodeView) -> str:
@@ -234,7 +234,6 @@ def outside_network_check(snapshot: Snapshot) -> Check:
         CRITICAL,
         f"Sentinel reaches the node{'s' * (len(nodes) > 1)} {joined(node.address for node in nodes)},"
         f" but this host does not ({nodes[0].error})",
-        "Run from a host in their network: set redis_ha_delegate_to for a playbook or role, or delegate_to for a task."
-        " Or publish each server's port, and replace each HOST:PORT with the address at which this host reaches it:"
-        f" address_map={entries}",
+        f"Run from a host in their network {DELEGATE}. Or publish each server's port, and fill in where this host"
+        f" reaches it: address_map={entries}",
     )

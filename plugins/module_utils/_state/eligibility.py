@@ -54,7 +54,12 @@ _CODES = {
 }
 """The conditions that rule a replica out, each with its error code."""
 
-_SHOWN_AS = {**_CODES, Condition.CANNOT_SAVE: REFUSES_WRITES, Condition.DEAD: "target_down"}
+_SHOWN_AS = {
+    **_CODES,
+    Condition.CANNOT_SAVE: REFUSES_WRITES,
+    Condition.DEAD: "target_down",
+    Condition.UNREACHABLE: "target_down",
+}
 
 
 @dataclass(frozen=True)
@@ -119,7 +124,7 @@ def reason_remedy(snapshot: Snapshot, address: Address, code: str, max_lag_bytes
     state = node_state(snapshot, address, max_lag_bytes)
     if code == "target_down" and (remedy := protected_mode_remedy(snapshot, address)):
         return remedy
-    return node_remedy(snapshot, state) if _SHOWN_AS.get(state.condition) == code else ERRORS[code].remedy
+    return (node_remedy(snapshot, state) if _SHOWN_AS.get(state.condition) == code else "") or ERRORS[code].remedy
 
 
 def assess_replicas(snapshot: Snapshot, max_lag_bytes: int) -> list[Eligibility]:

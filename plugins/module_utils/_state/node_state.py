@@ -269,6 +269,9 @@ def _describe_last_contact(snapshot: Snapshot, node: NodeView, witness: str) -> 
     if witness.startswith("Sentinel") and since_ms >= _PING_OVERDUE_MS:
         return f"and {witness} has had no answer from it for {since_ms // 1000} s or more, but does not see it down yet"
     has_timed_out = node.error_kind in (ErrorKind.NO_CONTACT, ErrorKind.NO_REPLY)
+    if witness.startswith("node"):
+        # The replica has opened that connection, which does not show that it accepts any.
+        return f"but it {'was just replicating' if has_timed_out else 'replicates'} from {witness}"
     return f"but {witness} {'reached it just before' if has_timed_out else 'reaches it'}"
 
 

@@ -1,31 +1,23 @@
 # SPDX-FileCopyrightText: The redis_ha.sentinel authors
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Adds hints to connection errors: where the module ran, and why a variable did not reach it.
+"""Fits the remedies of connection errors to the way in which the run was started, which a module cannot see.
 
 Pure. This module is private to the collection redis_ha.sentinel.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Callable
 
 from ...module_utils._ansible.connection_options import OPTIONS
 from ...module_utils._model.abridged import abridged
-from ...module_utils._state.access import MAY_NEED_TLS, SET_LOGIN
+from ...module_utils._state import access
 
-_OPTION_NAME_BY_ERROR_CODE = {
-    "sentinel_unreachable": "sentinels",
-    "sentinel_auth": "sentinel_password",
-    "node_auth": "redis_password",
-}
-"""Error code -> the option whose absence causes it."""
 _CREDENTIAL_FIELDS = {"sentinel_password": "Password of the Sentinels", "redis_password": "Password of the data nodes"}
 """Option -> the label of its field in the credential type of ``awx/vars/credential_types.yml``."""
-_CAUSES_ON_THE_SERVER = ("it is in protected mode", MAY_NEED_TLS)
-"""Errors of a server that was reached and has asked for no password, so that none of the hints applies."""
 _REDIS_PY_FAULTS = {"library_missing": "cannot be imported", "library_too_old": "is too old"}
 _BUILD_IMAGE = (
     "Build an image from awx/execution-environment.yml, and choose it in the job template (docs/guides/awx.md). "
@@ -43,6 +35,7 @@ class ModuleContext:
         exported: The controller's environment variables.
         variables: The variables of the task.
         owners: Returns the groups, except ``all``, that set one of some variables.
+        has_inventory: Whether the inventory has a host besides localhost.
         is_awx_job: Whether AWX runs the play, so that passwords come from a credential.
     """
 
@@ -54,53 +47,43 @@ class ModuleContext:
     exported: Collection[str]
     variables: Collection[str]
     owners: Callable[[Collection[str]], Sequence[str]]
+    has_inventory: bool = False
     is_awx_job: bool = False
 
+    @property
+    def sees_environment(self) -> bool:
+        """Whether the controller's environment variables reach the module."""
+        return not self.is_remote and not self.becomes
 
-def hints(result: Mapping[str, Any], context: ModuleContext) -> list[str]:
-    """Return hints on why a module could not reach the servers or log in; an empty list if there are none."""
-    if any(cause in str(result.get("msg")) for cause in _CAUSES_ON_THE_SERVER):
-        return []
-    codes = _error_codes(result)
-    missing = [
-        option for code, option in _OPTION_NAME_BY_ERROR_CODE.items() if code in codes and option not in context.given
-    ]
-    found = list(filter(None, (_credential_hint(it, context) or _missing_option_hint(it, context) for it in missing)))
-    if found or "sentinel_unreachable" not in codes or not context.reads_variables:
-        return found
-    if "sentinels" in missing and not context.is_remote and OPTIONS["sentinels"].environment not in context.exported:
-        return [
-            "No Sentinel was named. Give sentinels with -e or in the survey, "
-            "or set redis_ha_sentinels in the inventory."
-        ]
-    if context.is_remote:
-        return [f"The module ran on {context.host} (redis_ha_delegate_to), which must reach every Sentinel and node."]
-    return [
-        "The module ran on the controller. If the controller cannot reach the servers, set redis_ha_delegate_to to "
-        "their inventory group."
-    ]
+    def name_of(self, option: str) -> str:
+        return f"redis_ha_{option}" if self.reads_variables else option
 
 
-def with_hints(result: dict[str, Any], sentences: Sequence[str]) -> dict[str, Any]:
-    """Return ``result`` with ``sentences`` appended to its ``msg`` if it failed, and unchanged otherwise."""
-    sentences = [it for it in sentences if it not in str(result.get("msg"))]
-    if not sentences or not result.get("failed"):
-        return result
-    return {**result, "msg": " ".join([f"{str(result.get('msg', '')).rstrip('.')}.", *sentences])}
-
-
-def for_awx(result: dict[str, Any], context: ModuleContext) -> dict[str, Any]:
-    """Return ``result`` with remedies that work in AWX, where passwords are in a credential and redis-py in an image."""
-    if not context.is_awx_job or context.is_remote:
-        return result
-    if fault := _REDIS_PY_FAULTS.get(str(result.get("error"))):
+def with_fitting_remedies(result: dict[str, Any], context: ModuleContext) -> dict[str, Any]:
+    """Return ``result`` with each general sentence of advice replaced by the one that works for this run."""
+    if context.is_awx_job and not context.is_remote and (fault := _REDIS_PY_FAULTS.get(str(result.get("error")))):
         message = f"redis-py {fault} in the execution environment of this job. {_BUILD_IMAGE}"
         return {**result, "msg": message, "remedy": _BUILD_IMAGE}
-    for option in _CREDENTIAL_FIELDS:
-        remedy = SET_LOGIN.format(user=option.replace("password", "username"), password=option)
-        if option not in context.given and remedy in str(result) and (hint := _credential_hint(option, context)):
-            result = _replaced(result, remedy, hint)
-    return result
+    fitting = dict(_fitting_sentences(str(result), context))
+    for general, sentence in fitting.items():
+        result = _replaced(result, general, sentence)
+    # Released roles have this key in the result of their checks.
+    has_hints = fitting and context.reads_variables and "checks" in result
+    return {**result, "hints": list(fitting.values())} if has_hints else result
+
+
+def _fitting_sentences(text: str, context: ModuleContext) -> Iterator[tuple[str, str]]:
+    """Yield each general sentence that ``text`` has, with its replacement."""
+    if access.NAME_A_SENTINEL in text:
+        yield access.NAME_A_SENTINEL, _why_not_passed("sentinels", context) or _how_to_name_sentinels(context)
+    if access.DELEGATE in text:
+        yield access.DELEGATE, f"({context.name_of('delegate_to')})"
+    if access.CHECK_ADDRESS in text and context.is_remote:
+        yield access.CHECK_ADDRESS, f"The module ran on {context.host}. {access.CHECK_ADDRESS}"
+    for names in access.LOGIN_NAMES.values():
+        for template in (access.GIVE_PASSWORD, access.CORRECT_PASSWORD, access.DROP_PASSWORD):
+            if (general := template.format(**names)) in text:
+                yield general, _credential_hint(names["option"], context) or _login_hint(template, names, context)
 
 
 def _replaced(value: Any, old: str, new: str) -> Any:
@@ -112,34 +95,34 @@ def _replaced(value: Any, old: str, new: str) -> Any:
     return value.replace(old, new) if isinstance(value, str) and old in value else value
 
 
-def _error_codes(result: Mapping[str, Any]) -> set[str]:
-    """Collect the error code of a module's result, and those of the nodes and Sentinels that the result lists.
-
-    ``sentinel_unreachable`` is dropped if another Sentinel has reported the master.
-    """
-    masters = result.get("masters")
-    parts = [result, *(masters.values() if isinstance(masters, Mapping) else ())]
-    views = [part.get("snapshot") or (part.get("details") or {}).get("topology") or part for part in parts]
-    servers = [
-        (kind, server)
-        for view in views
-        for kind in ("node", "sentinel")
-        for server in _server_rows(view.get(f"{kind}s"))
-    ]
-    codes = {str(result.get("error")), *(f"{kind}_{server.get('error_code')}" for kind, server in servers)}
-    has_answer = any(view.get("master") or view.get("old_master") for view in views)
-    return codes - {"sentinel_unreachable"} if has_answer else codes
+def _how_to_name_sentinels(context: ModuleContext) -> str:
+    if "redis_ha_playbook" not in context.variables or not context.reads_variables:
+        return f"Set {context.name_of('sentinels')} to the address of a Sentinel, as HOST:26379."
+    how = "in the survey" if context.is_awx_job else "with -e sentinels=HOST:26379"
+    return f"Name a Sentinel {how}{', or set redis_ha_sentinels in group_vars/all' * context.has_inventory}."
 
 
-def _server_rows(value: Any) -> list[Mapping[str, Any]]:
-    """Return the dictionaries in a result's ``nodes`` or ``sentinels``; ``[]`` if it has a count or plain addresses."""
-    return [row for row in value if isinstance(row, Mapping)] if isinstance(value, list) else []
+def _login_hint(template: str, names: Mapping[str, str], context: ModuleContext) -> str:
+    option, exported = names["option"], names["exported"]
+    variable = context.name_of(option)
+    is_exported = option not in context.given and exported in context.exported and context.sees_environment
+    source = exported if is_exported else variable
+    if template == access.DROP_PASSWORD:
+        return f"The server has no password, so unset {source}."
+    if template == access.CORRECT_PASSWORD:
+        return f"Correct {source}. For an ACL user, also check {context.name_of(names['user'])}."
+    if option in context.given or is_exported:
+        return f"{source} is empty: set it to the password."
+    is_playbook = context.reads_variables and "redis_ha_playbook" in context.variables
+    where = " in group_vars/all, beside the inventory" * (is_playbook and context.has_inventory)
+    first = f"Export {exported}, or set" if context.sees_environment else "Set"
+    return _why_not_passed(option, context) or f"{first} {variable}{where}."
 
 
 def _credential_hint(option: str, context: ModuleContext) -> str:
     """Name the field of the AWX credential for a password; empty if the password cannot come from there."""
-    field = _CREDENTIAL_FIELDS.get(option)
-    if not (field and context.is_awx_job and context.reads_variables) or context.is_remote or context.becomes:
+    field = _CREDENTIAL_FIELDS[option]
+    if not (context.is_awx_job and context.reads_variables and context.sees_environment) or option in context.given:
         return ""
     if OPTIONS[option].environment in context.exported:
         return (
@@ -151,15 +134,14 @@ def _credential_hint(option: str, context: ModuleContext) -> str:
     return f'In AWX, attach a credential with "{field}" to the job template.'
 
 
-def _missing_option_hint(option: str, context: ModuleContext) -> str:
+def _why_not_passed(option: str, context: ModuleContext) -> str:
+    """Explain why an option that the user has set somewhere did not reach the module; empty if it is set nowhere."""
     variable, exported = f"redis_ha_{option}", OPTIONS[option].environment
-    if exported in context.exported:
-        if not context.is_remote and not context.becomes:
-            return f"The password came from the environment variable {exported}." * option.endswith("password")
+    if exported in context.exported and not context.sees_environment:
         where = f"on {context.host}" if context.is_remote else "under become"
         return (
             f"{exported} is set on the controller, but does not reach a module that runs {where}. "
-            f"Set {variable if context.reads_variables else option} in a vault, or with the lookup ansible.builtin.env."
+            f"Set {context.name_of(option)} in a vault, or with the lookup ansible.builtin.env."
         )
     if not context.reads_variables:
         name = next((name for name in (variable, option) if name in context.variables), "")
@@ -171,11 +153,5 @@ def _missing_option_hint(option: str, context: ModuleContext) -> str:
         return (
             f"{variable} is set for the hosts of {abridged(groups)}, but not for this run. Select them, "
             f"as with --limit {groups[0]}."
-        )
-    if option.endswith("password") and "redis_ha_playbook" in context.variables:
-        return (
-            f"{variable} is not set for this run. The playbook reads the variables of the group all, or of the hosts "
-            "that --limit selects. Put group_vars beside the inventory: those beside an importing playbook are not "
-            "read."
         )
     return ""

@@ -31,7 +31,7 @@ from .._guard.resolver import resolver_of
 from .._guard.variables import Variables, evaluate
 from .._roles.commands import advice_of, rewrite
 from .._terminal.checks import remedy_lines
-from .connection_hints import ModuleContext, for_awx, hints, with_hints
+from .connection_hints import ModuleContext, with_fitting_remedies
 from .invocation import InvocationReader, render_or_warn
 from .transport import connect, detect_dead_peer
 
@@ -243,14 +243,10 @@ class DelegatingAction(ActionBase):
             exported=frozenset(os.environ),
             variables=task_vars.keys(),
             owners=Inventory(task_vars).owners,
+            has_inventory=any(host != CONTROLLER for host in task_vars.get("groups", {}).get("all", ())),
             is_awx_job="awx_job_id" in task_vars,
         )
-        sentences = hints(result, context)
-        if sentences and not result.get("failed"):
-            self._display.warning(printable(" ".join(sentences)))
-        # A role that writes its own message from the checks takes the sentences from here.
-        for_the_role = {"hints": sentences} if sentences and context.reads_variables and "checks" in result else {}
-        return {**with_hints(for_awx(result, context), sentences), **for_the_role}
+        return with_fitting_remedies(result, context)
 
 
 def delegates_of(templar: Any, task_vars: Mapping[str, Any]) -> list[str]:

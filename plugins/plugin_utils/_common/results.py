@@ -24,11 +24,6 @@ def unless_skipped(result: Any) -> Result:
     return result if isinstance(result, Mapping) and not result.get("skipped") else {}
 
 
-def without_remedy(message: str, remedy: str | None) -> str:
-    """Return the part of an error message that comes before its remedy; all of it if it does not contain the remedy."""
-    return (message.partition(remedy)[0].strip() if remedy else "") or message
-
-
 def server_ids(masters: Result) -> set[tuple[str, str]]:
     """Return ``(master name, run id)`` for each node and Sentinel in the ``masters`` of a topology_info result.
 

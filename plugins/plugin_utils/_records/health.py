@@ -8,9 +8,10 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
+from ...module_utils._model.finding import NOT_KNOWN
 from ...module_utils._model.versions import version_text
 from .._common.results import Result
 from .task import TaskResult
@@ -109,8 +110,22 @@ class Check:
         return f"{self.servers[0]} differs from the master" if self.differences and self.servers else self.detail
 
     @property
+    def is_unchecked(self) -> bool:
+        """Whether its status is ``ok`` only because it lacked information."""
+        return self.status == OK and self.detail.startswith(NOT_KNOWN)
+
+    @property
     def difference_rows(self) -> list[list[str]]:
         return [[row.get(column, "") for column in DIFFERENCE_COLUMNS] for row in self.differences]
+
+
+def root_causes(findings: Sequence[Check]) -> list[Check]:
+    """Return the findings that are not merely symptoms of another one among them.
+
+    Leave out the checks that the user has waived, so that their consequences count as problems in their own right.
+    """
+    causes = {(check.name, check.status) for check in findings if not check.caused_by}
+    return [it for it in findings if causes.isdisjoint({(it.caused_by, CRITICAL), (it.caused_by, it.status)})]
 
 
 @dataclass(frozen=True)
@@ -131,7 +146,12 @@ class Health(TaskResult):
     @property
     def passed(self) -> int:
         """The number of checks that passed. A check that runs for each replica counts once."""
-        return len({check.name for check in self.of_status(OK)})
+        return len({check.name for check in self.of_status(OK) if not check.is_unchecked})
+
+    @property
+    def unchecked(self) -> int:
+        """The number of checks that lacked information."""
+        return len({check.name for check in self.checks if check.is_unchecked})
 
     @property
     def problems(self) -> tuple[Check, ...]:

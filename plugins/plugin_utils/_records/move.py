@@ -14,6 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from typing import Any
 
+from ...module_utils._model.wording import without_servers
 from .._common.results import Result
 from .parser import HostPort, parse
 from .versions import is_known_as_older
@@ -118,6 +119,11 @@ class Move:
         return self.msg.removesuffix(self.remedy).strip()
 
     @property
+    def is_plain_refusal(self) -> bool:
+        """Whether a role's final error has the whole refusal. A command to paste needs a line of its own instead."""
+        return self.outcome == "refused" and not self.remedy_commands
+
+    @property
     def destination(self) -> str:
         """The address of the new master, or of the planned one in a dry run."""
         return self.planned_master if self.outcome == "planned" and self.planned_master else self.new_master
@@ -191,6 +197,21 @@ def completed(begun: Move, master: str) -> Move | None:
         ),
         interrupted=True,
     )
+
+
+def by_cause(moves: Iterable[Move]) -> list[Move]:
+    """Merge the masters that were refused for the same cause into the first of them, which gets all their names."""
+    alike: dict[object, list[Move]] = {}
+    for index, move in enumerate(moves):
+        # One login serves all masters, so it is refused by the nodes of each.
+        cause = without_servers(move.msg) if move.error in ("node_auth", "node_tls") else move.msg
+        alike.setdefault(cause if move.is_plain_refusal else index, []).append(move)
+    return [replace(them[0], name=", ".join(it.name for it in them)) for them in alike.values()]
+
+
+def failure_texts(moves: Iterable[Move]) -> list[str]:
+    """Return what a role's final error says about these failed masters."""
+    return [f"{it.name}: {it.problem} {it.remedy * it.is_plain_refusal}".strip() for it in by_cause(moves)]
 
 
 def loss_warning(names: Iterable[str]) -> str:

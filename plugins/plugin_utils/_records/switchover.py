@@ -110,6 +110,11 @@ class Drain(TaskResult):
     unknown_hosts: tuple[str, ...]
     counts: Mapping[str, int]
 
+    @property
+    def headline(self) -> str:
+        """The first sentence of the message, which counts the outcomes."""
+        return self.msg.partition(". ")[0].rstrip(".") + "."
+
     def moves_with_outcome(self, *outcomes: str) -> list[Move]:
         return [move for move in self.masters if move.outcome in outcomes]
 

@@ -124,9 +124,10 @@ def _checks(label: str, health: Health) -> Fact | None:
         f"{failed} failed" if failed else "",
         count(warned, "warning") if warned else "",
         f"{waived} waived" if waived else "",
+        f"{health.unchecked} not checked" if health.unchecked else "",
     ]
     tone = ATTENTION if failed or warned else NEUTRAL if waived else GOOD
     exceptions = ", ".join(filter(None, parts))
     if not exceptions:
         return Fact(label, f"all {passed} passed", "", tone)
-    return Fact(label, exceptions, f"{passed} of {passed + warned + failed + waived} passed", tone)
+    return Fact(label, exceptions, f"{passed} of {passed + warned + failed + waived + health.unchecked} passed", tone)

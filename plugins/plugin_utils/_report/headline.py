@@ -17,6 +17,7 @@ from ...module_utils._model.notes import (
 )
 from ...module_utils._model.outcome import Outcome
 from ...module_utils._model.role_changes import WOULD_SAVE
+from .._records.health import root_causes
 from .lanes import Trace
 from .parse import NOT_RUN, ParsedRun
 from .wording import ATTENTION, BAD, GOOD, NEUTRAL, count, duration
@@ -78,7 +79,7 @@ def were_writes_discarded(run: ParsedRun, traced: Trace | None) -> bool:
 def headline_of(run: ParsedRun, traced: Trace | None) -> tuple[str, str]:
     tone, sentence = _HEADLINES[run.outcome](run)
     worse = BAD if tone == BAD else ATTENTION
-    problems = run.after.problems
+    problems = root_causes(run.after.problems)
     if problems:
         tone, sentence = worse, f"{sentence} The post-check found {count(len(problems), 'problem')}."
     elif run.after.why_unchecked:
@@ -182,7 +183,7 @@ def short_cause(run: ParsedRun) -> str:
     if run.seen.reasons:
         return run.seen.reasons[0].detail
     if run.before.problems and run.error in ("", "precheck_failed"):
-        return f"the pre-check found {count(len(run.before.problems), 'problem')}"
+        return f"the pre-check found {count(len(root_causes(run.before.problems)), 'problem')}"
     if run.before.why_unchecked and run.error in ("", "precheck_failed"):
         return "the pre-check could not run"
     cause = run.msg or run.failure

@@ -11,10 +11,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from .._common.results import NOT_KNOWN_WHY, Result, is_waived, unless_skipped, waive, without_remedy
-from .._records.health import Check, Health
+from ...module_utils._model.command_line import steps_of
+from .._common.results import NOT_KNOWN_WHY, Result, is_waived, unless_skipped, waive
+from .._records.health import Check, Health, root_causes
 from .._records.parser import parse
-from .._terminal.checks import check_lines, root_causes
+from .._terminal.checks import check_lines
 from .._terminal.clients import client_lines
 
 CURED_BY_A_MOVE = ("master_writable",)
@@ -35,12 +36,11 @@ def waived_for_a_move(health: Health, waivers: Sequence[str]) -> dict[str, Any]:
 def precheck(result: Result, options: Result, before_a_move: bool = False, is_verbose: bool = False) -> dict[str, Any]:
     """Judge from a health_check result whether the master is ready for a switchover.
 
-    Return terminal ``lines``, a ``failure`` message (empty on a pass), and ``cause``, which is that message without the
-    advice on fixing it. With ``before_a_move``, failures that the switchover itself will fix are ignored.
+    Return terminal ``lines`` and a ``failure`` message, which is empty on a pass. With ``before_a_move``, failures that
+    the switchover itself will fix are ignored.
     """
     if "checks" not in result:
-        message = result.get("msg") or NOT_KNOWN_WHY
-        return {"lines": [], "failure": message, "cause": without_remedy(message, result.get("remedy"))}
+        return {"lines": [], "failure": result.get("msg") or NOT_KNOWN_WHY}
     health = parse(Health, result)
     waivers = waivers_for_a_move(health, options["waivers"]) if before_a_move else options["waivers"]
     verdict = _verdict(result["checks"], waivers, f"{options['master_name']} is not ready for a switchover", is_verbose)
@@ -110,12 +110,12 @@ def _marker_checks(marker: Result) -> list[dict[str, str]]:
 def _verdict(checks: Sequence[Result], waivers: Sequence[str], verdict: str, is_verbose: bool) -> dict[str, Any]:
     failed = [check for check in checks if check["status"] == "critical" and check["name"] not in waivers]
     if not failed:
-        return {"lines": check_lines(checks, waivers, not is_verbose), "failure": "", "cause": ""}
-    headline = f"{verdict}: {len(failed)} of {len(checks)} checks failed."
+        return {"lines": check_lines(checks, waivers, not is_verbose), "failure": ""}
     first, *others = root_causes([parse(Check, check) for check in failed])
-    more = f" (and {len(others)} more)" if others else ""
-    return {
-        "lines": [],
-        "failure": "\n".join([headline, *check_lines(failed, is_brief=not is_verbose)]),
-        "cause": f"{verdict}: {first.detail.rstrip('.')}{more}.",
-    }
+    if others or first.differences or is_verbose:
+        lines = [f"{verdict}: {len(failed)} of {len(checks)} checks failed.", *check_lines(failed, (), not is_verbose)]
+    else:
+        steps = steps_of(first.remedy, first.remedy_commands)
+        lines = [f"{verdict}: {first.detail.rstrip('.')} (check {first.name})."]
+        lines += ["  " * is_command + part for part, is_command in steps]
+    return {"lines": [], "failure": "\n".join(lines)}

@@ -13,6 +13,7 @@ from typing import Any
 
 from .._common.host_match import host_part
 from .._common.results import Result
+from .._records.move import failure_texts
 from .._records.parser import parse
 from .._records.switchover import Drain
 
@@ -80,8 +81,7 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
             "move the other masters."
         )
     if last.has_failed:
-        message = _without_remedies(last).strip() or "The module ended without a result."
-        return message if last.remedy in message else f"{message} {last.remedy}"
+        return _failure_message(last)
     left_hosts = {host_part(move.old_master) for move in moved.masters if move.outcome == "switched"}
     left = [
         move.name
@@ -99,12 +99,14 @@ def drain_failure(plan: Drain, moved: Drain, after: Drain) -> str:
     return ""
 
 
-def _without_remedies(result: Drain) -> str:
-    """Return the drain's message without the remedies, which the role has already printed for each master."""
-    text = result.msg
-    for move in result.masters:
-        text = text.replace(move.msg, move.problem)
-    return text
+def _failure_message(result: Drain) -> str:
+    """Return the error of a failed drain, without the remedies that the role has printed below each master."""
+    failed = [move for move in result.masters if move.needs_attention and move.outcome != "not_begun"]
+    if not failed:
+        message = result.msg.strip() or "The module ended without a result."
+        return message if result.remedy in message else f"{message} {result.remedy}"
+    is_whole = all(move.is_plain_refusal for move in failed)
+    return " ".join([result.headline, *failure_texts(failed), result.remedy * (not is_whole)]).strip()
 
 
 def must_stop(plan: Drain, stop_on_failure: bool) -> bool:

@@ -13,7 +13,7 @@ from typing import Any
 
 from .._common.results import Result
 from .._common.text import address
-from .._records.move import read_move
+from .._records.move import failure_texts, read_move
 from .commands import advice_of, workflow_advice
 from .window import failure_of, labelled
 
@@ -28,7 +28,8 @@ def flow(seen: Result) -> dict[str, Any]:
             ``plans`` and ``runs``; the ``failure`` of a task; ``check_mode``; ``is_job``, which is true in AWX;
             ``may_wait``, which is true in a real run that needs no approval.
     """
-    options, masters = seen["options"], (seen.get("status") or {}).get("masters") or {}
+    options, status = seen["options"], seen.get("status") or {}
+    masters = status.get("masters") or {}
     unhealthy = _unhealthy_masters(masters)
     # With several healthy masters, a named node could belong to any. So it is examined, but not held or recovered.
     only_examines = bool(options["nodes"]) and len(masters) > 1 and not unhealthy
@@ -42,7 +43,7 @@ def flow(seen: Result) -> dict[str, Any]:
         "refusal": refusal,
         "names": _masters_to_plan(options, list(masters), unhealthy),
         "only_examines": only_examines,
-        "lines": _all_plan_lines(plans.values(), waiting),
+        "lines": [] if status.get("error") else _all_plan_lines(plans.values(), waiting),
         "planned": planned,
         "to_run": [*(row["name"] for row in planned), *waiting],
         "approved": _approvals(planned),
@@ -215,8 +216,8 @@ def _advice_after_refusal(row: Result, is_in_workflow: bool) -> str:
 
 
 def _failure_message(seen: Result, rows: Sequence[Result]) -> str:
-    """Join the errors of all masters, without remedies, and of any other failed task; empty on success."""
-    failures = [f"{row['name']}: {read_move(row).problem}" for row in rows if row.get("error") or "outcome" not in row]
+    """Join the errors of all masters, and of any other failed task; empty on success."""
+    failures = failure_texts(read_move(row) for row in rows if row.get("error") or "outcome" not in row)
     is_in_workflow = bool(seen["options"].get("plan_only"))
     if is_in_workflow or seen.get("is_job"):
         failures += [_advice_after_refusal(row, is_in_workflow) for row in rows if row.get("error")]

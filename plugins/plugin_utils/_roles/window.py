@@ -16,7 +16,7 @@ from typing import Any
 from ...module_utils._model.error_table import ERRORS
 from .._common.results import Result, unless_skipped
 from .._common.text import clean
-from .._records.move import Move, cost, loss_warning, read_move, read_moves, shared_notes
+from .._records.move import Move, by_cause, cost, failure_texts, loss_warning, read_move, read_moves, shared_notes
 from .._records.parser import parse
 from .._terminal.moves import master_lines
 
@@ -271,11 +271,15 @@ def history_of(verdict: Verdict, has_one_master: bool) -> list[Move]:
 def verdict_lines(verdict: Verdict, with_masters: bool = True) -> list[str]:
     """Format the overall result of a run for the terminal: a line for each master, the headline, and the notes.
 
-    If ``with_masters`` is false, only the masters that an interrupted run has moved get a line.
+    If ``with_masters`` is false, only the masters that an interrupted run has moved get a line. What the final error
+    says is left to it.
     """
     shown = [move for move in verdict.moves if with_masters or move.interrupted]
+    failure = verdict.window.failure
+    shown = [it for it in by_cause(shown) if not (it.is_plain_refusal and failure_texts([it])[0] in failure)]
     rows = [line for move in shown for line in master_lines(replace(move, planned_master=move.destination))]
-    return [*rows, verdict.headline, *(labelled("note", note) for note in shared_notes(verdict.moves))]
+    headline = verdict.headline.replace(_reason(verdict.window), "").strip() if failure else verdict.headline
+    return [*rows, *filter(None, [headline]), *(labelled("note", note) for note in shared_notes(verdict.moves))]
 
 
 def failed_outcome(verdict: Verdict, description: Result) -> str:

@@ -13,8 +13,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils._model.command_line import steps_of
+from ...module_utils._model.wording import counted, joined
 from .._common.results import is_waived
-from .._records.health import DIFFERENCE_COLUMNS, Check
+from .._records.health import DIFFERENCE_COLUMNS, Check, root_causes
 from .._records.parser import parse
 from .table import table
 
@@ -33,14 +34,14 @@ def check_lines(checks: Sequence[Mapping[str, Any]], waivers: Iterable[str] = ()
     groups: dict[str, list[Check]] = {"failed": [], "waived": [], "warning": [], "fine": []}
     for check in (parse(Check, row) for row in checks):
         groups[_group(check, waived)].append(check)
-    symptoms = _symptoms(groups["failed"], groups["warning"]) if is_brief else []
+    found = [*groups["failed"], *groups["warning"]]
+    causes = root_causes(found) if is_brief else found
+    symptoms = [check for check in found if check not in causes]
     shown = [(label, check) for group, label in _LABELS.items() for check in groups[group] if check not in symptoms]
     lines = _findings(shown, symptoms)
-    fine = list(dict.fromkeys(check.name for check in groups["fine"]))
-    if fine:
-        lines += _wrapped(
-            "ok", f"{len(fine)} check{'s' * (len(fine) > 1)}" + (" passed" if is_brief else f": {', '.join(fine)}")
-        )
+    # Below a failure, the remedy is the last thing to read.
+    if not (is_brief and groups["failed"]):
+        lines += _passed_lines(groups["fine"], is_brief)
     unused = sorted(waived - {check.name for check in groups["waived"]})
     if unused:
         lines += _wrapped("note", f"unused waivers: {', '.join(unused)}")
@@ -53,20 +54,13 @@ def _group(check: Check, waived: set[str]) -> str:
     return {"critical": "failed", "warning": "warning"}.get(check.status, "fine")
 
 
-def root_causes(failed: Sequence[Check]) -> list[Check]:
-    """Return the failed checks that are not merely symptoms of another one among them."""
-    symptoms = _symptoms(failed)
-    return [check for check in failed if check not in symptoms]
-
-
-def _symptoms(failed: Sequence[Check], warnings: Sequence[Check] = ()) -> list[Check]:
-    """Return the failed checks and warnings that are only consequences of another check in ``failed``.
-
-    A check that the user has waived is not in ``failed``, so its consequences are reported as problems in their own
-    right.
-    """
-    causes = {check.name for check in failed if not check.caused_by}
-    return [check for check in (*failed, *warnings) if check.caused_by in causes]
+def _passed_lines(checks: Sequence[Check], is_brief: bool) -> list[str]:
+    passed = dict.fromkeys(check.name for check in checks if not check.is_unchecked)
+    unchecked = dict.fromkeys(check.name for check in checks if check.is_unchecked)
+    text = counted(len(passed), "check") + (" passed" if is_brief else f": {joined(passed)}")
+    if unchecked:
+        text += f", {len(unchecked)} not checked (see -v)" if is_brief else f". Not checked: {joined(unchecked)}"
+    return _wrapped("ok", text) if checks else []
 
 
 def _findings(labelled: Iterable[tuple[str, Check]], symptoms: Sequence[Check]) -> list[str]:

@@ -9,13 +9,14 @@ Pure. This module is private to the collection redis_ha.sentinel.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from ...module_utils._model.command_line import steps_of
 from ...module_utils._model.notes import ROLE_SAVED, has_paused_twice, paused_for
 from .._common.host_match import host_part
 from .._common.results import Result
 from .._records.drill import PARTS, Drill
-from .._records.move import Move
+from .._records.move import Move, by_cause
 from .._records.switchover import Drain, Switchover
 from .clients import arrival_line, client_lines
 
@@ -94,31 +95,33 @@ def _plan_lines(result: Switchover, is_brief: bool) -> Sequence[str]:
 # ---- a drain ---------------------------------------------------------------------------------------------------------
 
 
-def drain_lines(result: Drain) -> list[str]:
+def drain_lines(result: Drain, is_brief: bool = False) -> list[str]:
     """Format the result of a drain for the terminal.
 
     It shows the headline, each affected master, any restored settings, and the number of masters on each host.
     The plan has those numbers, so a drain that went as planned does not repeat them.
+    ``is_brief`` leaves the cause of a refusal to the role's final error.
     """
     masters = result.masters
+    if result.has_failed and not masters:
+        return []
     actions = {row["name"]: row["action"] for row in result.plan}
-    lines = [_drain_headline(result)]
-    for master in masters:
-        if master.outcome != "unchanged":
+    lines = [result.headline if masters else result.msg]
+    for master in by_cause(masters):
+        if is_brief and master.outcome == "refused":
+            lines += [] if master.is_plain_refusal else master_lines(replace(master, msg=""))
+        elif master.outcome != "unchanged":
             lines += master_lines(master, actions.get(master.name, ""))
         elif master.changed and not master.repaired:
             lines.append(f"{master.name}  stays on {master.new_master}; unsaved roles would be saved")
     lines += [f"{master.name}: restored: {setting}" for master in masters for setting in master.repaired]
     concerned = (master for master in masters if master.outcome != "unchanged")
-    if any(master.outcome != "switched" or master.new_master != master.planned_master for master in concerned):
+    is_news = any(master.outcome != "switched" or master.new_master != master.planned_master for master in concerned)
+    if is_news and any(master.outcome not in ("unchanged", "refused") for master in masters):
         lines += [_host_master_count_line(host, masters) for host in result.hosts]
     lines += client_lines(row for master in result.moves_with_outcome("planned") for row in master.clients)
     unknown = result.unknown_hosts
     return lines + ([f"No server of the selected masters was found on {', '.join(unknown)}."] if unknown else [])
-
-
-def _drain_headline(result: Drain) -> str:
-    return result.msg if not result.masters else result.msg.partition(". ")[0].rstrip(".") + "."
 
 
 def master_lines(master: Move, action: str = "") -> list[str]:

@@ -8,11 +8,13 @@ Pure. This module is private to the collection redis_ha.sentinel.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ...module_utils._model.wording import ACTION_WORDS
+from ...module_utils._model.wording import ACTION_WORDS, without_servers
+from .._records.health import Check, root_causes
 from .._records.parser import parse
 from .._records.switchover import MovePlan
 from .checks import check_lines
@@ -25,28 +27,58 @@ _REPLICA_RANKING_EXPLANATION_TEXT = (
 )
 
 
-def status_lines(masters: Mapping[str, Mapping[str, Any]], is_verbose: bool = False) -> list[str]:
-    """Format the status: a table row for each master, then the topology and checks of those with details."""
+_NOT_QUERIED = re.compile("it cannot be (queried|reached from here)")
+"""In a finding about a replica that is running, but that could not be asked."""
+
+
+def status_lines(
+    masters: Mapping[str, Mapping[str, Any]], is_verbose: bool = False, is_recovering: bool = False
+) -> list[str]:
+    """Format the status: a table row for each master, then the topology and checks of those with details.
+
+    With ``is_recovering``, an outage gets no findings, because the plan or the refusal of ``recover`` follows.
+    """
     if not masters:
         return ["The Sentinels that answered monitor no master."]
     lines = table(HEADER, [_master_row(name, row) for name, row in masters.items()], indent="")
     if cordoned := [address for row in masters.values() for address in row["cordoned"]]:
         lines += ["", f"Cordoned: {', '.join(cordoned)}"]
+    first_with: dict[str, str] = {}
     for name, row in masters.items():
-        if row["details"]:
-            lines += ["", *_topology_and_check_lines(name, row["details"], is_verbose)]
+        if not row["details"]:
+            continue
+        causes = _causes(row)
+        first = first_with.setdefault(repr([(without_servers(it.detail), it.remedy) for it in causes]), name)
+        said = _plan_and_check_lines(row["details"], is_verbose)
+        if is_recovering and row["state"]["name"] not in ("working", "refusing_writes"):
+            said = []
+        elif first != name and causes and not is_verbose:
+            said = [f"The same kind of findings as for {first}. To see them, add -v."]
+        topology = topology_lines({name: row["details"]["topology"]}, " ".join(it.detail for it in causes))
+        lines += ["", *topology, *(f"  {line}" for line in said)]
     if more := sum(bool(row["findings"]) and not row["details"] for row in masters.values()):
         lines += ["", f"Unhealthy masters not shown in detail: {more}. To see one, add -e master_name=NAME."]
     return lines
 
 
+def _causes(row: Mapping[str, Any]) -> list[Check]:
+    return root_causes([parse(Check, check) for check in row["findings"]])
+
+
+def _in_sync_cell(row: Mapping[str, Any]) -> str:
+    unknown = sum(it["name"] == "replica" and bool(_NOT_QUERIED.search(it["detail"])) for it in row["findings"])
+    if unknown and not row["replicas_in_sync"]:
+        return f"? of {row['replicas']}"
+    return f"{row['replicas_in_sync']} of {row['replicas']}" + f", {unknown} not checked" * bool(unknown)
+
+
 def _master_row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
-    names = list(dict.fromkeys(check["name"] for check in row["findings"]))
+    names = list(dict.fromkeys(check.name for check in _causes(row)))
     worst = f": {names[0]}" if names else ""
     return (
         str(name),
         row["master"] or "not agreed on",
-        f"{row['replicas_in_sync']} of {row['replicas']}",
+        _in_sync_cell(row),
         number(row["largest_lag_bytes"]),
         f"{row['sentinels_agreeing']} of {row['sentinels']}",
         row["would_promote"] or NO_VALUE,
@@ -54,18 +86,20 @@ def _master_row(name: str, row: Mapping[str, Any]) -> tuple[str, ...]:
     )
 
 
-def _topology_and_check_lines(name: str, details: Mapping[str, Any], is_verbose: bool) -> list[str]:
+def _plan_and_check_lines(details: Mapping[str, Any], is_verbose: bool) -> list[str]:
     plan, checks = parse(MovePlan, details["plan"]), details["checks"]
-    if any(check["status"] == "critical" for check in checks):
-        # The failed checks below have the remedy. In an outage, it must fit on one screen with the master's row.
-        refusal, candidates = details["refusal_cause"], details["candidates"] if plan.action == "move" else ()
-    else:
-        refusal, candidates = details["refusal"], details["candidates"]
-    # The plan repeats the warnings of some checks.
-    found = [check["detail"] for check in checks if check["status"] != "ok"]
-    plan = replace(plan, notes=tuple(note for note in plan.notes if not any(detail in note for detail in found)))
-    description = [*candidate_lines(plan, refusal or "", candidates), *check_lines(checks, is_brief=not is_verbose)]
-    return [*topology_lines({name: details["topology"]}), *(f"  {line}" for line in description)]
+    found = [check for check in checks if check["status"] != "ok"]
+    lines = check_lines(checks, is_brief=not is_verbose)
+    has_failed = any(check["status"] == "critical" for check in found)
+    if has_failed and details["refusal"]:
+        # The failed checks have the cause and the remedy, which must fit on one screen with the master's row.
+        return lines
+    # The plan repeats the warnings of some checks, and so do the objections to a replica.
+    plan = replace(plan, notes=tuple(note for note in plan.notes if not any(it["detail"] in note for it in found)))
+    warned = {server for check in found if check["name"] == "replica" for server in check["servers"]}
+    candidates = [it for it in details["candidates"] if it["eligible"] or it["address"] not in warned]
+    is_moot = has_failed and plan.action != "move"
+    return [*candidate_lines(plan, details["refusal"] or "", () if is_moot else candidates), *lines]
 
 
 def candidate_lines(plan: MovePlan, refusal: str, candidates: Sequence[Mapping[str, Any]]) -> list[str]:
@@ -102,8 +136,8 @@ def _write_pause_forecast(plan: MovePlan) -> str:
     return description + (f", {worst:g} ms at most" if description and worst else "")
 
 
-def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
-    """Format a table of nodes and a table of Sentinels for each master."""
+def topology_lines(masters: Mapping[str, Mapping[str, Any]], told: str = "") -> list[str]:
+    """Format a table of nodes and a table of Sentinels for each master, without the errors that ``told`` has."""
     lines: list[str] = []
     for name, view in masters.items():
         replicas = sum(1 for node in view["nodes"] if node["role"] == "replica")
@@ -111,18 +145,24 @@ def topology_lines(masters: Mapping[str, Mapping[str, Any]]) -> list[str]:
         lines.append(f"{name}: master {named}, reachable replicas {replicas}, Sentinels {len(view['sentinels'])}")
         lines += table(
             ("NODE", "ROLE", "FOLLOWS", "LINK", "LAG BYTES", "PRIORITY", "VERSION", "USED MEMORY BYTES"),
-            [_node_row(node) for node in view["nodes"]],
+            [_error_row(node, told) or _node_row(node) for node in view["nodes"]],
         )
         lines += table(
             ("SENTINEL", "REPORTED MASTER", "EPOCH", "QUORUM", "REPLICAS", "SENTINELS", "STATE"),
-            [_sentinel_row(sentinel) for sentinel in view["sentinels"]],
+            [_error_row(sentinel, told) or _sentinel_row(sentinel) for sentinel in view["sentinels"]],
         )
     return lines
 
 
+def _error_row(server: Mapping[str, Any], told: str) -> tuple[str, ...]:
+    if not (error := server["error"]):
+        return ()
+    # A finding about several servers has the verb in the plural.
+    is_told = re.sub(r"^it \w+ ", "", error) in told
+    return (server["address"], "cannot be queried" if is_told else f"cannot be queried: {error}")
+
+
 def _node_row(node: Mapping[str, Any]) -> tuple[str, ...]:
-    if node["error"]:
-        return (node["address"], f"cannot be queried: {node['error']}")
     replication = node["replication"] or {}
     link_up = replication.get("link_up")
     return (
@@ -138,8 +178,6 @@ def _node_row(node: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def _sentinel_row(sentinel: Mapping[str, Any]) -> tuple[str, ...]:
-    if sentinel["error"]:
-        return (sentinel["address"], f"cannot be queried: {sentinel['error']}")
     state = []
     if sentinel["tilt"]:
         state.append("TILT")

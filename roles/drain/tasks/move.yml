@@ -38,4 +38,4 @@
 
 - name: Show the result of each move
   redis_ha.sentinel.say:
-    lines: "{{ drain_result | redis_ha.sentinel.result_lines('drain') }}"
+    lines: "{{ drain_result | redis_ha.sentinel.result_lines('drain', is_brief=true) }}"

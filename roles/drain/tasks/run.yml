@@ -31,7 +31,6 @@
     - name: Fail if the plan is refused
       redis_ha.sentinel.say:
         failure: "{{ __drain_flow.failure }}"
-        remedy: "{{ drain_plan.remedy | default(omit, true) }}"
         defer_remedy: true
       when: __drain_flow.stop
 

@@ -20,7 +20,6 @@
 - name: Fail if the move is refused
   redis_ha.sentinel.say:
     failure: "{{ failover_plan.msg | default('no message was returned', true) }}"
-    remedy: "{{ failover_plan.remedy | default(omit, true) }}"
     defer_remedy: true
   when: failover_plan.outcome is not defined or failover_plan.error is truthy
 

@@ -15,6 +15,5 @@
 - name: Fail if the snapshot could not be taken
   redis_ha.sentinel.say:
     failure: "{{ __failover_snapshot_before.msg | default('no message was returned', true) }}"
-    remedy: "{{ __failover_snapshot_before.remedy | default(omit, true) }}"
     defer_remedy: true
   when: __failover_snapshot_before.checks is not defined

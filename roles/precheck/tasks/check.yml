@@ -21,7 +21,7 @@
 - name: Show the result of the pre-check
   redis_ha.sentinel.say:
     lines: "{{ __precheck_verdict.lines }}"
-    failure: "{{ __precheck_verdict['cause' if __precheck_defer_remedy | default(false) else 'failure'] }}"
+    failure: "{{ __precheck_verdict.failure }}"
     # The end of the run prints only the message of a module that has failed.
     error: "{{ __precheck_cause.error | default(omit, true) }}"
     remedy: "{{ __precheck_cause.remedy if __precheck_cause.remedy | default('', true) not in __precheck_verdict.failure else omit }}"

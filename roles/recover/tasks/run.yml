@@ -24,6 +24,8 @@
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __recover_status
+      # After a refusal there is no master to plan for, and the role fails at its end.
+      failed_when: __recover_status is failed and 'error' not in __recover_status
       when: __recover_options.master_name | length == 0
 
     - name: Fail if the target is ambiguous

@@ -12,7 +12,7 @@ __recover_seen:
   status: "{{ __recover_status }}"
   plans: "{{ __recover_plans }}"
   runs: "{{ __recover_runs }}"
-  failure: "{{ __recover_failure }}"
+  failure: "{{ __recover_status if 'error' in __recover_status else __recover_failure }}"
 __recover_course: "{{ __recover_seen | redis_ha.sentinel.decide('recover') }}"
 
 # The option "window" of the actions record_moves and close_window.

@@ -29,6 +29,7 @@
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
       register: __rolling_topology
+      failed_when: __rolling_topology is failed and 'error' not in __rolling_topology # The plan reports a refusal.
 
     - name: Run the pre-check of every master
       redis_ha.sentinel.health_check:
@@ -38,7 +39,7 @@
         max_lag_bytes: "{{ __rolling_options.max_lag_bytes }}"
       delegate_to: "{{ lookup('redis_ha.sentinel.delegate') }}"
       become: false
-      loop: "{{ __rolling_topology.masters.keys() }}"
+      loop: "{{ __rolling_topology.masters | default({}) | list }}"
       register: __rolling_health
       failed_when: false # The plan reports what has failed for all masters together.
 
@@ -98,7 +99,9 @@
   rescue:
     - name: Save the error
       redis_ha.sentinel.keep:
-        value: "{{ {'msg': rolling_plan.refusal} if 'defer_remedy' in ansible_failed_result else ansible_failed_result }}"
+        value: >-
+          {{ {'msg': rolling_plan.refusal, 'error': __rolling_topology.error | default(none)}
+             if 'defer_remedy' in ansible_failed_result else ansible_failed_result }}
       register: __rolling_failure
 
     - name: Close the maintenance window

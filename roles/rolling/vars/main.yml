@@ -37,7 +37,8 @@ __rolling_asked:
   resume: "{{ __rolling_options.resume }}"
   resume_with_new_hosts: "{{ __rolling_options.resume_with_new_hosts }}"
   has_state_file: "{{ __rolling_path is ansible.builtin.exists }}"
-  masters: "{{ __rolling_topology.masters }}"
+  masters: "{{ __rolling_topology.masters | default({}) }}"
+  failure: "{{ '' if 'masters' in __rolling_topology else __rolling_topology.msg }}"
   health: "{{ __rolling_health.results }}"
   answers: "{{ __rolling_answers }}"
 

@@ -279,7 +279,7 @@ def test_job_with_wrong_password_names_the_credential_and_notifies_the_cause(dep
     run = workspace.run(f"{job}.yml", answers, environment=jobs.credential_environment(**passwords))
     assert field in " ".join(run.stdout.split())
     assert wrong not in run.stdout
-    assert ("refuses the login" if job == "status" else "mymaster was not moved") in notification(run)
+    assert ("the login" if job == "status" else "mymaster was not moved") in notification(run)
 
 
 @pytest.mark.exhaustive

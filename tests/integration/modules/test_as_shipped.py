@@ -206,7 +206,7 @@ def test_davidwittman_role_config_with_protected_sentinels_switches_over_only_lo
         with RemoteClientProxy(deployment.sentinels[0]) as elsewhere:
             refused = run("failover", deployment, sentinels=[elsewhere.address])
         assert (refused["outcome"], "protected mode" in refused["msg"]) == ("refused", True), str(refused)
-        assert "run the module on that host" in refused["remedy"]
+        assert "protected-mode no" in refused["remedy"]
         moves_under_load(deployment)
 
 

@@ -147,6 +147,6 @@ def test_refusal_of_target_names_missing_redis_password_as_cause() -> None:
         target = deployment.replicas()[0].address
         given = {"sentinels": deployment.sentinel_addresses, "master_name": "mymaster", "target": target}
         refused = run_module("failover", **given)
-        assert (refused["error"], refused["msg"].count("refuses the login")) == ("target_not_steerable", 1)
-        assert refused["remedy"].startswith("Set redis_username and redis_password")
+        assert (refused["error"], refused["msg"].count("for a password")) == ("target_not_steerable", 1)
+        assert refused["remedy"] == "Export REDIS_PASSWORD, or set redis_password."
         assert run_module("failover", **given, redis_password="of-the-nodes")["outcome"] == "switched"

@@ -187,7 +187,7 @@ def test_controller_reaching_only_one_sentinel_gets_one_root_cause_and_address_m
         assert not re.search("another deployment|Attach more|empty it", str(found))
         for text in (cause["detail"], refused["msg"]):
             assert re.match("Sentinel reaches the nodes .*, but this host does not", text)
-        assert "redis_ha_delegate_to" in cause["remedy"]
+        assert "delegate_to" in cause["remedy"]
         keys = [entry.removesuffix("=HOST:PORT") for entry in cause["remedy"].partition("address_map=")[2].split(",")]
         assert sorted(keys) == sorted(hidden)
         completed = ",".join(f"{key}={key}" for key in keys)

@@ -103,12 +103,12 @@ FURTHER_REFUSALS = [
         *(pytest.param(*case, marks=pytest.mark.exhaustive) for case in FURTHER_REFUSALS),
     ],
 )
-def test_refused_playbook_shows_cause_in_first_error_and_error_code_in_summary(
+def test_refused_playbook_shows_cause_in_last_error_and_error_code_in_summary(
     deployment: Deployment, workspace: Workspace, playbook: str, variables: dict[str, Any], cause: str, code: str
 ) -> None:
     deployment.wait_ready()
     run = workspace.run(f"{playbook}.yml", options(deployment, **variables))
-    assert cause in run.failures[0], run.stdout
+    assert cause in run.message, run.stdout
     assert f"outcome   refused (error code {code})" in run.stdout, run.stdout
 
 
@@ -170,4 +170,4 @@ def test_plaintext_connection_to_tls_servers_fails_listing_all_needed_tls_option
         of_nodes = run_module(
             "failover", check_mode=True, **options(deployment, **{**given, "tls": False}, sentinel_tls=True)
         )
-    assert of_nodes["remedy"].startswith(message[message.index("For TLS") :]), of_nodes["msg"]
+    assert of_nodes["remedy"].startswith(message[message.index("Set tls=true") :]), of_nodes["msg"]

@@ -43,7 +43,7 @@ def test_roles_in_patch_play_handle_ansible_keywords_as_on_earlier_releases(own,
     elif role in CHECKING:
         skipped = {"east1": "slave"} if keyword == "when" and serial == 1 else {}
         assert (ended.status, ended.went_on) == (2, as_before if keyword == "two" else skipped)
-        assert "checks failed" in ended.text
+        assert ("fit_replicas" if role == "precheck" else "sentinels_reachable") in ended.text
     elif (keyword == "free" and serial != 1) or (keyword == "two" and not serial):
         assert (ended.status, ended.moves, ended.went_on) == (2, 0, {})
     elif keyword == "when":

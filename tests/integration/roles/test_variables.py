@@ -285,9 +285,9 @@ def test_module_distinguishes_unset_sentinels_option_from_unreachable_sentinel(n
     result = run_module(module, **options)
     assert result["error"] == "sentinel_unreachable"
     assert "no Sentinel was given" in result["msg"]
-    assert result["remedy"].startswith("Name a Sentinel as host:port")
+    assert result["remedy"].startswith("Name a Sentinel with sentinels=")
     for named in ({"sentinels": "127.0.0.1:26379"}, {"environment": {"REDIS_SENTINELS": "127.0.0.1:26379"}}):
-        assert run_module(module, **options, **named)["remedy"].startswith("Start it")
+        assert run_module(module, **options, **named)["remedy"].startswith("Check the address")
 
 
 def test_playbook_without_sentinels_explains_how_to_set_them(nobody, workspace, tmp_path):

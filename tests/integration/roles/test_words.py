@@ -129,7 +129,7 @@ def test_extra_var_split_at_space_is_refused_and_works_when_quoted(workspace):
 def test_errors_point_out_data_node_given_as_sentinel_and_newline_in_password(three_hosts):
     node = run_module("failover", **given(three_hosts, sentinels=three_hosts.master().address))
     assert "this is a data node, not a Sentinel" in node["msg"]
-    assert node["remedy"].startswith("Name a Sentinel in sentinels")
+    assert node["remedy"].startswith("Correct the port in sentinels")
     login = run_module("failover", **given(three_hosts, sentinel_username="ops", sentinel_password="hunter2\n"))
     assert "the password that was given begins or ends with a line break" in login["msg"]
 

@@ -8,14 +8,15 @@ To update the files, run `pytest tests/integration/transcripts --snapshot-update
 
 from __future__ import annotations
 
+import re
 from contextlib import ExitStack
 
 import pytest
 from syrupy.extensions.single_file import SingleFileSnapshotExtension, WriteMode
 
 from lab.runners.playbooks import Workspace
-from lab.transcripts.screen import transcript
-from lab.transcripts.situations import SITUATIONS
+from lab.transcripts.screen import last_error, transcript
+from lab.transcripts.situations import CAUSES, SITUATIONS
 
 pytestmark = pytest.mark.ci
 
@@ -50,3 +51,9 @@ def test_screen(name, sites, snapshot):
     situation = SITUATIONS[name]
     status, output = sites.of(situation).type(situation.command)
     assert transcript(situation.command, status, output) == snapshot(extension_class=TextFile)
+    # An update of the file must not be enough to break these rules.
+    for cause in (cause for beginning, cause in CAUSES.items() if name.startswith(beginning)):
+        assert 1 <= len(re.findall(cause, " ".join(output.split()))) <= 3, output
+    # The advice on a dead master has commands and warnings about data loss.
+    if status and not name.startswith("master-dead"):
+        assert len(last_error(output).split()) <= 60, output

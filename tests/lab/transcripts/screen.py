@@ -25,8 +25,9 @@ _VARYING = (
     (r"\d{4}-?\d\d-?\d\dT[\d:.]+Z", "<date>"),
     (r"\d[\d,.]* m?s\b", "<time>"),
     (r"(?<=offset )\d+|\d[\d,]*(?= bytes)", "<n>"),
-    (r"(\d of \d +|  up +)[\d,]+  +", r"\1<n>        "),
+    (r"([\d?] of \d +|not checked +|  up +)[\d,]+  +", r"\1<n>        "),
     (r"(?<=redis )\d\.\d+\.\d+ +[\d,]+", "<x.y.z> <n>"),
+    (r"(?<=cannot be resolved: )[\w ]+", "<reason>"),
     (r'"port": \d+', '"port": 6379'),
     (r"/\S+/redis-ha-lab-\w+", "/etc/redis"),
     (r"(?<=to one of ).*", "<the Sentinels>"),
@@ -38,6 +39,12 @@ def _failure(line: re.Match[str]) -> str:
     result = json.loads(line[1])
     more = [f"  {key}: {value}" for key, value in result.items() if key not in ("changed", "msg")]
     return "\n".join([f"fatal: {result['msg']}", *more])
+
+
+def last_error(output: str) -> str:
+    """The message of the last task that has failed."""
+    result, _end = json.JSONDecoder().raw_decode(output.rpartition("FAILED! => ")[2])
+    return str(result["msg"])
 
 
 def transcript(command: str, status: int, output: str) -> str:

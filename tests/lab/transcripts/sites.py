@@ -90,7 +90,7 @@ def _site(
         addresses = {"192.0.2.21:26380": f"{deployment.sentinels[0].host}:{ports.take()}"}
         for host, name, node, sentinel in zip(HOSTS, NAMES, deployment.nodes(), deployment.sentinels, strict=True):
             addresses |= {f"{host}:6379": node.address, f"{host}:26379": sentinel.address}
-            addresses[f"{name}:6379"] = f"{name}:{node.port}"
+            addresses |= {f"{name}:6379": f"{name}:{node.port}", f"{name}:26379": f"{name}:{sentinel.port}"}
         inventory, environment = managed_inventory(workspace.folder, deployment, restarter.url)
         inventory += f"redis_ha_sentinels={','.join(deployment.sentinel_addresses)}\n"
         (workspace.folder / "inventory").write_text(inventory)
@@ -133,19 +133,18 @@ def tls(workspace: Workspace) -> Iterator[Site]:
 
 @contextmanager
 def container_network(workspace: Workspace) -> Iterator[Site]:
-    """The Sentinels know the nodes by names that the controller cannot resolve."""
+    """The Sentinels know all servers by names that the controller cannot resolve."""
     hosts = workspace.folder / "hosts"
     hosts.write_text("".join(f"{host} {name}\n" for host, name in zip(HOSTS.values(), NAMES, strict=True)))
     config = ["sentinel resolve-hostnames yes", "sentinel announce-hostnames yes"]
     server = with_hosts_file(find_server(SERVER), hosts)
     with _site(workspace, server=server, announce=NAMES, sentinel_config=config) as site:
-        master = site.deployment.master()
-        for sentinel in site.deployment.sentinels:
+        for sentinel, own_name in zip(site.deployment.sentinels, NAMES, strict=True):
             sentinel.stop()
             text = sentinel.config_path.read_text()
-            sentinel.config_path.write_text(
-                text.replace(f"mymaster {master.host} {master.port}", f"mymaster {NAMES[0]} {master.port}")
-            )
+            for host, name in zip(HOSTS.values(), NAMES, strict=True):
+                text = text.replace(f"mymaster {host} ", f"mymaster {name} ")
+            sentinel.config_path.write_text(f"{text}\nsentinel announce-ip {own_name}\n")
         for sentinel in site.deployment.sentinels:
             sentinel.start()
         site.deployment.wait_ready()

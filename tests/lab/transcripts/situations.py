@@ -38,6 +38,25 @@ def ad_hoc(*options: str) -> str:
     return f'ansible localhost -m redis_ha.sentinel.failover -a "{words}"'
 
 
+CAUSES = {
+    "no-password": "for a password",
+    "no-sentinel-password": "for a password",
+    "wrong-password": "invalid username-password",
+    "wrong-port": "Connection refused",
+    "wrong-master-name": "no master named",
+    "node-for-sentinel": "not a Sentinel|for a password",
+    "no-tls": "closes the connection",
+    "no-ca": "trusted CA",
+    "container-network": "cannot be resolved",
+    "bind": "Connection refused",
+    "protected-mode": "in protected mode",
+    "writable-replicas": "replica-read-only no",
+    "replica-down": "does not answer|cannot be taken down",
+    "sentinel-down": "Connection refused",
+    "master-dead": "Connection refused|does not answer. Before",
+}
+"""The beginning of a situation's name -> a pattern that matches each time that its cause is told."""
+
 SITUATIONS = {
     "green-status": Situation(sites.healthy, f"{LOGIN} {STATUS}"),
     "green-precheck": Situation(sites.healthy, f"{LOGIN} {PRECHECK}"),
@@ -52,6 +71,8 @@ SITUATIONS = {
     "no-password-recover": Situation(sites.healthy, RECOVER),
     "wrong-password-precheck": Situation(sites.healthy, f"REDIS_PASSWORD=outdated {PRECHECK}"),
     "wrong-port-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER.replace('26379', '26380')}"),
+    "wrong-port-rolling": Situation(sites.healthy, f"{LOGIN} {ROLLING} -e sentinels=192.0.2.21:26380"),
+    "wrong-port-recover": Situation(sites.healthy, f"{LOGIN} {RECOVER.replace('26379', '26380')}"),
     "wrong-master-name-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER.replace('mymaster', 'my-master')}"),
     "new-master-for-target-failover": Situation(
         sites.healthy, f"{LOGIN} {FAILOVER} -e new_master=192.0.2.23:6379 --check"
@@ -61,6 +82,7 @@ SITUATIONS = {
     ),
     "green-failover": Situation(sites.healthy, f"{LOGIN} {FAILOVER} -e target=192.0.2.22:6379", changes=True),
     "node-for-sentinel-status": Situation(sites.node_on_its_usual_port, f"{LOGIN} {STATUS.replace('26379', '6379')}"),
+    "node-for-sentinel-ad-hoc": Situation(sites.node_on_its_usual_port, f"{LOGIN} {ad_hoc().replace('26379', '6379')}"),
     "no-sentinel-password-drain": Situation(sites.sentinels_with_password, f"{LOGIN} {DRAIN}"),
     "no-tls-failover": Situation(sites.tls, f"{LOGIN} {FAILOVER}"),
     "no-ca-ad-hoc": Situation(sites.tls, f"{LOGIN} {ad_hoc('tls=true')}"),

@@ -19,7 +19,7 @@ from ..._model.replies import MasterEntry, Replication, parse_info
 from ..._model.snapshot import NodeView
 from ..._model.versions import can_copy
 from ..._state.node_remedies import full_resync_advice, when_repointed
-from ..._state.node_state import DEAD_AFTER_MS, is_loading, node_state
+from ..._state.node_state import DEAD_AFTER_MS, heard_by, is_loading, node_state
 from ..context import Run
 from ..record import why_two_masters
 from ..values import SentinelPoll
@@ -256,9 +256,13 @@ def record_replicas(run: Run, master: Address, waiting: NodeStates) -> None:
         full = int(info.get("sync_full", 0)) - _full_syncs(run, master)
     except ServerError as error:
         run.note(f"it is not known how the replicas resynchronized: {error}")
-    for address in waiting.ignored:
-        if waiting.states.get(address):
-            run.note(f"{address} was down before the switchover and is not waited for")
+    for address in filter(waiting.states.get, waiting.ignored):
+        run.note(
+            f"{address} is running, but could not be told to follow {master}, and is not waited for. Check its bind"
+            " and firewall"
+            if heard_by(run.snapshot, address)
+            else f"{address} was down before the switchover and is not waited for"
+        )
     for address in waiting.left_to_sentinel:
         if waiting.states.get(address):
             run.note(

@@ -23,6 +23,7 @@ from ..context import Run, each
 from ..queries.nodes import FAST_ANSWER_S, replication, role, why_not_following
 from ..queries.outage import ask_again_if_refusing, ask_if_writable
 from ..queries.sentinels import is_reported, poll_sentinels
+from ..queries.settling import was_down
 from ..values import Promotion
 
 FULL_SYNC_POLL_S = 0.1
@@ -48,7 +49,8 @@ def follow(run: Run, plan: Plan, promotion: Promotion) -> list[Address]:
         before = run.pool.gather(rest, lambda address: replication(run, address, timeout_s=FAST_ANSWER_S))
         known = {address: it for address, it in before.items() if isinstance(it, Replication)}
         for address, it in before.items():
-            if not isinstance(it, Replication):
+            # A replica that Sentinel cannot reach either gets its note at the end.
+            if not isinstance(it, Replication) and not was_down(run, address):
                 run.note(
                     f"{address} could not be told to follow {promotion.master} ({it.message}); Sentinel should"
                     " reconfigure it later"

@@ -81,7 +81,7 @@ def _module_warnings(results: TaskResults) -> list[str]:
 def _rebuild_deferred_error(results: TaskResults) -> Failure:
     """Rebuild the full error of a failed dry run or pre-check, including the advice on how to fix it.
 
-    The task that failed omitted the advice, so that only the final summary prints it.
+    The task that failed omitted both, so that only the last task prints them.
     """
     cause = results.plan.raw or results.before.raw
     if not results.plan and "checks" in cause:

@@ -355,12 +355,14 @@ def _too_few_replicas(group: MasterGroup, batch: Sequence[str], min_replicas: in
     stay = [node for node in group.nodes if node.host not in batch and node.is_eligible]
     # One of the nodes that stay is the master, or becomes it.
     left = len(stay) - 1
+    missing = ", ".join(node.address for node in group.nodes if node.host not in batch and not node.is_eligible)
+    advice = missing and f" First bring back {missing}; the playbook status says how."
     if left < 0:
-        return f"no node of {group.name} that is in sync would be left."
+        return f"no node of {group.name} that is in sync would be left.{advice}"
     if left >= min_replicas:
         return ""
     least = f"{min_replicas} {'is' if min_replicas == 1 else 'are'} required (rolling_min_replicas)"
-    return f"{counted(left, 'replica')} of {group.name} in sync would be left, and {least}."
+    return f"{counted(left, 'replica')} of {group.name} in sync would be left, and {least}.{advice}"
 
 
 def cordoned_hosts(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> list[str]:

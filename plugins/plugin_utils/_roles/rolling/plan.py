@@ -15,8 +15,9 @@ from typing import Any
 from ....module_utils._input import addresses
 from ....module_utils._input.times import time_s
 from ....module_utils._model.abridged import abridged
+from ....module_utils._model.wording import without_servers
 from ..._common.results import Result
-from ..._records.health import Health, MasterView
+from ..._records.health import Health, MasterView, root_causes
 from ..._records.parser import Names, parse
 from ..checks import CURED_BY_A_MOVE
 from .blocked_replicas import Repair, plan_repairs, read_blockers, reopen_hosts
@@ -65,6 +66,7 @@ class PlanInput:
         missing: A sentence for each task file that was not found.
         sentinels: The Sentinels as the operator has named them.
         state: The text of the state file.
+        failure: Why the Sentinels could not be queried; empty if they could.
         health: The pre-check of each master.
         answers: The results of inspecting each host's redis.conf with pending_edits.sh.
     """
@@ -89,6 +91,7 @@ class PlanInput:
     state: object
     has_state_file: bool
     masters: Mapping[str, MasterView]
+    failure: str
     health: tuple[Health, ...]
     answers: tuple[Answer, ...]
 
@@ -103,6 +106,8 @@ def plan(results: Result) -> dict[str, Any]:
     inventory = list(inputs.hosts)
     nothing: dict[str, Any] = {"refusal": "", "batches": [], "order": [], "serial": [1], "lines": [], "state": {}}
     nothing["calls"] = []
+    if inputs.failure:
+        return {**nothing, "refusal": inputs.failure}
     try:
         if not inputs.maintenance:
             raise RefusalError(
@@ -335,16 +340,17 @@ def _refuse_unhealthy(health: Sequence[Health], waivers: Sequence[str], excused:
     Raises:
         RefusalError: Such a check has failed.
     """
-    causes: dict[str, list[str]] = {}
+    causes: dict[str, tuple[str, list[str]]] = {}
     remedies: dict[str, str] = {}
     for result in health:
         waived = [*waivers, *excused.get(result.item, ())]
         for text in failed_checks(result, waived):
-            causes.setdefault(text, []).append(result.item)
+            # One login serves all masters, so it is refused by the nodes of each.
+            fault = without_servers(text) if text.startswith("master_role: nodes ") else text
+            causes.setdefault(fault, (text, []))[1].append(result.item)
         remedies.update({check.detail: check.remedy for check in result.unwaived(waived) if check.remedy})
-        remedies.update({hint: hint for hint in result.raw.get("hints") or ()})
     if causes:
-        failed = "; ".join(f"{abridged(names)}: {text}" for text, names in causes.items())
+        failed = "; ".join(f"{abridged(names)}: {text}" for text, names in causes.values())
         raise RefusalError(" ".join([f"The pre-check failed: {failed}.", *dict.fromkeys(remedies.values())]))
 
 
@@ -352,7 +358,7 @@ def failed_checks(health: Health, waivers: Sequence[str]) -> list[str]:
     """Return ``name: detail`` for each failed check that is not waived, or the reason why the checks could not run."""
     if "checks" not in health.raw:
         return [health.reason]
-    return [f"{check.name}: {check.detail}" for check in health.unwaived(waivers)]
+    return [f"{check.name}: {check.detail}" for check in root_causes(health.unwaived(waivers))]
 
 
 def _summary(groups: Sequence[MasterGroup], hosts: Sequence[str]) -> str:

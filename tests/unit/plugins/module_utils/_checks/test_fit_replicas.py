@@ -53,7 +53,7 @@ CASES = [
     ineligible(
         "refuses our login",
         "it cannot be queried: it refuses the login",
-        "Set redis_username and redis_password to a user that this server accepts, or leave them out if it requires no login.",
+        "Correct REDIS_PASSWORD or redis_password. For an ACL user, also check redis_username.",
         nodes=nodes(unreachable(R, "auth", "it refuses the login")),
     ),
     Case(
@@ -280,7 +280,7 @@ CASES = [
             "1 of 2 replicas is eligible, 2 are required (10.0.0.2:6379: it cannot be reached from here"
             " (Connection refused), but Sentinel 10.0.0.1:26379 reaches it)",
         ),
-        "Make it reachable; behind NAT or a container network set address_map.",
+        "Check its bind and firewall. Behind NAT, set address_map.",
     ),
     Case(
         "more are wanted than there are",
@@ -296,8 +296,7 @@ CASES = [
         before([replace(views()[0], master=LEADING), *views()[1:]], nodes(unreachable(R), unreachable(S))),
         "warning",
         (
-            "0 of 2 replicas are eligible, 1 is required (10.0.0.2:6379: it cannot be reached from here"
-            " (Connection refused), but Sentinel 10.0.0.1:26379 reaches it; 10.0.0.3:6379: it cannot be reached from here"
+            "no replica could be checked (10.0.0.2:6379, 10.0.0.3:6379: each cannot be reached from here"
             " (Connection refused), but Sentinel 10.0.0.1:26379 reaches it) (a failover is in progress)",
         ),
     ),

@@ -53,7 +53,7 @@ CASES = [
         before(nodes=nodes(unreachable(OM))),
         "critical",
         ("node 10.0.0.1:6379: Connection refused",),
-        "Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas could resync from it, "
+        "Check its bind and firewall. Behind NAT, set address_map. If it is dead, do not start it yet: the replicas could resync from it, "
         "and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. "
         "If no failover follows, "
         "docs/runbooks/master-down.md says "

@@ -55,7 +55,7 @@ CASES = [
         context=after(nodes=nodes_after(unreachable(S))),
         status="critical",
         details=("node 10.0.0.3:6379: Connection refused",),
-        remedy="Make it reachable; behind NAT or a container network set address_map.",
+        remedy="Check its bind and firewall. Behind NAT, set address_map.",
     ),
     case_after(
         id="one is heard by others, as before",

@@ -68,14 +68,12 @@ CUT_OFF = Case(
 CASES = [
     Case("all answer", "sentinels_reachable", before(), "ok", ("all 3 Sentinels answer",), ""),
     Case(
-        "one is down, all are wanted",
+        "only the others reach one, all are wanted",
         "sentinels_reachable",
         before([*views()[:2], dead(views()[2])]),
         "critical",
         ("2 of the 3 known Sentinels answer, 3 are required; Sentinel 10.0.0.3:26379: Connection refused",),
-        "Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel "
-        "forget it (run redis_ha.sentinel.forget with its address in servers) and remove it from sentinels, or set min_sentinels to "
-        "accept that fewer answer.",
+        "Check its bind and firewall. Behind NAT, set address_map. To accept that fewer answer, set min_sentinels=2.",
     ),
     Case(
         "one is down, two are enough",
@@ -83,7 +81,7 @@ CASES = [
         before([*views()[:2], dead(views()[2])], thresholds={"min_sentinels": 2}),
         "warning",
         ("Sentinel 10.0.0.3:26379: Connection refused",),
-        "Start it, or make it reachable; behind NAT or a container network set address_map.",
+        "Check the address and port: Sentinels usually use 26379. If they are right, check that it is running, and its bind.",
     ),
     Case(
         "one wants a password",
@@ -96,7 +94,7 @@ CASES = [
         ),
         "critical",
         ("Sentinel 10.0.0.3:26379: it refuses the login: Authentication required.",),
-        "Set sentinel_username and sentinel_password to a user that this server accepts, or leave them out if it requires no login.",
+        "Correct REDIS_SENTINEL_PASSWORD or sentinel_password. For an ACL user, also check sentinel_username.",
     ),
     Case(
         "of one mind",

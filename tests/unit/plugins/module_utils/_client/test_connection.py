@@ -395,7 +395,7 @@ def test_noauth_reply_raises_auth_error(line: bytes) -> None:
         with pytest.raises(AuthError) as caught:
             it.execute_once("PING")
         assert (caught.value.code, caught.value.sent) == ("auth", False)
-        assert caught.value.message == "it refuses the login: Authentication required"
+        assert caught.value.message == "it asks for a password, and none was given"
 
 
 @pytest.mark.parametrize(
@@ -571,9 +571,7 @@ def test_refused_connection_with_tls_is_not_reported_as_tls_error(certificates: 
 
 
 def test_immediate_close_of_plaintext_connection_suggests_enabling_tls() -> None:
-    refused = pytest.raises(
-        LinkError, match=r"it closes the connection without an answer .*; if it accepts only TLS, set tls"
-    )
+    refused = pytest.raises(LinkError, match=r"it closes the connection without an answer, so it may accept only TLS")
     with refused, serving(CLOSE) as server, client(server.address) as it:
         it.execute_once("PING")
 

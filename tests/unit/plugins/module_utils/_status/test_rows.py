@@ -58,17 +58,23 @@ def test_cordons_are_shown_also_that_of_a_master() -> None:
     assert [it["name"] for it in result["masters"]["m"]["findings"]] == ["replica"], "it is no leftover"
 
 
-def test_dead_replica_counts_in_total_but_not_as_in_sync() -> None:
-    dead = NodeView(S, error="refused", error_code="unreachable")
-    assert cells(examined(snapshot(nodes=[master_node(), replica_node(R), dead])))[1] == "1 of 2"
+def test_replica_that_only_sentinel_reaches_counts_in_total_and_as_not_checked() -> None:
+    hidden = NodeView(S, error="refused", error_code="unreachable")
+    assert cells(examined(snapshot(nodes=[master_node(), replica_node(R), hidden])))[1] == "1 of 2, 1 not checked"
+
+
+def test_many_masters_without_password_show_the_cause_once_and_keep_their_counts() -> None:
+    denied = examined(snapshot(nodes=[NodeView(it, "it refuses the login", "auth") for it in (OM, R, S)]))
+    masters = status_result(dict.fromkeys("abcdefg", denied), False, "never")["masters"]
+    screen = "\n".join(status_lines(masters))
+    assert (screen.count("the login"), screen.count("? of 2"), "passed" in screen) == (1, 7, False)
+    assert (masters["g"]["replicas_in_sync"], len(masters["g"]["findings"])) == (0, 4)
 
 
 def test_status_shows_no_candidate_if_master_cannot_authenticate_to_replica() -> None:
     result = status_result({"m": examined(snapshot(), logins={(OM, R): "WRONGPASS"})}, False, "never")
     assert result["masters"]["m"]["would_promote"] is None
-    assert any(
-        "no replica would be promoted" in line and "WRONGPASS" in line for line in status_lines(result["masters"])
-    )
+    assert " ".join(status_lines(result["masters"])).count("WRONGPASS") == 1
 
 
 def test_status_shows_details_only_for_five_least_healthy_masters() -> None:

@@ -307,5 +307,5 @@ def test_failed_wait_reports_pending_replica_and_remedy() -> None:
         f"Gave up after 12 s: no progress within stall_timeout. Not ready: replica {R}"
         f" cannot be reached from here (Connection refused), but Sentinel 10.0.0.1:26379 reaches it. {said['remedy']}"
     )
-    assert said["remedy"].startswith("Make it reachable;")
+    assert said["remedy"].startswith("Check its bind")
     assert gave_up(Verdict.TIMED_OUT, look(unreachable(R)), 12.3)["error"] == "replicas_timeout"

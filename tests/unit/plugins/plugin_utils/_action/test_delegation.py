@@ -10,7 +10,7 @@ from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
 from ansible.playbook.play_context import PlayContext
 from ansible_collections.redis_ha.sentinel.plugins.action.health_check import ActionModule
-from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.access import SET_LOGIN
+from ansible_collections.redis_ha.sentinel.plugins.module_utils._state import access
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._action.delegation import delegates_of
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.catalog import COLLECTION
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._guard.inventory import Inventory
@@ -20,6 +20,10 @@ from unit.inventory import NoTemplates, site
 
 DEAD, DYING = "dead", "dying"
 BARE = {"failed": True, "error": "library_missing"}
+GIVE, CORRECT, DROP = (
+    it.format(**access.LOGIN_NAMES["node"])
+    for it in (access.GIVE_PASSWORD, access.CORRECT_PASSWORD, access.DROP_PASSWORD)
+)
 
 
 @pytest.fixture
@@ -115,7 +119,7 @@ def test_precheck_warns_without_usable_fallback_delegate_host(task_vars, hosts, 
 
 def test_auth_error_in_awx_points_to_credential_field(task_vars, monkeypatch):
     def said(**more):
-        refused = {"failed": True, "error": "node_auth", "msg": "NOAUTH"}
+        refused = {"failed": True, "error": "node_auth", "msg": GIVE}
         return RoleTask("failover", localhost=refused).run(**task_vars("", awx_job_id=7, **more))["msg"]
 
     monkeypatch.delenv("REDIS_PASSWORD", raising=False)
@@ -128,10 +132,12 @@ def test_auth_error_in_awx_points_to_credential_field(task_vars, monkeypatch):
 @pytest.mark.parametrize("job", [{}, {"awx_job_id": 7}])
 def test_remedy_for_a_wrong_password_names_variables_only_outside_awx(task_vars, monkeypatch, job):
     monkeypatch.setenv("REDIS_PASSWORD", "x")
-    remedy = SET_LOGIN.format(user="redis_username", password="redis_password")
+    remedy = CORRECT
     refused = {"failed": True, "error": "node_auth", "msg": f"NOAUTH. {remedy}", "checks": [{"remedy": remedy}]}
     result = RoleTask("failover", localhost=refused).run(**task_vars("", **job))
-    assert (str(result).count(remedy), result["msg"].count("In AWX")) == ((0, 1) if job else (2, 0))
+    assert (str([result["msg"], result["checks"]]).count("REDIS_PASSWORD"), result["msg"].count("In AWX")) == (
+        (0, 1) if job else (2, 0)
+    )
 
 
 @pytest.mark.parametrize("error", ["library_missing", "library_too_old"])
@@ -150,7 +156,7 @@ def test_unusable_redis_py_is_blamed_on_the_image_only_inside_an_awx_job(task_va
 
 
 def test_auth_error_explains_password_source(task_vars, monkeypatch):
-    refused = {"failed": True, "error": "node_auth", "msg": "NOAUTH"}
+    refused = {"failed": True, "error": "node_auth", "msg": GIVE}
     monkeypatch.delenv("REDIS_PASSWORD", raising=False)
     in_group = task_vars(inventory={"staging": {"redis_ha_redis_password": "x"}})
     assert "--limit staging" in RoleTask("failover", stg1=refused).run(**in_group)["msg"]
@@ -158,5 +164,29 @@ def test_auth_error_explains_password_source(task_vars, monkeypatch):
     assert "redis_ha_redis_password" in ad_hoc.run(**task_vars(redis_ha_redis_password="x"))["msg"]
     monkeypatch.setenv("REDIS_PASSWORD", "x")
     assert "REDIS_PASSWORD" in RoleTask("failover", stg1=refused).run(**task_vars())["msg"]
-    arrived = RoleTask("failover", localhost=refused).run(**task_vars(""))["msg"]
-    assert arrived == "NOAUTH. The password came from the environment variable REDIS_PASSWORD."
+
+
+PLAYBOOK = {"redis_ha_playbook": "status"}
+
+
+@pytest.mark.parametrize(
+    ("general", "host", "exported", "variables", "fitting"),
+    [
+        (GIVE, "localhost", None, {}, "Export REDIS_PASSWORD, or set redis_ha_redis_password."),
+        (GIVE, "localhost", "", {}, "REDIS_PASSWORD is empty: set it to the password."),
+        (GIVE, "stg1", None, PLAYBOOK, "Set redis_ha_redis_password in group_vars/all, beside the inventory."),
+        (CORRECT, "localhost", "x", {}, "Correct REDIS_PASSWORD. For an ACL user, also check redis_ha_redis_username."),
+        (DROP, "localhost", "x", {}, "The server has no password, so unset REDIS_PASSWORD."),
+        (DROP, "stg1", "x", {}, "The server has no password, so unset redis_ha_redis_password."),
+        (access.DELEGATE, "localhost", None, {}, "(redis_ha_delegate_to)"),
+        (access.CHECK_ADDRESS, "localhost", None, {}, access.CHECK_ADDRESS),
+        (access.CHECK_ADDRESS, "stg1", None, {}, f"The module ran on stg1. {access.CHECK_ADDRESS}"),
+    ],
+)
+def test_remedy_fits_how_the_run_was_started(task_vars, monkeypatch, general, host, exported, variables, fitting):
+    monkeypatch.delenv("REDIS_PASSWORD", raising=False)
+    if exported is not None:
+        monkeypatch.setenv("REDIS_PASSWORD", exported)
+    task = RoleTask("failover", **{host: {"failed": True, "msg": f"No. {general}", "remedy": general}})
+    result = task.run(**task_vars(host, **variables))
+    assert (result["msg"], result["remedy"], task.warnings) == (f"No. {fitting}", fitting, [])

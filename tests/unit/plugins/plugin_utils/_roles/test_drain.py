@@ -118,8 +118,9 @@ def test_drain_output_lists_restored_settings() -> None:
     )
 
 
-def test_drain_output_without_master_results_is_only_error_message() -> None:
-    assert drain_lines(parse(Drain, {"msg": "No server is on x. Name it."})) == ["No server is on x. Name it."]
+def test_drain_without_master_results_leaves_its_message_to_the_final_error() -> None:
+    refused = {"msg": "No server is on x. Name it."}
+    assert (drain_lines(parse(Drain, refused)), flow(refused)["failure"]) == ([], refused["msg"])
 
 
 PLANNED = result(master("a", "planned"))
@@ -148,7 +149,7 @@ RUN_AGAIN = "Run it again to finish any half-done switchover, and to move the ot
         (PLANNED, {}, {}, ""),
         (PLANNED, MOVED, NOTHING_LEFT, ""),
         (BROKEN, {}, {}, "Nobody is there. Name it."),
-        (ONE_REFUSED, {}, {}, "b is left. Fix it."),
+        (ONE_REFUSED, {}, {}, "b is left. b: It lags. Wait."),
         # The master that was refused at first was moved after all.
         (ONE_REFUSED, MOVED, NOTHING_LEFT, ""),
         (PLANNED, {"changed": False}, {}, f"The drain ended without a result (no message was returned). {RUN_AGAIN}"),
@@ -219,9 +220,19 @@ def test_drain_differing_from_approved_plan_exports_error_code():
     assert (found["failure"], found["summary"]["error"]) == ("Not the plan.", "expected_master_mismatch")
 
 
-def test_drain_failure_message_lists_causes_without_per_master_remedies() -> None:
-    left = result(master("a", "switched"), REFUSED, msg="1 refused. b: It lags. Wait.", error="masters_left")
-    assert flow(PLANNED, {**left, "remedy": "Run again."})["failure"] == "1 refused. b: It lags. Run again."
+@pytest.mark.parametrize(("commands", "end"), [([], "Wait."), (["Wait."], "Run again.")])
+def test_drain_failure_message_has_each_remedy_unless_it_has_a_command(commands, end) -> None:
+    refused = {**REFUSED, "remedy_commands": commands}
+    left = result(master("a", "switched"), refused, msg="1 refused. b: It lags. Wait.", error="masters_left")
+    assert flow(PLANNED, {**left, "remedy": "Run again."})["failure"] == f"1 refused. b: It lags. {end}"
+
+
+@pytest.mark.parametrize(("error", "times"), [("node_auth", 1), ("node_unreachable", 12)])
+def test_masters_share_one_refusal_only_if_their_nodes_refuse_the_same_login(error, times) -> None:
+    rows = (master(f"m{it}", "refused", error=error, msg=f"node {A}:{it}: no. Fix.", remedy="Fix.") for it in range(12))
+    plan = result(*rows, error="masters_left")
+    for text in (flow(plan)["failure"], " ".join(drain_lines(parse(Drain, plan)))):
+        assert (text.count(": no."), "m11" in text) == (times, True)
 
 
 @pytest.mark.parametrize("message", ["No answer. Check the port.", "No answer. Check the port. It ran on a."])

@@ -277,7 +277,7 @@ def test_failed_postcheck_fails_run_and_lists_failed_checks() -> None:
     seen = {"move": SWITCHED, "master_name": "shop", "postcheck": {"checks": checks}, "marker": {"error": None}}
     found = run(**seen)
     assert (found["result"]["outcome"], found["result"]["error"]) == ("incomplete", "postcheck_failed")
-    assert found["window"]["failure"].startswith("shop failed the post-check: 1 of 2 checks failed.\nFAILED   no_pause")
+    assert found["window"]["failure"] == "shop failed the post-check: paused (check no_pause).\nWait."
     assert run(**seen, postcheck_waivers=["no_pause"])["window"]["checks"][-1] == "ok       1 check passed"
     assert "The post-check gave no result: Failed to connect" in run(move=SWITCHED, postcheck=LOST)["window"]["failure"]
 

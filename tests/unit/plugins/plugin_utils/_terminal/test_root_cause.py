@@ -8,11 +8,12 @@ from dataclasses import replace
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._health.main import examine
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._model.wording import with_verb
 from ansible_collections.redis_ha.sentinel.plugins.module_utils._state.saving import how_to_save
+from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._report.main import report
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._roles.checks import postcheck, precheck
 from ansible_collections.redis_ha.sentinel.plugins.plugin_utils._terminal.checks import check_lines
 from unit.builders import OM, R, S, master_node, replica_node
 from unit.plugins.module_utils._checks.test_diagnosis import dead_master
-from unit.situations import before, nodes
+from unit.situations import before, nodes, unreachable
 
 OPTIONS = {"master_name": "shop", "waivers": []}
 
@@ -35,6 +36,25 @@ def test_brief_output_shows_dead_master_host_as_single_failure_unless_waived():
     assert all(text in " ".join(brief) for text in ("No node takes writes", "redis_ha.sentinel.recover", *symptoms))
     assert failed(check_lines(checks)) == [cause, *symptoms]
     assert failed(check_lines(checks, [cause], is_brief=True)) == symptoms
+
+
+def test_nodes_that_deny_access_are_one_cause_only_if_their_error_is_the_same():
+    def shown(*errors):
+        denied = (unreachable(it, "auth", error) for it, error in zip((OM, R, S), errors, strict=True))
+        return failed(check_lines(rows(before(nodes=nodes(*denied))), is_brief=True))
+
+    assert shown("wrong", "wrong", "wrong") == ["master_role"]
+    assert shown("wrong", "wrong", "other") == ["master_role", "fit_replicas"]
+
+
+def test_checks_that_could_ask_no_node_keep_their_status_but_are_not_shown_as_passed():
+    checks = rows(before(nodes=nodes(*(unreachable(it, "auth", "wrong") for it in (OM, R, S)))))
+    assert [it["status"] for it in checks if it["name"] == "no_pause"] == ["ok"]
+    passed, unchecked = " ".join(" ".join(check_lines(checks)).split()).split("Not checked:")
+    assert ("no_tilt" in passed, "no_pause" in passed, "no_pause" in unchecked) == (True, False, True)
+    pages = report({}, {"checks": checks})
+    assert "| `no_pause` | not checked |" in pages["markdown"]
+    assert "not checked</summary>" in pages["html"]
 
 
 def test_only_identical_findings_are_merged():

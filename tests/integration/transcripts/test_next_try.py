@@ -1,0 +1,51 @@
+# SPDX-FileCopyrightText: The redis_ha.sentinel authors
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Follows the advice that the transcripts show. The green ones already follow that on passwords and ports."""
+
+from __future__ import annotations
+
+import re
+
+from lab.runners.modules import run_module
+from lab.transcripts import sites
+from lab.transcripts.screen import last_error
+from lab.transcripts.situations import FAILOVER, LOGIN, SITUATIONS, ad_hoc
+
+
+def ask(site, module, **more):
+    given = {"sentinels": site.deployment.sentinel_addresses, "master_name": "mymaster"}
+    return run_module(module, **given, redis_password=sites.PASSWORD, **more)
+
+
+def test_printed_min_sentinels_lets_the_switchover_run_with_a_sentinel_down(workspace):
+    with sites.sentinel_down(workspace) as site:
+        (option,) = re.findall(r"min_sentinels=\d", last_error(site.type(f"{LOGIN} {FAILOVER}")[1]))
+        status, output = site.type(f"{LOGIN} {FAILOVER} -e {option}")
+        assert (status, site.deployment.master()) == (0, site.deployment.nodes()[1]), output
+
+
+def test_completed_address_map_works_from_outside_a_container_network(workspace):
+    command = SITUATIONS["container-network-failover"].command + " --check"
+    with sites.container_network(workspace) as site:
+        option = last_error(site.type(command)[1]).split()[-1]
+        completed = re.sub(r"(redis-(\d)\.invalid:(\d+))=HOST:PORT", r"\1=192.0.2.2\2:\3", option)
+        status, output = site.type(f"{command} -e {completed}")
+        assert status == 0, output
+
+
+def test_unsetting_the_named_variable_mends_a_password_that_the_sentinels_do_not_have(workspace):
+    command, export = f"{LOGIN} {ad_hoc()} --check", "export REDIS_SENTINEL_PASSWORD=needless"
+    with sites.healthy(workspace) as site:
+        (unset,) = re.findall(r"unset \w+", last_error(site.type(f"{export}; {command}")[1]))
+        status, output = site.type(f"{export}; {unset}; {command}")
+        assert status == 0, output
+
+
+def test_replica_follows_the_new_master_once_its_bind_is_corrected(workspace):
+    with sites.replica_bound_to_loopback(workspace) as site:
+        _old, new, replica = site.deployment.nodes()
+        assert "Check its bind" in " ".join(ask(site, "failover")["notes"])
+        # Its file has the host's address.
+        replica.restart()
+        site.deployment.wait_for(lambda: replica.command("ROLE")[2] == new.port, 120, "Sentinel to repoint it")
