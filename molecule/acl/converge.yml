@@ -206,10 +206,10 @@
             fail_msg: "{{ said }}"
             quiet: true
           vars:
-            said: "{{ ansible_failed_result.msg | regex_replace('\\s+', ' ') | regex_replace('[0-9]+ checks', 'N checks') | trim }}"
+            said: "{{ ansible_failed_result.msg | regex_replace('\\s+', ' ') | trim }}"
             expected: >-
-              mymaster is not ready for a switchover: 1 of N checks failed. FAILED sentinel_user: {{ of_sentinel }}
-              What to do: ACL SETUSER sentinel +slaveof on every node, and save it.
+              mymaster is not ready for a switchover: {{ of_sentinel }} (check sentinel_user).
+              ACL SETUSER sentinel +slaveof on every node, and save it.
               Sentinel does not report such errors itself.
             at: "{{ dict(groups['acl'] | zip(groups['acl'] | map('extract', hostvars, 'address'))) }}"
             of_sentinel: *of_sentinel

@@ -49,10 +49,9 @@
   vars:
     <<: *drivers
     wrong: wrong-Zu4kRn
-    set_node: Set redis_username and redis_password to a user that this server accepts, or leave them out if it requires no login.
-    set_sentinel: Set sentinel_username and sentinel_password to a user that this server accepts, or leave them out if it requires no login.
-    invalid: "{{ 'invalid username-password pair' ~ ('' if deployment == 'old' else ' or user is disabled') }}"
-    not_wanted: AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?
+    missing: ask for a password, and none was given.
+    invalid: "refuse the login: invalid username-password pair{{ '' if deployment == 'old' else ' or user is disabled' }}."
+    not_wanted: "refuse the login: AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"
     # A server's answer depends on its version and on whether it requires a password. So each of these combinations is tried once.
     cases:
       - name: A wrong password for the nodes
@@ -61,7 +60,7 @@
         who: node
       - name: None for the nodes
         given: {sentinel_password: "{{ sentinel_password }}"}
-        where: {on_nodes: Authentication required, old: Authentication required}
+        where: {on_nodes: "{{ missing }}", old: "{{ missing }}"}
         who: node
       - name: A user that the nodes do not know
         given: {redis_username: nobody, redis_password: "{{ node_password }}", sentinel_password: "{{ sentinel_password }}"}
@@ -73,7 +72,7 @@
         who: sentinel
       - name: None for the Sentinels
         given: {redis_password: "{{ node_password }}"}
-        where: {on_sentinels: Authentication required, old: Authentication required}
+        where: {on_sentinels: "{{ missing }}", old: "{{ missing }}"}
         who: sentinel
       - name: The password of the nodes for the Sentinels
         given: {redis_password: "{{ node_password }}", sentinel_password: "{{ node_password }}"}
@@ -89,7 +88,7 @@
       register: refused
       failed_when: >-
         refused.outcome | default('') != 'refused' or refused.changed or refused.error != item.who ~ '_auth' or
-        not refused.msg.endswith(ending) or refused.msg.removesuffix(ending).split('; ') | sort != each.split('; ') | sort
+        not refused.msg.endswith(ending) or refused.msg.removesuffix(ending).removeprefix(noun).split(', ') | sort != servers | sort
       when: deployment in item.where
       loop: "{{ cases }}"
       loop_control:
@@ -97,15 +96,15 @@
       vars: &controller
         ansible_connection: local
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
-        said: ": it refuses the login: {{ item.where[deployment] }}"
-        noun: "{{ 'Sentinel ' if item.who == 'sentinel' else 'node ' }}"
+        said: "{{ item.where[deployment] }}"
+        noun: "{{ 'Sentinels ' if item.who == 'sentinel' else 'nodes ' }}"
         servers: "{{ sentinels if item.who == 'sentinel' else nodes }}"
-        each: "{{ noun ~ servers | join(said ~ '; ' ~ noun) ~ said }}"
         option: "{{ 'sentinel_password' if item.who == 'sentinel' else 'redis_password' }}"
-        hint: " redis_ha_{{ option }} is set, but a module reads no variables.
+        hint: "redis_ha_{{ option }} is set, but a module reads no variables.
           Pass the variable in the option {{ option }}, or use a playbook of the collection."
-        ending: >-
-          {{ ('' if each.endswith('?') else '.') ~ ' ' ~ (set_sentinel if item.who == 'sentinel' else set_node) ~ ('' if option in item.given else hint) }}
+        correct: Correct {{ option }}. For an ACL user, also check {{ option | replace('password', 'username') }}.
+        unset: The server has no password, so unset {{ option }}.
+        ending: " {{ said }} {{ {missing: hint, invalid: correct, not_wanted: unset}[said] }}"
 
     - name: Name a user where Sentinel knows a password only
       redis_ha.sentinel.failover:
@@ -227,12 +226,12 @@
         file: {}
         environment: {REDIS_PASSWORD: "{{ wrong }}", REDIS_SENTINEL_PASSWORD: "{{ sentinel_password }}"}
         ends: 2
-        says: it refuses the login
+        says: refuses? the login
       - name: with a wrong password for Sentinel from a file
         file: {redis_password: "{{ node_password }}", sentinel_password: "{{ wrong }}"}
         environment: {}
         ends: 2
-        says: it refuses the login
+        says: refuses? the login
   tasks:
     - name: Write the variables
       ansible.builtin.raw: >-

@@ -51,13 +51,9 @@
     patient_port: 26380
     hasty_port: 26381
     only_ca: {tls: true, ca_certs: "{{ certificates }}/ca.crt"}
-    check_tls: >-
-      Check tls, ca_certs, client_cert_file and client_key_file; the certificate must name the host that Sentinel announces,
-      or the one that address_map leads to (docs/guides/connecting.md).
-    use_tls: >-
-      For TLS, set tls=true and ca_certs. Servers also require a client certificate by default, so set client_cert_file
-      and client_key_file too (docs/guides/connecting.md). If the server does not use TLS, look for a proxy or a forwarded port
-      with no server behind it.
+    check_tls: Set client_cert_file and client_key_file to a valid certificate from the servers' CA, and check ca_certs.
+    also_client: Unless the servers have tls-auth-clients no, also set client_cert_file and client_key_file.
+    no_tls: Use its TLS port, or turn off tls or sentinel_tls. If this is its TLS port, it may be stalled.
     check_option: Correct this option; ansible-doc shows its format and range.
     failed: "the TLS handshake failed:"
     unknown_authority: its certificate is not signed by a trusted CA (self-signed certificate in certificate chain)
@@ -75,7 +71,7 @@
       wrong-name: >-
         If the servers share a certificate that does not name them, set tls_check_hostname=false: the CA is still
         checked. Otherwise add this host to the certificate, or use address_map to connect by a name that the certificate has.
-    closed: it closes the connection without an answer (Connection reset by peer); if it accepts only TLS, set tls=true
+    closed: each closes the connection without an answer, so it may accept only TLS
   tasks:
     - name: Start Sentinels that do not speak TLS, one that waits for a first word and one that turns strangers away at once
       ansible.builtin.raw: |
@@ -91,7 +87,7 @@
 
     - name: Be wrong oneself
       redis_ha.sentinel.failover:
-        sentinels: "{{ item.sentinels | default(sentinels) }}"
+        sentinels: "{{ asked }}"
         master_name: "{{ master_name }}"
       args: "{{ item.access }}"
       delegate_to: localhost
@@ -103,9 +99,10 @@
         ansible_connection: local
         ansible_python_interpreter: "{{ ansible_playbook_python }}"
         each: "{{ item.each | default('') }}"
-        asked: "{{ item.sentinels | default(sentinels) }}"
-        expected: "{{ item.msg | default('Sentinel ' ~ asked | join(': ' ~ each ~ '; Sentinel ') ~ ': ' ~ each) }}"
+        asked: "{{ item.sentinels | default(sentinels[:1] if 'or_closed' in item else sentinels) }}"
+        expected: "{{ item.msg | default(('Sentinels ' if asked[1:] else 'Sentinel ') ~ asked | join(', ') ~ ': ' ~ each) }}"
         # The reason for which the server refuses the certificate may arrive, or only the end of the connection.
+        # Several Sentinels would then share a sentence only by chance, so one is asked.
         said: "{{ refused.msg | replace('it closed the connection; perhaps ' ~ client_refused, client_refused ~ ' (' ~ item.or_closed | default('') ~ ')') }}"
       loop_control:
         label: "{{ item.name }}"
@@ -114,7 +111,7 @@
           access: "{{ access | combine({'ca_certs': certificates ~ '/other-ca.crt'}) }}"
           error: sentinel_tls
           each: "{{ failed }} {{ unknown_authority }}"
-          remedy: "{{ check_tls }}"
+          remedy: Set ca_certs to the file of the servers' CA. {{ also_client }}
         - name: Without a client certificate
           access: "{{ only_ca }}"
           error: sentinel_tls
@@ -143,22 +140,19 @@
           sentinels: ["{{ hostvars['tls-1'].address }}:{{ patient_port }}"]
           access: "{{ access | combine({'connect_timeout': 1}) }}"
           error: sentinel_unreachable
-          each: the TLS handshake timed out; if the server does not use TLS, turn off tls or sentinel_tls
-          remedy: >-
-            A Sentinel that accepts connections and does not answer is probably stalled, not down. With resolve-hostnames it waits for every DNS
-            look-up: on its host, check that the names of all servers resolve at once, also those of dead ones (getent hosts NAME), or put
-            them into /etc/hosts. Otherwise look for a stopped process, a slow disk or an overloaded host.
+          each: the TLS handshake timed out; perhaps it does not use TLS
+          remedy: "{{ no_tls }}"
         - name: TLS where nobody speaks it, and the server has the first word
           sentinels: ["{{ hostvars['tls-1'].address }}:{{ hasty_port }}"]
           access: "{{ access }}"
           error: sentinel_tls
           each: "{{ failed }} it does not use TLS"
-          remedy: "{{ check_tls }}"
+          remedy: "{{ no_tls }}"
         - name: Without TLS
           access: {}
           error: sentinel_unreachable
           each: "{{ closed }}"
-          remedy: "{{ use_tls }}"
+          remedy: Set tls=true and ca_certs. {{ also_client }}
         - name: A key behind a passphrase
           access: "{{ access | combine({'client_key_file': certificates ~ '/client-locked.key'}) }}"
           error: option_invalid

@@ -49,12 +49,14 @@
         quiet: true
       vars:
         # The message in one line, without numbers that differ each time and without the words of one resolver or another.
+        # Two replicas share a sentence only if their numbers happen to be equal, so here they always do.
         said: >-
           {{ ansible_failed_result.msg | regex_replace('\s+', ' ') | trim
              | regex_replace('[0-9]+ (bytes|ms|checks)', 'N \1') | regex_replace('disconnected, ?', '')
              | regex_replace('(has no link to [^ ,)]+)( for [0-9]+ s|, and is connecting [(][a-z]+[)])', '\1')
              | regex_replace(', and no Sentinel that answers has reached it for [0-9]+ s', '')
              | regex_replace('but (Sentinel|node|replica) [^ ]+ reache(s it|d it just before)', 'but another server reaches it')
+             | regex_replace('[(]([^ ]+): ([^()]+|[^()]+[(][^()]+[)][^()]+[(][^()]+[)]); ([^ ]+): \2[)]', '(\1, \3: \2)') | replace(': it is N', ': each is N')
              | regex_replace('Temporary failure in name resolution', 'Name or service not known') }}
 
 - name: Look what the servers are now

@@ -15,19 +15,17 @@ sees_down: '[ "$(for all in MASTER REPLICAS SENTINELS; do redis-cli -p 26379 SEN
 # Remedies that the check names in several of the states.
 remedies:
   unreachable: >-
-    Start it, or make it reachable; behind NAT or a container network set address_map. The connection timed out or found no route, so look for a firewall or a
-    host that is off.
+    Check the address and port: Sentinels usually use 26379. Then check its host and firewall, or run from a host in its network (redis_ha_delegate_to).
   master_unreachable: >-
-    Make it reachable; behind NAT or a container network set address_map. If it is dead, do not start it yet: the replicas could resync from it,
+    Check its bind and firewall. Behind NAT, set address_map. If it is dead, do not start it yet: the replicas could resync from it,
     and lose any write that it had not saved. Sentinel normally replaces a dead master some seconds after down-after-milliseconds. If no failover follows,
     docs/runbooks/master-down.md says
     what to do.
-  sentinels_missing: >-
-    Start the others, or make them reachable; behind NAT or a container network set address_map. If one is gone for good, let Sentinel forget it
-    (run redis_ha.sentinel.forget with its address in servers) and remove it from sentinels, or set min_sentinels to accept that fewer answer.
+  accept_two: To accept that fewer answer, set min_sentinels=2.
+  forget: If it is gone for good, run redis_ha.sentinel.forget with its address in servers.
   target_down: Check that the replica is running, and that Sentinel can reach it and log in to it.
   dead: "Start it. If it is gone for good, let the Sentinels forget it: run redis_ha.sentinel.forget with its address in servers."
-  heard: Make it reachable; behind NAT or a container network set address_map.
+  heard: Check its bind and firewall. Behind NAT, set address_map.
   master_seen: >-
     At least one Sentinel does not see the master down.
     If that persists, check each named Sentinel's network, and its auth-user and auth-pass (SENTINEL SET).

@@ -13,7 +13,7 @@ states:
     said: >-
       mymaster is not ready for a switchover: 2 of N checks failed.
       FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are required; Sentinel {{ sentinels[2] }}: the connection timed out
-      What to do: {{ remedies.sentinels_missing }}
+      What to do: Start it, or check its bind and firewall. {{ remedies.accept_two }} {{ remedies.forget }}
       FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are required ({{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave);
       it does not answer (the connection timed out))
       What to do: {{ remedies.dead }}
@@ -56,9 +56,7 @@ states:
     connect_timeout: 20
     max_lag_bytes: 100000
     said: >-
-      mymaster is not ready for a switchover: 1 of N checks failed.
-      FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
-      ({{ nodes[1] }}: it is N bytes behind the master, 100000 are allowed;
-      {{ nodes[2] }}: it is N bytes behind the master, 100000 are allowed)
-      What to do: Wait until it has caught up, or raise max_lag_bytes.
+      mymaster is not ready for a switchover: 0 of 2 replicas are eligible, 1 is required
+      ({{ nodes[1] }}, {{ nodes[2] }}: each is N bytes behind the master, 100000 are allowed) (check fit_replicas).
+      Wait until it has caught up, or raise max_lag_bytes.
       If it makes no progress, look for a slow command, or a CLIENT PAUSE (CLIENT UNPAUSE ends it).

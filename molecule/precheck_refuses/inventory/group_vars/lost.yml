@@ -13,30 +13,25 @@ states:
       lost-1: "{{ sees_down | format(4) }}"
     said: >-
       mymaster is not ready for a switchover: 3 of N checks failed.
-      FAILED sentinels_reachable: 1 of the 3 known Sentinels answer, 3 are required; Sentinel {{ sentinels[1] }}: the connection timed out;
-      Sentinel {{ sentinels[2] }}: the connection timed out
-      What to do: {{ remedies.sentinels_missing }}
+      FAILED sentinels_reachable: 1 of the 3 known Sentinels answer, 3 are required; Sentinels {{ sentinels[1:] | join(', ') }}: the connection timed out
+      What to do: Start each, or check its bind and firewall. {{ remedies.forget }}
       FAILED quorum: {{ no_quorum | format(sentinels[0]) }}
       What to do: {{ remedies.no_quorum }}
       FAILED fit_replicas: 0 of 2 replicas are eligible, 1 is required
-      ({{ nodes[1] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (the connection timed out);
-      {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (the connection timed out))
+      ({{ nodes[1] }}, {{ nodes[2] }}: Sentinel {{ sentinels[0] }} sees it down (s_down,slave); it does not answer (the connection timed out))
       What to do: {{ remedies.dead }}
   - name: the controller does not reach a replica, the Sentinels do
     broken:
       lost-3: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 6379') }}"
     min_fit_replicas: 2
     said: >-
-      mymaster is not ready for a switchover: 1 of N checks failed.
-      FAILED fit_replicas: 1 of 2 replicas is eligible, 2 are required
-      ({{ nodes[2] }}: it cannot be reached from here (the connection timed out), but another server reaches it)
-      What to do: {{ remedies.heard }}
+      mymaster is not ready for a switchover: 1 of 2 replicas is eligible, 2 are required
+      ({{ nodes[2] }}: it cannot be reached from here (the connection timed out), but another server reaches it) (check fit_replicas).
+      {{ remedies.heard }}
   - name: the controller reaches no Sentinel
     broken:
       lost-1: &no_sentinel "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 26379') }}"
       lost-2: *no_sentinel
       lost-3: *no_sentinel
     said: >-
-      Sentinel {{ sentinels[0] }}: the connection timed out; Sentinel {{ sentinels[1] }}: the connection timed out;
-      Sentinel {{ sentinels[2] }}: the connection timed out. {{ remedies.unreachable }}
-      The module ran on the controller. If the controller cannot reach the servers, set redis_ha_delegate_to to their inventory group.
+      Sentinels {{ sentinels | join(', ') }}: the connection timed out. {{ remedies.unreachable }}

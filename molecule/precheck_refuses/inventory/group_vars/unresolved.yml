@@ -13,25 +13,21 @@ states:
     broken: {}
     address_map: {}
     said: >-
-      mymaster is not ready for a switchover: 2 of N checks failed.
-      FAILED master_role: Sentinel reaches the nodes unresolved-1:6379, unresolved-2:6379, unresolved-3:6379,
-      but this host does not (the name cannot be resolved: Name or service not known)
-      What to do: Run from a host in their network: set redis_ha_delegate_to for a playbook or role, or delegate_to
-      for a task. Or publish each server's port, and replace each HOST:PORT with the address at which this host reaches
+      mymaster is not ready for a switchover: Sentinel reaches the nodes unresolved-1:6379, unresolved-2:6379, unresolved-3:6379,
+      but this host does not (the name cannot be resolved: Name or service not known) (check master_role).
+      Run from a host in their network (redis_ha_delegate_to). Or publish each server's port, and fill in where this host reaches
       it: address_map=unresolved-1:6379=HOST:PORT,unresolved-2:6379=HOST:PORT,unresolved-3:6379=HOST:PORT
-      Related findings, shown with -v: fit_replicas
   - name: the controller does not reach the master, the Sentinels do
     broken:
       unresolved-1: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 6379') }}"
     said: >-
-      mymaster is not ready for a switchover: 1 of N checks failed.
-      FAILED master_role: The master unresolved-1:6379 cannot be reached from here
-      (the connection timed out), but another server reaches it
-      What to do: {{ remedies.master_unreachable }}
+      mymaster is not ready for a switchover: The master unresolved-1:6379 cannot be reached from here
+      (the connection timed out), but another server reaches it (check master_role).
+      {{ remedies.master_unreachable }}
   - name: the controller does not reach a Sentinel, the others do
     broken:
       unresolved-2: "{{ dropped | format(peer=controller_address, only='-p tcp -m multiport --ports 26379') }}"
     said: >-
-      mymaster is not ready for a switchover: 1 of N checks failed.
-      FAILED sentinels_reachable: 2 of the 3 known Sentinels answer, 3 are required; Sentinel {{ sentinels[1] }}: the connection timed out
-      What to do: {{ remedies.sentinels_missing }}
+      mymaster is not ready for a switchover:
+      2 of the 3 known Sentinels answer, 3 are required; Sentinel {{ sentinels[1] }}: the connection timed out (check sentinels_reachable).
+      {{ remedies.heard }} {{ remedies.accept_two }}
